@@ -12,7 +12,12 @@ import { Diary, Write } from './state/diary.ts'
 /** Fills the log, and nothing else. */
 class Fill extends Command {
   static readonly operation = 'fill'
-  readonly bytes: Uint8Array = new Uint8Array(fillBytes)
+  readonly bytes: Uint8Array
+
+  constructor(length: number = fillBytes) {
+    super()
+    this.bytes = new Uint8Array(length)
+  }
 }
 const fillBytes = 2 * 1024 * 1024
 
@@ -81,6 +86,14 @@ describe('snapshots', () => {
     expect(again.status.lastApplied).toBeGreaterThan(again.status.snapshotIndex)
     expect(await client.submit(new Write('page', 'second'))).toMatch('first')
     await until(() => again.status.lastApplied === cluster.servers.get(2)!.status.lastApplied)
+  })
+
+  it('bound a log whose commands leave half of each segment empty', async () => {
+    await fresh()
+    const client = await cluster.client()
+    // These are 10 MiB of commands, in 19 MiB of segments of 64 KiB.
+    for (let at = 0; at < 300; at++) await client.submit(new Fill(33 * 1024))
+    await until(() => servers().every(({ status }) => status.firstIndex > 1 && status.bytesOnDisk < 8 * 1024 * 1024))
   })
 
   it('that are damaged are fetched from the other members, if the log does not make up for them', async () => {

@@ -5,7 +5,7 @@ import { buggify, cover } from '@copycat/utils/instruments'
 import type { ReplicatedState } from '../state/replicated-state.ts'
 import type { Driver } from './driver.ts'
 
-/** The log must grow by this many bytes before a snapshot is worth taking, however small the state is. */
+/** The log's files must grow by this many bytes before a snapshot is worth taking, however small the state is. */
 export const logBytesMin: number = 16 * 1024 * 1024
 
 /** Replaces {@link logBytesMin} in simulations, whose runs are too short to write that much. */
@@ -267,7 +267,7 @@ export class Snapshotter {
       return true
     }
     const { usual } = this
-    const bytes = log.bytesFrom(covered + 1)
+    const bytes = log.spaceFrom(covered + 1)
     if (this.isSpaceTight && bytes > tightLogBytes && (isRested || bytes > (newest?.size ?? 0))) return true
     const replayMillisMax = Math.max(replayMillisMin, (newest?.size ?? 0) / bytesPerReplayMilli)
     const { latest, most } = this.memory
@@ -300,7 +300,7 @@ export class Snapshotter {
   private get neededFrom(): LogIndex {
     const { neededFrom } = this.core
     if (neededFrom === Infinity) return neededFrom
-    const isTooMuch = this.isSpaceShort || this.source.log.bytesFrom(neededFrom) > this.patience * this.usual
+    const isTooMuch = this.isSpaceShort || this.source.log.spaceFrom(neededFrom) > this.patience * this.usual
     if (isTooMuch) cover('snapshotter.gives-up-on-a-follower')
     return isTooMuch ? Infinity : neededFrom
   }
@@ -363,7 +363,7 @@ export class Snapshotter {
     // A single voter always prefers to keep a spare, because no other voter could replace a damaged snapshot.
     const isAlone = this.core.configuration.servers.filter(({ role }) => role === 'voter').length === 1
     const isSpare =
-      older !== undefined && !this.wantsSpace && (isAlone || log.bytesFrom(older.index + 1) <= spareLogs * this.logBytesMin)
+      older !== undefined && !this.wantsSpace && (isAlone || log.spaceFrom(older.index + 1) <= spareLogs * this.logBytesMin)
     const { neededFrom } = this
     if (!this.isNewestApplied) return
     if (neededFrom === Infinity) await snapshots.retain(isSpare ? 2 : 1)

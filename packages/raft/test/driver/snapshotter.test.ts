@@ -30,7 +30,7 @@ class Bench {
   readonly stored: StoredSnapshot[] = []
   readonly log = {
     start: { index: 0, term: 0 },
-    bytesFrom: (index: number) => Math.max(0, this.state.lastApplied - Math.max(index, this.log.start.index + 1) + 1) * mebibyte,
+    spaceFrom: (index: number) => Math.max(0, this.state.lastApplied - Math.max(index, this.log.start.index + 1) + 1) * mebibyte,
     compact: (through: number) => {
       this.log.start = { index: Math.max(through, this.log.start.index), term: 1 }
     },

@@ -52,6 +52,11 @@ export interface Log {
    */
   bytesFrom(index: LogIndex): number
   /**
+   * Disk space that the entries from `index` on keep in use: {@link bytesFrom}, and the empty ends of their segments, except of
+   * the last one. An end stays empty when the next block does not fit. With large blocks, that can be half of the files.
+   */
+  spaceFrom(index: LogIndex): number
+  /**
    * Appends a block. The log keeps its body, which must not change afterwards. When a write fails, every later {@link sync}
    * reports the error.
    * @throws {InvariantError} unless `block.firstIndex` is `lastIndex + 1` and its term not below `lastTerm`.

@@ -104,6 +104,15 @@ export class SegmentFiles {
     return bytes
   }
 
+  /** Bytes that stay empty at the ends of the segments from the one with `index` on. The last one can still be filled. */
+  emptyBytesFrom(index: LogIndex): number {
+    const { segments } = this
+    let bytes = 0
+    for (let at = segments.length - 1; at > 0 && segments[at]!.firstIndex > index; at--)
+      bytes += segments[at - 1]!.capacity - segments[at - 1]!.end
+    return bytes
+  }
+
   /** Starts to preallocate the file of the next segment, unless that has been done. */
   prepareSpare(): void {
     this.spares.prepare()

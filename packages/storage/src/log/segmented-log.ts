@@ -152,6 +152,11 @@ export class SegmentedLog implements Log {
     return this.contents.isResetAhead || index > this.writer.writtenIndex ? 0 : this.files.bytesFrom(index)
   }
 
+  spaceFrom(index: LogIndex): number {
+    const bytes = this.bytesFrom(index)
+    return bytes === 0 ? 0 : bytes + this.files.emptyBytesFrom(index)
+  }
+
   term(index: LogIndex): Term {
     return this.contents.termAt(index)
   }

@@ -1,6 +1,7 @@
 import { type File, MemoryFileSystem, Storage } from '@copycat/storage'
 import { silentLogger, SystemContext } from '@copycat/utils'
 import { expect, it } from 'vitest'
+import { segmentHeaderBytes } from '../../src/log/segment-format.ts'
 import { RecordedMember } from '../recorded-member.ts'
 
 async function bytesOf(disk: MemoryFileSystem, folder: string): Promise<number> {
@@ -36,7 +37,7 @@ it('C11: a busy log takes no new space, because it uses the files of removed seg
   await member.close()
 })
 
-it('counts the bytes behind an entry', async () => {
+it('counts the bytes behind an entry, and the space that they keep in use', async () => {
   const storage = new Storage({ directory: 'data', fileSystem: new MemoryFileSystem(), maxSegmentSize: 4_096 })
   const context = new SystemContext()
   const member = await storage.open({ memberId: 1, context, logger: silentLogger })
@@ -53,10 +54,15 @@ it('counts the bytes behind an entry', async () => {
   }
   await append(10)
   expect([1, 4, 10, 11].map((index) => log.bytesFrom(index))).toEqual([10_000, 7_000, 1_000, 0])
+  // A segment takes three of these blocks, and the rest of it stays empty.
+  const empty = 4_096 - segmentHeaderBytes - 3_000
+  expect([1, 3, 4, 9, 10, 11].map((index) => log.spaceFrom(index) - log.bytesFrom(index))).toEqual(
+    [3, 3, 2, 1, 0, 0].map((segments) => segments * empty),
+  )
   log.append({ kind: 'noop', firstIndex: 11, count: 1, term: 1, time: 1, body, bodyCrc: context.checksum(body) })
   expect(log.bytesFrom(11)).toBe(0)
   log.reset({ index: 50, term: 2 })
-  expect(log.bytesFrom(51)).toBe(0)
+  expect([log.bytesFrom(51), log.spaceFrom(1)]).toEqual([0, 0])
   await new Promise((resolve) => log.sync(resolve))
   expect(log.bytesFrom(51)).toBe(0)
   await member.close()
