@@ -133,7 +133,7 @@ describe('PacedRequests', () => {
     const bench = new Bench()
     bench.send(2, 8e6)
     while (bench.answers.length === 0) bench.apply(0)
-    expect(bench.now).toBeGreaterThan(100)
+    expect(bench.now).toBeGreaterThan(600)
   })
 
   it('says that a refused frame was not applied only if none of its commands was logged', () => {
