@@ -1,7 +1,7 @@
-import { describe, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { crashPoints } from './crash-script.ts'
 import { randomOf } from './random-of.ts'
-import { checkReopened } from './recorded-member.ts'
+import { checkReopened, type OpenMember, openMember } from './recorded-member.ts'
 
 const points = await crashPoints()
 
@@ -21,4 +21,26 @@ describe('a power cut before each write, sync, rename and removal', () => {
       }
     },
   )
+})
+
+describe('the end of the process before each write, sync, rename and removal', () => {
+  const found = ({ member, log }: OpenMember): unknown => ({
+    identity: member.identity,
+    hardState: member.hardState,
+    snapshots: member.snapshots.stored.map(({ index }) => index),
+    log: [log.start.index, log.lastIndex],
+  })
+
+  // The next process sees what the last one has not synced, and relies on it: it cuts the log behind a snapshot, for example.
+  it.each([...points])('D6: what the next process has found survives a power cut: %s', async (_operation, all) => {
+    for (const [at, point] of all.entries()) {
+      const disk = point.disk.copy()
+      const first = await openMember(disk)
+      const left = disk.copy()
+      left.powerCut()
+      const second = await openMember(left)
+      expect(found(second), `crash point ${at}`).toEqual(found(first))
+      for (const { member } of [first, second]) await member.close()
+    }
+  })
 })

@@ -6,6 +6,8 @@ import { type Expectation, RecordedMember } from './recorded-member.ts'
 export interface CrashPoint {
   readonly disk: MemoryFileSystem
   readonly expectation: Expectation
+  /** What the process was about to do with the disk; undefined at the end of an operation. */
+  readonly next: string | undefined
 }
 
 type Script = readonly (readonly [operation: string, run: (member: RecordedMember) => Promise<void>])[]
@@ -101,9 +103,9 @@ export async function crashPoints(): Promise<ReadonlyMap<string, readonly CrashP
   const disk = new MemoryFileSystem()
   const member = new RecordedMember(disk)
   let current: CrashPoint[] = []
-  const add = (): void => void current.push({ disk: disk.copy(), expectation: member.expectation })
+  const add = (next?: string): void => void current.push({ disk: disk.copy(), expectation: member.expectation, next })
   disk.faults.before = (change) => {
-    if (change !== 'read') add()
+    if (change !== 'read') add(change)
   }
   for (const [operation, run] of script) {
     current = []

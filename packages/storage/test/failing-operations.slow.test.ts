@@ -4,16 +4,13 @@ import { expect, it } from 'vitest'
 import { script } from './crash-script.ts'
 import { checkReopened, RecordedMember } from './recorded-member.ts'
 
-/** Every so many operations of the file system, one run fails there. Runs begin at the first operation. */
-const stride = 3
-
 /** Milliseconds for which a disk is full. */
 const fullMillis = 20
 
-/** Runs `trial` for the operations 1, 4, 7 and so on, until it returns false because there is no such operation. */
+/** Runs `trial` for each operation, 40 at a time, until it returns false because there is no such operation. */
 async function atEachOperation(trial: (step: number) => Promise<boolean>): Promise<number> {
-  for (let step = 1; ; step += 40 * stride) {
-    const steps = Array.from({ length: 40 }, (_, at) => step + at * stride)
+  for (let step = 1; ; step += 40) {
+    const steps = Array.from({ length: 40 }, (_, at) => step + at)
     const happened = await Promise.all(steps.map(trial))
     if (happened.includes(false)) return steps[happened.indexOf(false)]!
   }

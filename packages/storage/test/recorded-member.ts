@@ -108,8 +108,8 @@ export class RecordedMember {
 
   async vote(term: Term): Promise<void> {
     this.hardState = { currentTerm: term, votedFor: 'a1' }
-    await new Promise((resolve) => {
-      this.member.storeHardState(this.hardState, resolve)
+    await new Promise<void>((resolve, reject) => {
+      this.member.storeHardState(this.hardState, (error) => (error === undefined ? resolve() : reject(error)))
     })
   }
 

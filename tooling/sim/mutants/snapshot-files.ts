@@ -27,6 +27,36 @@ export const snapshotFiles: readonly Mutant[] = [
     ],
   },
   {
+    name: 'D6-found',
+    row: 'D6',
+    bug: 'A server cuts its log behind a snapshot whose name the last process has not synced.',
+    // The simulator found this with one rare seed. The test tries every moment at which the process can end.
+    caughtBy: [],
+    test: { file: 'storage/test/crash-points.test.ts', title: 'D6: what the next process has found' },
+    edits: [
+      {
+        file: 'storage/src/snapshot/snapshot-folder.ts',
+        replace: 'await directory.fileSystem.syncDirectory(directory.path)',
+        by: '',
+      },
+    ],
+  },
+  {
+    name: 'D6-replaced',
+    row: 'D6',
+    bug: 'Recovery removes a segment although the name of the one that replaces it is not synced.',
+    // It takes the end of a process inside a truncation, and a power cut inside the next start.
+    caughtBy: [],
+    test: { file: 'storage/test/crash-points.slow.test.ts', title: 'D6: leaves a legal state' },
+    edits: [
+      {
+        file: 'storage/src/log/log-recovery.ts',
+        replace: 'if (leftovers.length > 0) await fileSystem.syncDirectory(directory.path)',
+        by: '',
+      },
+    ],
+  },
+  {
     name: 'S2-swallowed',
     row: 'S2',
     bug: 'A server whose snapshot is damaged goes on with an empty state.',

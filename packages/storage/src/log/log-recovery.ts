@@ -110,6 +110,8 @@ async function recover(
     }
   }
   visitor.end()
+  // The last process may have ended before the name of a new segment was durable. Until it is, the one it replaces must stay.
+  if (leftovers.length > 0) await fileSystem.syncDirectory(directory.path)
   for (const leftover of leftovers) await fileSystem.unlink(leftover)
   if (torn !== undefined) await cutTail(opened.at(-1)!.file, torn)
   await makeDurable(directory, opened.at(-1), progress)

@@ -73,6 +73,9 @@ async function isUnderWay(fileSystem: FileSystem, directory: string): Promise<bo
 export async function finishSettingAside(options: MetaFileOptions): Promise<void> {
   const { fileSystem, directory } = options
   if (!(await isUnderWay(fileSystem, directory))) return
+  // The names tell how far the work has come, and the last process may have ended before they were durable.
+  await fileSystem.makeDirectory(setAsideFolder(directory))
+  await syncMove(fileSystem, directory, setAsideFolder(directory))
   if ((await fileSystem.list(directory)).includes('identity')) {
     cover('setting-aside.moves')
     for (const [folder, parse] of folders) await moveFolder(fileSystem, directory, folder, parse)

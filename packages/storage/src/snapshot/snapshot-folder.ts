@@ -41,6 +41,8 @@ export class SnapshotFolder implements SnapshotStore {
    */
   static async open(directory: SnapshotDirectory): Promise<SnapshotFolder> {
     await directory.fileSystem.makeDirectory(directory.path)
+    // The last process may have ended before the name of its snapshot was durable. This one will cut the log behind it.
+    await directory.fileSystem.syncDirectory(directory.path)
     const { whole, damaged } = await findSnapshots(directory)
     return new SnapshotFolder(directory, whole, damaged)
   }
