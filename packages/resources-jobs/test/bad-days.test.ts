@@ -46,6 +46,17 @@ describe('attemptTimeout', () => {
     await runs[0]?.succeed()
     expect([runs.length, await queue.get(id)]).toMatchObject([1, { state: 'completed', attempts: 1 }])
   })
+
+  it('warns if it elapses while the worker fetches a large job, because that can repeat without end', async () => {
+    const { shop, queue, hand, warnings } = await openShop()
+    const { runs } = await hand()
+    const adding = queue.add('large'.repeat(10_000), { attemptTimeout: 5 })
+    shop.cluster.advance(5)
+    const { id } = await adding
+    await settled()
+    expect(warnings).toEqual([expect.stringMatching(`^job ${id} of '/jobs' goes back to the queue: its attemptTimeout`)])
+    expect(runs.map(({ job }) => job.attempt)).toEqual([1])
+  })
 })
 
 it('a job does not start if the transaction that frees its place cancels it', async () => {

@@ -173,6 +173,9 @@ export class Worker<T, R> implements JobWorker {
   private giveBack(attempt: Attempt): void {
     this.waiting.delete(attempt)
     attempt.isOver = true
+    // This uses no attempt. So with a timeout that is shorter than a round trip, a large job neither runs nor fails.
+    if (CopycatError.is(attempt.interruption, 'COPYCAT_TIMEOUT'))
+      this.host.log.warn(`${attempt.description} goes back to the queue: its attemptTimeout has elapsed before its handler began`)
     void this.report(attempt, attempt.reportOf('returned'))
   }
 
