@@ -89,10 +89,14 @@ export class Snapshotter {
   /** A snapshot is being written, or old files are being removed. */
   private isBusy = false
   private isStopped = false
-  /** The chunks of the snapshot that is being written. Undefined: there is none, or it was abandoned. */
+  /**
+   * The chunks that are left to write. Nothing else may refer to them: even a finished generator keeps its arguments, and so the
+   * captured state, in memory.
+   */
   private capture: Iterator<Uint8Array> | undefined
-  private hasChunksLeft = false
-  /** Whether {@link freeMemory} must leave snapshots alone until one is stored. */
+  /** Whether the latest snapshot was abandoned. Its file may lack chunks, so it must never be published. */
+  private isAbandoned = false
+  /** Whether a snapshot is owed. Until it is stored, one is due, and {@link freeMemory} leaves it alone. */
   private mustFinish = false
   /** The total milliseconds spent applying entries when the last snapshot began. Time beyond it estimates a restart's replay. */
   private coveredMillis = 0
@@ -141,7 +145,7 @@ export class Snapshotter {
 
   /** Whether a snapshot has chunks left to write. Until the last one, it keeps the captured state in memory. */
   get isWriting(): boolean {
-    return this.capture !== undefined && this.hasChunksLeft
+    return this.capture !== undefined
   }
 
   /** Entries were applied: takes a snapshot if the log has grown enough since the last one. */
@@ -178,7 +182,7 @@ export class Snapshotter {
 
   /** Abandons the snapshot that is being written. It would keep the old state in memory while the leader's is installed. */
   stateDropped(): void {
-    if (this.capture !== undefined) cover('snapshotter.abandoned')
+    if (this.isWriting) cover('snapshotter.abandoned')
     this.abandon()
   }
 
@@ -263,6 +267,11 @@ export class Snapshotter {
   }
 
   private abandon(): void {
+    this.isAbandoned = true
+    this.releaseCapture()
+  }
+
+  private releaseCapture(): void {
     this.capture?.return?.()
     this.capture = undefined
   }
@@ -320,7 +329,7 @@ export class Snapshotter {
     const slowsRestart =
       state.turn.totalMillis - this.coveredMillis > maxReplayMillis || most - latest > Math.max(latest, minShrunkBytes)
     // Snapshot early only if a restart would be slow, and not during the replay at startup, which it would delay.
-    if (bytes <= usual && (!slowsRestart || state.lastApplied < state.replayedThrough)) return false
+    if (bytes <= usual && !this.mustFinish && (!slowsRestart || state.lastApplied < state.replayedThrough)) return false
     // Postpone the snapshot while a follower catches up, because it still needs the current snapshot and the log after it.
     return this.core.neededFrom === Infinity || bytes > this.catchUpFactor * usual
   }
@@ -356,21 +365,20 @@ export class Snapshotter {
   private async write(position: LogPosition, isUrgent: boolean): Promise<StoredSnapshot | undefined> {
     const { state, snapshots } = this.source
     // The chunks are a point-in-time view: entries that are applied from now on do not affect them.
-    const chunks = (this.capture = state.snapshot())
-    this.hasChunksLeft = true
-    // The chunks of an abandoned snapshot end early, so its file must never be published.
-    const isOver = (): boolean => this.isStopped || this.capture !== chunks
+    this.capture = state.snapshot()
+    this.isAbandoned = false
+    const isOver = (): boolean => this.isStopped || this.isAbandoned
     let writer: SnapshotWriter | undefined
     try {
       writer = await snapshots.create(position)
       if (isOver()) return undefined
-      for (let millis = maxSliceMillis; !this.writeSlice(writer, chunks, millis);) {
+      for (let millis = maxSliceMillis; !this.writeSlice(writer, millis);) {
         const { totalMillis } = state.turn
         await this.pause()
         if (isOver()) return undefined
         millis = Math.max(maxSliceMillis, Math.min(state.turn.totalMillis - totalMillis, maxBusySliceMillis))
       }
-      this.hasChunksLeft = false
+      this.releaseCapture()
       // Wait for the hash comparison, except when space is low or a follower needs the snapshot: the comparison needs a log
       // entry, which might then never commit.
       while (!isUrgent && !this.isSpaceShort && this.source.isConfirmed?.(position.index) === false) {
@@ -381,8 +389,7 @@ export class Snapshotter {
       writer = undefined
       return await written.publish()
     } finally {
-      chunks.return?.()
-      this.capture = undefined
+      this.releaseCapture()
       await writer?.discard()
     }
   }
@@ -391,11 +398,11 @@ export class Snapshotter {
    * Writes snapshot chunks for up to `millis` milliseconds.
    * @returns whether the last chunk is written.
    */
-  private writeSlice(writer: SnapshotWriter, chunks: Iterator<Uint8Array>, millis: number): boolean {
+  private writeSlice(writer: SnapshotWriter, millis: number): boolean {
     const slice = new TimeSlice(this.context, buggify('snapshotter.short-slice') ? 0 : millis)
     slice.begin()
     do {
-      const step = chunks.next()
+      const step = this.capture!.next()
       if (step.done === true) return true
       writer.append(step.value)
       slice.measure()

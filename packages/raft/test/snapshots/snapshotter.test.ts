@@ -1,3 +1,6 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
 import { defaultLimits } from '@copycat/replicated-state/entries'
 import type { TimeSlice } from '@copycat/utils/flow'
 import type { SnapshotStore, StoredSnapshot } from '@copycat/storage'
@@ -7,6 +10,9 @@ import { Snapshotter, type SnapshotSource } from '../../src/snapshots/snapshotte
 import { fake } from '../fake.ts'
 
 const mebibyte = 1024 * 1024
+
+setFlagsFromString('--expose-gc')
+const collectGarbage = runInNewContext('gc') as () => void
 
 /** A snapshotter whose state has the size that the test sets, on a log with 1 MiB for each entry. */
 class Bench {
@@ -20,10 +26,15 @@ class Bench {
   disk: Promise<void> = Promise.resolve()
   verify = (): Promise<void> => Promise.resolve()
   readonly timers: (() => void)[] = []
+  readonly captures: WeakRef<object>[] = []
   readonly state = {
     replayedThrough: 0,
     lastApplied: 0,
-    snapshot: () => this.makeChunks(),
+    snapshot: () => {
+      const chunks = this.makeChunks()
+      this.captures.push(new WeakRef(chunks))
+      return chunks
+    },
     limits: defaultLimits,
     turn: fake<TimeSlice>({ totalMillis: 0 }),
   }
@@ -132,7 +143,24 @@ describe('Snapshotter', () => {
     const bench = new Bench()
     bench.disk = new Promise(() => {})
     await bench.apply(20)
+    await nextTurn()
+    collectGarbage()
     expect([bench.written, bench.stored, bench.snapshotter.isWriting]).toEqual([1, [], false])
+    expect(bench.captures.map((capture) => capture.deref())).toEqual([undefined])
+  })
+
+  it('takes an abandoned snapshot again, also if the log is short', async () => {
+    const bench = new Bench()
+    bench.chunks = 6
+    bench.state.turn.totalMillis = 60_000
+    await bench.apply(1)
+    expect(bench.snapshotter.freeMemory()).toBe(true)
+    for (let pause = 0; pause < 2; pause++) {
+      bench.timers.shift()?.()
+      await bench.settle()
+      await bench.apply(1)
+    }
+    expect(bench.stored).toMatchObject([{ index: 2 }])
   })
 
   it('takes a snapshot of a short log that would make a restart slow', async () => {
