@@ -41,7 +41,9 @@ export class ChunkedSet<T> implements Iterable<T> {
 
   /** Like `[...this]`, but without a generator step for each item. */
   toArray(): T[] {
-    return ([] as T[]).concat(...Array.from(this.chunks.values(), (items) => [...items]))
+    const all: T[] = []
+    for (const items of this.chunks.values()) for (const item of items) all.push(item)
+    return all
   }
 
   *[Symbol.iterator](): Iterator<T> {
