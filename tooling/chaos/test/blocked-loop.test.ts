@@ -76,5 +76,4 @@ it('a helper thread renews the session of a blocked client for half the session 
   expect(ages[0]).toBeLessThan(firstStall)
   expect(told[1]!.milliseconds - ages[1]!).toBeLessThan(0.55 * sessionTimeout)
   expect([hasEnded, code], program.stderr()).toEqual([true, 0])
-  console.log('DBG', JSON.stringify({ told, ages }), (await cluster.report(1))?.term)
 })

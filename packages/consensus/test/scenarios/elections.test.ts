@@ -318,7 +318,7 @@ describe('elections: alone, and leaving office', () => {
     expect(fixture.core.votedFor).toBe('s2')
   })
 
-  it('a closed connection to the leader starts the pre-vote within 50 ms', () => {
+  it('three servers have a new leader 60 ms after the connections to the old one have closed', () => {
     const cluster = new Cluster({ voters: three, random: randomOf(15) })
     cluster.elect(1)
     cluster.run(1_000)
