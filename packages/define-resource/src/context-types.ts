@@ -11,7 +11,7 @@ export interface TableRange {
   readonly after?: string | undefined
 }
 
-/** A table, as a query sees it. Keys are well-formed strings; other keys throw a `TypeError`. */
+/** A table, as a query sees it. Keys are well-formed strings. Other keys throw a `TypeError`, and so does `table[key]`. */
 export interface ReadonlyTable<V> {
   readonly size: number
   get(key: string): Frozen<V> | undefined

@@ -172,7 +172,7 @@ export class DefinedStateMachine extends StateMachine implements Snapshottable {
       const name = nameOf(commit.operation)
       const { handler } = operationOf(revision, name, true)
       const invocation = { store, position: commit, session: commit.session.id, tracksSession: false, effects: undefined }
-      const result = store.copy(revision.context.call(handler, input, invocation, name))
+      const result = revision.context.call(handler, input, invocation, name)
       store.undo()
       return result
     })
@@ -220,7 +220,7 @@ export class DefinedStateMachine extends StateMachine implements Snapshottable {
     const { handler, allowedOverQuota } = operationOf(revision, name, false)
     const [session, growthBefore] = [commit.session.id, store.growthBytes]
     const invocation = { store, position: commit, session, tracksSession: !allowedOverQuota, effects }
-    const result = store.copy(revision.context.call(handler, input, invocation, name))
+    const result = revision.context.call(handler, input, invocation, name)
     if (allowedOverQuota) this.refuseGrowthOverQuota(growthBefore)
     // Record in the replicated state that `onSessionEnd` is due for this session. The members' own session tracking can differ.
     else if (revision.onSessionEnd !== undefined && !store.data.has(keyPrefixes.session + session))

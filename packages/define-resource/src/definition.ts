@@ -114,7 +114,9 @@ type InputOf<Schemas, Name, Handler> = Name extends keyof Schemas
   : Handler extends (c: never, ...input: infer Parameters) => unknown
     ? Parameters extends []
       ? [input?: undefined]
-      : Parameters
+      : Parameters extends [never]
+        ? [input: { 'give the input of the handler a type or a schema': never }]
+        : Parameters
     : never
 
 /** A method for each handler. An operation has one input, so the options are always the second argument. */

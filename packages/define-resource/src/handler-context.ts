@@ -16,7 +16,7 @@ const maxMillis = 2 ** 50
 const frozenPattern = /^Cannot (add property|assign to read only property|delete property) /
 const frozenAdvice =
   'The state has only the fields of its definition, and stored values are frozen: replace a value, as in '
-  + 'c.state.tags = [...c.state.tags, tag], or use a table()'
+  + 'c.state.tags = [...c.state.tags, tag], or use a table() with its get and set'
 
 /**
  * A side effect of a handler that could not be rolled back: an event or a timer change. It is deferred until the handler returns.
@@ -71,18 +71,20 @@ export class HandlerContext {
 
   /**
    * Calls a handler.
-   * @param name of its command or query. The errors of timers and migrations get their names later.
-   * @returns what it has returned.
+   * @param name of its command or query. Timers and migrations have no result, and their errors get their names later.
+   * @returns a copy of what a command or query has returned.
    * @throws what it throws; {TypeError} if it is asynchronous.
    */
-  call(handler: AnyHandler, input: unknown, invocation: Invocation, name: string = 'the handler'): unknown {
+  call(handler: AnyHandler, input: unknown, invocation: Invocation, name?: string): unknown {
     this.invocation = invocation
     try {
       const result = handler(this.c, input)
-      if (typeof (result as Partial<PromiseLike<unknown>> | null | undefined)?.then !== 'function') return result
+      // Copy before the invocation ends, because the result may hold `c.state`.
+      if (typeof (result as Partial<PromiseLike<unknown>> | null | undefined)?.then !== 'function')
+        return name === undefined ? undefined : invocation.store.copy(result)
       // The rest of the async handler will throw when it uses `c`. That must not be an unhandled rejection.
       ;(result as PromiseLike<unknown>).then(undefined, () => undefined)
-      throw new TypeError(`${name} has returned a promise, but handlers must be synchronous`)
+      throw new TypeError(`${name ?? 'the handler'} has returned a promise, but handlers must be synchronous`)
     } catch (error) {
       if (!(error instanceof TypeError && frozenPattern.test(error.message))) throw error
       throw new TypeError(`${error.message}. ${frozenAdvice}`, { cause: error })
@@ -104,7 +106,7 @@ export class HandlerContext {
 
   private property(field: string, initial: unknown): PropertyDescriptor {
     if (initial === tableMark) {
-      const rows = new Rows(
+      const rows = tableOf(
         field,
         () => this.running().store,
         () => this.changing().store,
@@ -164,55 +166,46 @@ export class HandlerContext {
 }
 
 /** The `Table` object of one field. All resources of the type share it; it works on the state of the one whose handler runs. */
-class Rows implements Table<unknown> {
-  readonly #field: string
-  readonly #reading: () => StateStore
-  readonly #changing: () => StateStore
-
-  constructor(field: string, reading: () => StateStore, changing: () => StateStore) {
-    this.#field = field
-    this.#reading = reading
-    this.#changing = changing
-    Object.freeze(this)
+function tableOf(field: string, reading: () => StateStore, changing: () => StateStore): Table<unknown> {
+  const keyOf = (key: string): string => `${field}\0${checkedKey(key)}`
+  const table: Table<unknown> = {
+    get size() {
+      return rowCount(reading(), field)
+    },
+    get(key) {
+      const store = reading()
+      return store.read(store.data.get(keyOf(key)))
+    },
+    has: (key) => reading().data.has(keyOf(key)),
+    set(key, value) {
+      if (value === undefined) throw new TypeError(`a row of ${field} must not be undefined: delete it instead`)
+      changing().set(keyOf(key), value)
+    },
+    delete: (key) => changing().delete(keyOf(key)),
+    *entries(range: TableRange = {}) {
+      if (typeof range !== 'object') throw new TypeError('entries takes an object with prefix and after')
+      const store = reading()
+      const prefix = keyOf(range.prefix ?? '')
+      const next = range.after === undefined ? prefix : `${keyOf(range.after)}\0`
+      for (const [key, stored] of store.data.entries(next > prefix ? next : prefix)) {
+        if (!key.startsWith(prefix)) return
+        store.step()
+        yield [key.slice(field.length + 1), store.read(stored)]
+      }
+    },
   }
-
-  get size(): number {
-    return rowCount(this.#reading(), this.#field)
+  // Without these traps, `if (c.state.seats[seat])` would find every seat free, and nobody would be told.
+  const refuse = (): never => {
+    throw new TypeError(`${field} is a table, not an object: use its get, has, set, delete, size or entries`)
   }
-
-  get(key: string): unknown {
-    const store = this.#reading()
-    return store.read(store.data.get(this.#keyOf(key)))
-  }
-
-  has(key: string): boolean {
-    return this.#reading().data.has(this.#keyOf(key))
-  }
-
-  set(key: string, value: unknown): void {
-    if (value === undefined) throw new TypeError(`a row of ${this.#field} must not be undefined: delete it instead`)
-    this.#changing().set(this.#keyOf(key), value)
-  }
-
-  delete(key: string): boolean {
-    return this.#changing().delete(this.#keyOf(key))
-  }
-
-  *entries(range: TableRange = {}): Generator<[key: string, value: unknown], void, undefined> {
-    if (typeof range !== 'object') throw new TypeError('entries takes an object with prefix and after')
-    const store = this.#reading()
-    const prefix = this.#keyOf(range.prefix ?? '')
-    const next = range.after === undefined ? prefix : `${this.#keyOf(range.after)}\0`
-    for (const [key, stored] of store.data.entries(next > prefix ? next : prefix)) {
-      if (!key.startsWith(prefix)) return
-      store.step()
-      yield [key.slice(this.#field.length + 1), store.read(stored)]
-    }
-  }
-
-  #keyOf(key: string): string {
-    return `${this.#field}\0${checkedKey(key)}`
-  }
+  return new Proxy(Object.freeze(table), {
+    get: (_table, name) => (name in table ? table[name as keyof typeof table] : refuse()),
+    set: refuse,
+    deleteProperty: refuse,
+    has: refuse,
+    getOwnPropertyDescriptor: refuse,
+    ownKeys: refuse,
+  })
 }
 
 /** The number of rows in a table, without iterating over them. */

@@ -52,6 +52,18 @@ it('awkward values and keys are the same after a restart from a snapshot, and st
   expect(thrownBy(() => machine.command('run'))).toMatchObject({ message: expect.stringContaining('not extensible') as unknown })
 })
 
+it('a command and a query can return the whole state, if it has no table', () => {
+  const machine = new Machine(
+    defineResource({
+      name: 'whole',
+      state: { n: 0 },
+      commands: { add: (c) => ((c.state.n += 1), c.state) },
+      queries: { read: (c) => ({ state: c.state }) },
+    }),
+  )
+  expect([machine.command('add'), machine.query('read')]).toEqual([{ n: 1 }, { state: { n: 1 } }])
+})
+
 const recurse = (): number => recurse() + 1
 const wide = (depth: number, part: unknown = 0): unknown => (depth === 0 ? part : wide(depth - 1, [part, part]))
 
@@ -84,6 +96,13 @@ describe('a command that makes a mistake', () => {
     ['an await', async (c) => void (await Promise.resolve(), (c.state.n += 1)), /changeAndRun has returned a promise/],
     ['an unknown field', (c) => Object.assign(c.state, { m: 1 }), /not extensible/],
     ['half a character as key', (c) => c.state.rows.set('😀'.slice(1), 1), /well-formed/],
+    ['a row read as a property', (c) => Reflect.get(c.state.rows, 'old') as unknown, /rows is a table, not an object: use/],
+    ['a row written as a property', (c) => Object.assign(c.state.rows, { a: 1 }), /rows is a table/],
+    ['a row deleted as a property', (c) => Reflect.deleteProperty(c.state.rows, 'old'), /rows is a table/],
+    ['the operator in on a table', (c) => 'old' in c.state.rows, /rows is a table/],
+    ['Object.hasOwn on a table', (c) => Object.hasOwn(c.state.rows, 'old'), /rows is a table/],
+    ['Object.keys of a table', (c) => Object.keys(c.state.rows), /rows is a table/],
+    ['a table as result', (c) => c.state, /rows is a table/],
     ['a number as key', (c) => c.state.rows.set(7 as never, 1), /but is number/],
     ['a timer without a time', (c) => c.timers.ring.set('a', { after: NaN }), /finite number/],
     [

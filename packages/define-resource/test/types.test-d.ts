@@ -88,6 +88,12 @@ await plain.skip()
 // @ts-expect-error there are no queries
 expectTypeOf(plain.anything)
 
+const Untyped = defineResource({ name: 'untyped', state: {}, commands: { take: (_c, _input) => 1 } })
+const untyped = await copycat.create('/untyped', Untyped)
+// @ts-expect-error the input has no type
+await untyped.take({ seat: 'A1' })
+expectTypeOf<keyof Parameters<typeof untyped.take>[0]>().toEqualTypeOf<'give the input of the handler a type or a schema'>()
+
 defineResource({
   name: 'mistakes',
   state: { n: 0 },
