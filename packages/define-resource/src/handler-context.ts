@@ -199,7 +199,8 @@ function tableOf(field: string, reading: () => StateStore, changing: () => State
     throw new TypeError(`${field} is a table, not an object: use its get, has, set, delete, size or entries`)
   }
   return new Proxy(Object.freeze(table), {
-    get: (_table, name) => (name in table ? table[name as keyof typeof table] : refuse()),
+    // Which symbols Node.js looks up to log a value differs between its versions, and so between members.
+    get: (_table, name) => (typeof name === 'symbol' || name in table ? table[name as keyof typeof table] : refuse()),
     set: refuse,
     deleteProperty: refuse,
     has: refuse,

@@ -64,6 +64,10 @@ it('a command and a query can return the whole state, if it has no table', () =>
   expect([machine.command('add'), machine.query('read')]).toEqual([{ n: 1 }, { state: { n: 1 } }])
 })
 
+it('a table can be converted to a string, as some versions of Node.js do to log it', () => {
+  expect(machineOf((c) => ''.concat(c.state.rows as never)).command('run')).toBe('[object Object]')
+})
+
 const recurse = (): number => recurse() + 1
 const wide = (depth: number, part: unknown = 0): unknown => (depth === 0 ? part : wide(depth - 1, [part, part]))
 
