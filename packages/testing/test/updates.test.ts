@@ -133,6 +133,35 @@ describe('a state machine that was changed without a new revision', () => {
     expect(await add(1)).toEqual([4])
   })
 
+  it.each([2, 3, 5])('R19: stops no other of %i members, although they were restarted before', async (size) => {
+    const { cluster, add, update } = await open({ size })
+    for (const id of cluster.members) {
+      await add(3)
+      await update([id], first)
+    }
+    for (const id of cluster.members) {
+      await expect(update([id], release({ marksFrom: 0 }))).rejects.toMatchObject({ code: 'COPYCAT_DIVERGED' })
+      await cluster.advance(5_000)
+      const others = cluster.members.filter((other) => other !== id)
+      expect(others.flatMap((other) => cluster.replica(other).server.status.failure ?? [])).toEqual([])
+      await update([id], first)
+    }
+    expect(await add(1)).toEqual([3 * size + 1])
+  })
+
+  it('is outvoted by a member that replays the disputed entry', async () => {
+    const { cluster, add, update } = await open()
+    await add(3)
+    await update([1], release({ marksFrom: 3 }))
+    await update([2], first)
+    await cluster.kill(3)
+    await cluster.leader()
+    await add(1)
+    await cluster.restart(3)
+    await cluster.advance(6_000)
+    expect(cluster.members.filter((id) => cluster.replica(id).server.status.failure !== undefined)).toEqual([1])
+  })
+
   it('stops the member at its first command, also deep in a large state, and the others say why', async () => {
     const { cluster, add, update, problems } = await open()
     await add(500)

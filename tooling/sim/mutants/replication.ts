@@ -390,6 +390,14 @@ export const replication: readonly Mutant[] = [
     ],
   },
   {
+    name: 'R19-replay',
+    row: 'R19',
+    bug: 'A member counts as restarted last at all entries that it once replayed. So changed code on another one stops it.',
+    caughtBy: [],
+    test: { file: 'testing/test/updates.test.ts', title: 'R19:' },
+    edits: [{ file: 'raft/src/integrity/divergence.ts', replace: 'returnedAt === notCaughtUp', by: 'false' }],
+  },
+  {
     name: 'R19',
     row: 'R19',
     bug: 'Members whose states differ go on.',

@@ -1,6 +1,6 @@
 import type { StatePart } from '@copycat/state-machine'
 import type { LogIndex } from '@copycat/utils'
-import type { StateHash } from '../wire/state-hash.ts'
+import { notCaughtUp, type StateHash } from '../wire/state-hash.ts'
 
 /** The most state parts (such as resources), and the most operations per part, that a `DivergenceError` lists. */
 const maxNamed = 3
@@ -28,6 +28,9 @@ export function differenceOf(own: StateHash, voters: readonly (StateHash | undef
   const others = heard.filter((voter) => !areEqual(voter, own))
   if (others.length === 0 || hasMajority(own, voters)) return undefined
   if (others.some((other) => hasMajority(other, voters))) return 'a majority of the members has another one'
+  // The hash of a replayed entry does not tell who was restarted last, and the others do not send theirs again. So only a
+  // majority decides here. Each replay is followed by an initial hash check, for which all members send a new hash.
+  if ([own, ...heard].some(({ returnedAt }) => returnedAt === notCaughtUp)) return undefined
   const areAllHeard = heard.length === voters.length
   if (!areAllHeard && !isOverdue) return undefined
   // Without a majority, suspect the member that was restarted last: it may have been deployed with different code.

@@ -1,9 +1,7 @@
 import type { OwnHash } from '@copycat/replicated-state/internal'
 import type { LogIndex } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
-
-/** The value of `returnedAt` until the member has caught up. */
-const notYet = Number.MAX_SAFE_INTEGER
+import { notCaughtUp } from '../wire/state-hash.ts'
 
 /** What an {@link InitialHashCheck} needs of its server. */
 export interface InitialHashCheckPorts {
@@ -31,7 +29,7 @@ export class InitialHashCheck {
 
   /** @param hasReturned false for the first start of an initial member, which needs no check. */
   constructor(hasReturned: boolean, ports: InitialHashCheckPorts) {
-    this.returnedAt = hasReturned ? notYet : 0
+    this.returnedAt = hasReturned ? notCaughtUp : 0
     this.isCleared = !hasReturned
     this.ports = ports
   }
@@ -40,7 +38,7 @@ export class InitialHashCheck {
    * Called when all committed entries are applied. @param isAlone whether this is the only voter, with nobody to compare with.
    */
   caughtUp(index: LogIndex, isAlone: boolean): void {
-    if (this.returnedAt !== notYet) return
+    if (this.returnedAt !== notCaughtUp) return
     this.returnedAt = isAlone ? 0 : index
     this.isCleared = isAlone
     this.askAgain()
@@ -49,7 +47,7 @@ export class InitialHashCheck {
   /** Called every second and for each new leader or connection, because requests and hashes may have been lost. */
   askAgain(): void {
     this.comparingAt = 0
-    if (!this.isCleared && this.returnedAt !== notYet) this.ports.ask('initialHashCheck')
+    if (!this.isCleared && this.returnedAt !== notCaughtUp) this.ports.ask('initialHashCheck')
   }
 
   /** Called when this member has sent the others its state hash at `index`. */

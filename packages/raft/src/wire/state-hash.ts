@@ -1,12 +1,15 @@
 import type { LogIndex } from '@copycat/utils'
 import { countField, decodeMessage, encodeField, listField, recordField } from '@copycat/protocol/internal'
 
+/** The value of `returnedAt` while a member that has restarted or joined replays the log. */
+export const notCaughtUp: LogIndex = Number.MAX_SAFE_INTEGER
+
 /** A member's hash of the state that all entries up to `index` have led to. */
 export interface StateHash {
   readonly index: LogIndex
   /** The hash of the state: an unsigned 32-bit integer, like the hashes in `parts`. */
   readonly hash: number
-  /** During the member's initial hash check: the index at which it had caught up. Otherwise 0. */
+  /** During the member's initial hash check: the index at which it had caught up, or {@link notCaughtUp}. Otherwise 0. */
   readonly returnedAt: LogIndex
   /** Hashes of the full content of some state parts (such as resources), by part id. */
   readonly parts: ReadonlyMap<number, number>

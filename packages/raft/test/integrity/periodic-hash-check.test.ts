@@ -3,10 +3,11 @@ import { differenceOf } from '../../src/integrity/divergence.ts'
 import { InitialHashCheck } from '../../src/integrity/initial-hash-check.ts'
 import { PeriodicHashCheck } from '../../src/integrity/periodic-hash-check.ts'
 import type { DivergenceError } from '../../src/base/errors.ts'
-import { decodeStateHash, encodeStateHash, type StateHash } from '../../src/wire/state-hash.ts'
+import { decodeStateHash, encodeStateHash, notCaughtUp, type StateHash } from '../../src/wire/state-hash.ts'
 import { fake } from '../fake.ts'
 
 const stateOf = (hash: number, returnedAt = 0): StateHash => ({ index: 9, hash, returnedAt, parts: new Map() })
+const replayed = (hash: number): StateHash => stateOf(hash, notCaughtUp)
 
 describe('differenceOf', () => {
   it.each([
@@ -29,6 +30,9 @@ describe('differenceOf', () => {
     ['nobody while a voter may still answer', [stateOf(1), stateOf(2, 5), undefined], false, []],
     ['the one that came back when a voter stays silent', [stateOf(1), stateOf(2, 5), undefined], true, [1]],
     ['the minority, although another one came back', [stateOf(1), stateOf(2, 5), stateOf(2)], false, [0]],
+    ['nobody for a tie at a replayed entry', [replayed(1), replayed(2), undefined], true, []],
+    ['nobody for agreeing with a replay', [stateOf(1), replayed(1), replayed(2), undefined, undefined], true, []],
+    ['the minority at a replayed entry', [stateOf(1), replayed(1), replayed(2)], false, [2]],
     ['all if the others differ too', [stateOf(1), stateOf(2, 5), stateOf(3)], false, [0, 1, 2]],
   ])('stops %s', (_, voters, isOverdue, stopped) => {
     expect(voters.flatMap((own, at) => (own && differenceOf(own, voters, isOverdue) !== undefined ? [at] : []))).toEqual(stopped)
