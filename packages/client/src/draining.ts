@@ -4,6 +4,7 @@ import {
   checkOptions,
   type Context,
   ContextFreeAbortController,
+  type Logger,
   type OptionRules,
 } from '@copycat/utils'
 import type { ClientDrainOptions } from './options.ts'
@@ -36,6 +37,7 @@ const stopNotice = 2_000
 /** What {@link Draining} needs to know of its client. */
 export interface DrainingPorts {
   readonly context: Context
+  readonly logger: Logger
   readonly isOpen: () => boolean
   /** Whether no call is in flight. */
   readonly isIdle: () => boolean
@@ -111,7 +113,7 @@ export class Draining {
     checkOptions(options, drainOptionRules)
     const { timeout = 10_000 } = options
     checkDuration('timeout', timeout, { allowZero: true })
-    const { context, isOpen, isIdle, millisSinceLastAck } = this.ports
+    const { context, logger, isOpen, isIdle, millisSinceLastAck } = this.ports
     const end = context.monotonic() + timeout
     let [unanswered, lastAckAge] = [0, 0]
     this.begin()
@@ -124,6 +126,8 @@ export class Draining {
         const present = millisSinceLastAck()
         unanswered = isIdle() || present < lastAckAge ? 0 : unanswered + 1
         lastAckAge = present
+        // A timeout of 0 asks not to wait.
+        if (hasWork && now >= end && timeout > 0 && isOpen()) logger.warn(timeoutWarning(timeout))
         const isDone = !hasWork && isIdle()
         if (isDone || !isOpen() || now >= end || unanswered > maxUnanswered) resolve()
         else context.timer(now + drainInterval, check)
@@ -131,4 +135,11 @@ export class Draining {
       check()
     })
   }
+}
+
+function timeoutWarning(timeout: number): string {
+  return (
+    `the drain has timed out after ${Math.round(timeout)} ms with work in progress, so a job may run again. `
+    + 'Let handlers stop when their signal fires, or give the drain more time'
+  )
 }

@@ -1,4 +1,4 @@
-import { CopycatError, type CopycatErrorOptions, type InstanceTest, shareClass } from '@copycat/utils'
+import { ClosedError, CopycatError, type CopycatErrorOptions, type InstanceTest, type Outcome, shareClass } from '@copycat/utils'
 
 /**
  * The session was not renewed in time. By this client's clock the cluster may have ended it, and may have given what it held to
@@ -10,4 +10,10 @@ export class SessionSuspendedError extends CopycatError {
   constructor(message: string, options: CopycatErrorOptions = {}) {
     super('COPYCAT_SESSION_SUSPENDED', message, { outcome: 'not-applied', ...options })
   }
+}
+
+/** The error of a call on a closed client. @param failure what has closed it, unless the application has. */
+export function closedError(failure: Error | undefined, outcome: Outcome): ClosedError {
+  if (failure === undefined) return new ClosedError('the client was closed', { outcome })
+  return new ClosedError(`the client was closed by a failure: ${failure.message}`, { outcome, cause: failure })
 }

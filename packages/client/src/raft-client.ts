@@ -7,7 +7,6 @@ import {
   assert,
   bindAsyncContext,
   type Channel,
-  ClosedError,
   type CopycatError,
   type InstanceTest,
   Lifecycle,
@@ -25,6 +24,7 @@ import type { RaftSession, SessionState } from './raft-session.ts'
 import { ClusterConnection } from './connection/cluster-connection.ts'
 import { CommandSender } from './operations/command-sender.ts'
 import { Draining } from './draining.ts'
+import { closedError } from './errors.ts'
 import { EventReceiver } from './event-receiver.ts'
 import {
   type ClientDrainOptions,
@@ -66,6 +66,8 @@ export class RaftClient {
   private opening: Opening | undefined
   /** Whether the session has expired and the recovery strategy chose `close`, so that no new session is registered. */
   private hasGivenUp = false
+  /** The permanent error that has closed the client. */
+  private failure: Error | undefined
   private readonly draining: Draining
   /** Set while the client closes. */
   private unregistration: Unregistration | undefined
@@ -96,6 +98,7 @@ export class RaftClient {
     this.recoveries = new Listeners(listenerLogger(logger, context))
     this.draining = new Draining({
       context,
+      logger,
       isOpen: () => this.lifecycle.isOpen,
       isIdle: () => this.commands.isIdle && this.queries.isIdle,
       millisSinceLastAck: () => this.millisSinceLastAck,
@@ -355,7 +358,7 @@ export class RaftClient {
 
   private refusal(whileDraining = false): CopycatError | undefined {
     if (this.lifecycle.state !== 'open' || (this.draining.isRefusing && !whileDraining))
-      return new ClosedError('the client is closed', { outcome: 'not-applied' })
+      return closedError(this.failure, 'not-applied')
     if (this.hasGivenUp && this.current !== undefined)
       return new SessionExpiredError(`session ${this.current.id} has ended`, { outcome: 'not-applied' })
     return undefined
@@ -473,9 +476,8 @@ export class RaftClient {
     this.sessionManager.stop()
     this.receiver.end()
     this.pause()
-    const message = failure === undefined ? 'the client was closed' : `the client was closed by a failure: ${failure.message}`
-    for (const sender of [this.commands, this.queries])
-      sender.failAll((outcome) => new ClosedError(message, { outcome, cause: failure }))
+    this.failure = failure
+    for (const sender of [this.commands, this.queries]) sender.failAll((outcome) => closedError(failure, outcome))
     this.limits.deadlines.stop()
     const isRegistered = current !== undefined && !current.hasEnded
     // Signal handlers and listeners before unregistering, which lets the cluster give the session's locks to other clients.

@@ -276,6 +276,34 @@ describe('RaftClient.drain', () => {
     expect([closed.closing.aborted, lost.closing.aborted]).toEqual([true, false])
   })
 
+  it('tells later calls which failure has closed the client', async () => {
+    const cluster = new ScriptedCluster()
+    const client = await cluster.client()
+    const failure = new Error('on purpose')
+    void client.close(failure)
+    await cluster.context.advance(1_100)
+    await expect(client.submitCommand((out) => out.writeUint8(1), String)).rejects.toMatchObject({
+      message: 'the client was closed by a failure: on purpose',
+      outcome: 'not-applied',
+      cause: failure,
+    })
+  })
+
+  it.each([
+    [100, []],
+    [250, [expect.stringContaining('the drain has timed out after 200 ms')]],
+  ])('warns only if work outlasts the timeout: work of %i ms', async (millis, expected) => {
+    const cluster = new ScriptedCluster()
+    const warnings: string[] = []
+    const client = await cluster.client({ logger: { warn: (line: string) => void warnings.push(line) } })
+    const done = client.beginWork()
+    void client.drain({ timeout: 200 })
+    await cluster.context.advance(millis)
+    done()
+    await cluster.context.advance(300)
+    expect(warnings).toEqual(expected)
+  })
+
   it('closes after the timeout', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
