@@ -51,3 +51,13 @@ it('a job that outlasts Copycat is named, with what to do', async () => {
   expect(lines).toEqual([expect.stringMatching(/runs again: Copycat was closed before the worker/)])
   expect(app.errors).toEqual([])
 })
+
+it('a worker that was closed first is not told to close first', async () => {
+  const { cluster, app, worker, finish } = await withRunningJob()
+  await cluster.kill(1)
+  const extending = worker.extendJobLocks(['1'], ['token'], 1_000).catch(String)
+  finish()
+  await worker.close()
+  await app.copycat.close()
+  expect(await extending).toBe('ClosedError: the client was closed')
+}, 30_000)

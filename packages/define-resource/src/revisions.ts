@@ -90,7 +90,7 @@ function operationsOf({ commands, queries = {}, input = {}, allowedOverQuota = [
   for (const [option, handlers] of Object.entries({ commands, queries })) {
     for (const [name, handler] of handlersOf(option, handlers)) {
       if (name in Resource.prototype || reservedNames.includes(name) || operations.has(name))
-        throw new ConfigurationError(option, name, 'must not have a name that the resource has already; choose another one')
+        throw new ConfigurationError(option, name, 'must not have a name that the resource has already')
       const isAllowed = isList(allowedOverQuota) && allowedOverQuota.includes(name)
       operations.set(name, { isQuery: option === 'queries', handler, schema: schemas.get(name), allowedOverQuota: isAllowed })
     }

@@ -179,7 +179,9 @@ export class RoleRunner {
     if (placement.kind === 'local') return `Start the application that runs the member in ${placement.dataDir}`
     const { members, secret, clusterId } = settings.sources
     const names = settings.clusterId === undefined ? `${members} and ${secret}` : `${members}, ${secret} and ${clusterId}`
-    return `Check that a majority of the members runs, and that ${names} are the same as theirs`
+    const advice = `Check that a majority of the members runs, and that ${names} are the same as theirs`
+    // A data directory suggests that it was meant to be a member.
+    return settings.dataDir === undefined ? advice : `${advice}. This process is a client, because ${placement.reason}`
   }
 
   private standBy({ options, directory }: NonNullable<Plan['member']>): Standby {

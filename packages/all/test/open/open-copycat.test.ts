@@ -142,6 +142,7 @@ describe('openCopycat', () => {
     [{ role: 'client' }, /COPYCAT_MEMBERS must list the members for a client/],
     [{ members: 'a,b,c' }, /COPYCAT_SECRET must be the same random text/],
     [{ members: '127.0.0.1:1', openTimeout: 50 }, /no cluster was found.*127\.0\.0\.1:1.*members and COPYCAT_SECRET/],
+    [{ members: '127.0.0.1:1', openTimeout: 50 }, /is a client, because .* COPYCAT_ID is not set/],
     [{ thread: 'workers' }, /thread must be 'main' or 'worker'/],
     [{ directory: 'data' }, /unknown option directory.*dataDir/],
     [{ electionTimeout: -1 }, /electionTimeout must be a positive/],

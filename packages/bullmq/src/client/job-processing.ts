@@ -198,7 +198,8 @@ export class JobProcessing {
     const { attempts } = this
     const lost: string[] = []
     for (const locks of pagesOf(ids.map((id, at) => ({ id: textOf(id), token: tokenOf(tokens[at]) })))) {
-      const failed = new Set(await this.deliver(commands.ExtendLocks, { locks, duration: whole(duration) }).catch(explainClosed))
+      const extending = this.deliver(commands.ExtendLocks, { locks, duration: whole(duration) })
+      const failed = new Set(await extending.catch((error: unknown) => explainClosed(error, this.connection.isClosed)))
       for (const { id, token } of locks) {
         if (failed.has(id) && !attempts.isCompleted(id, token)) lost.push(id)
         else attempts.renew(id, token, duration)
@@ -319,8 +320,8 @@ export class JobProcessing {
   }
 }
 
-function explainClosed(error: unknown): never {
-  if (!CopycatError.is(error, 'COPYCAT_CLOSED')) throw error
+function explainClosed(error: unknown, isWorkerClosed: boolean): never {
+  if (isWorkerClosed || !CopycatError.is(error, 'COPYCAT_CLOSED')) throw error
   throw new ClosedError(`the lock of a running job cannot be extended: ${closedEarly}`, { outcome: error.outcome })
 }
 

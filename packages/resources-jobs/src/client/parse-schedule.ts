@@ -1,4 +1,4 @@
-import { checkBoolean, checkInteger, checkOptions, ConfigurationError, type OptionRules } from '@copycat/utils'
+import { checkBoolean, checkDuration, checkInteger, checkOptions, ConfigurationError, type OptionRules } from '@copycat/utils'
 import { CronPattern } from 'croner'
 import { type Calendar, firstOccurrence, lastDay, never } from '../calendar/calendar.ts'
 import { limits } from '../formats/fields.ts'
@@ -9,7 +9,11 @@ import { checkName, oneOf } from './job-options.ts'
 const scheduleRules: OptionRules<CronSchedule> = {
   cron: checkName,
   timeZone: checkName,
-  every: (option, value) => checkInteger(option, value, 1000, limits.duration),
+  every: (option, value) => {
+    // The first check names the unit, for a value such as '2s'.
+    checkDuration(option, value)
+    checkInteger(option, value, 1000, limits.duration)
+  },
   overlap: checkBoolean,
   missed: oneOf(['last', 'none']),
 }
