@@ -1,0 +1,15 @@
+import { spawnSync } from 'node:child_process'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import path from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+
+it('completes the running job at SIGTERM, and then the process ends', () => {
+  const cwd = mkdtempSync(path.join(tmpdir(), 'copycat-nestjs-'))
+  onTestFinished(() => rmSync(cwd, { recursive: true }))
+  const program = path.join(import.meta.dirname, 'deploy-process.ts')
+  const args = ['--import', import.meta.resolve('tsx'), '--conditions=@copycat/source', program]
+  const run = (): unknown => spawnSync(process.execPath, args, { cwd, encoding: 'utf8', timeout: 55_000, killSignal: 'SIGKILL' })
+  expect(run()).toMatchObject({ signal: 'SIGTERM', stdout: '' })
+  expect(run()).toMatchObject({ signal: 'SIGTERM', stdout: 'completed in attempt 1\n' })
+}, 120_000)
