@@ -33,6 +33,8 @@ async function openMember(directory: string, restore?: string, days = 0): Promis
 
 async function run(args: readonly string[], answer?: string): Promise<FakeTerminal & { readonly code: number }> {
   const terminal = new FakeTerminal({}, answer)
+  // The messages have paths, so line breaks would depend on the name of the temporary directory.
+  terminal.columns = undefined
   return Object.assign(terminal, { code: await runCli(args, terminal) })
 }
 
@@ -126,7 +128,7 @@ describe('the commands for directories', () => {
     expect(stopped).toMatchObject({ identity: { memberId: 1 }, hardState: { currentTerm: 1 }, corruption: [] })
     expect(stopped.entries.map(({ index }) => index)).toEqual(Array.from({ length: stopped.log.last.index }, (_, at) => at + 1))
     const hesitant = await run(['recover', directory, backup], 'no')
-    expect(hesitant.errors.replace(/\s+/g, ' ')).toMatch(/The last entry of member 1 is entry \d+ of term 1, logged .+ is lost\./)
+    expect(hesitant.errors).toMatch(/The last entry of member 1 is entry \d+ of term 1, logged .+ is lost\./)
     expect(await readdir(folder)).toEqual(['old'])
     const recovered = await run(['recover', directory, backup, '--yes'])
     expect(recovered.output).toContain(`the state after entry ${stopped.log.last.index}.`)
@@ -151,7 +153,7 @@ describe('the commands for directories', () => {
     expect(damaged.output.replace(/\s+/g, ' ')).toMatch(/data is corrupt\..+\.seg is corrupt at offset \d+, entry \d+: /)
     const refused = await run(['recover', directory, join(folder, 'backup'), '--yes'])
     expect(refused.code).toBe(ExitCode.failed)
-    expect(refused.errors.replace(/\s+/g, ' ')).toContain('Recover from the directory of another member, or restore a backup.')
+    expect(refused.errors).toContain('Recover from the directory of another member, or restore a backup.')
     expect((await run(['restore', join(directory, 'log', segment!)])).errors).toContain('the file is not a backup')
     expect((await run(['log', folder])).code).toBe(ExitCode.usage)
   })

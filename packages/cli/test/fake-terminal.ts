@@ -3,7 +3,7 @@ import type { Terminal } from '../src/index.ts'
 /** A terminal that keeps what is written, and answers what it is told to. */
 export class FakeTerminal implements Terminal {
   readonly env: Readonly<Record<string, string | undefined>>
-  readonly columns = 80
+  columns: number | undefined = 80
   readonly isInteractive: boolean
   readonly signal: AbortSignal = new AbortController().signal
   output = ''
