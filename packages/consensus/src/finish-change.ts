@@ -2,6 +2,7 @@ import type { Configuration } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
 import type { RaftState } from './raft-state.ts'
 import type { Progress } from './progress/progress.ts'
+import { quorumContactAt } from './replication/commitment.ts'
 import { resign } from './replication/transfer.ts'
 import { finishedServers, withRemovedIds } from './configuration/change.ts'
 import { Voters } from './configuration/voters.ts'
@@ -29,9 +30,15 @@ export function finishChange(state: RaftState): void {
     // Call `keepsUp` for every joining server, even after one is too slow, because it also starts the next catch-up round.
     const areReady = state.followers.filter(({ isVoter, willVote }) => willVote && !isVoter).map((each) => keepsUp(state, each))
     if (areReady.includes(false)) return
-    if (answers(state, joint)) configure(state, joint)
+    if (answers(state, joint)) enterJoint(state, joint)
     else cover('finish-change.no-majority')
   }
+}
+
+function enterJoint(state: RaftState, joint: Configuration): void {
+  configure(state, joint)
+  // The leader now also needs a majority of the future voters, which may have been silent for longer (FAULTS E11).
+  if (!state.isAlone) state.quorumDue = Math.min(state.quorumDue, quorumContactAt(state) + state.options.electionTimeout)
 }
 
 /** Logs a configuration, which takes effect at once (§4.1). */

@@ -186,6 +186,14 @@ export const elections: readonly Mutant[] = [
     ],
   },
   {
+    name: 'E11-joint',
+    row: 'E11',
+    bug: 'A leader that enters a joint configuration keeps the deadline of its old majority.',
+    caughtBy: [],
+    test: { file: 'consensus/test/scenarios/membership.test.ts', title: 'E11:' },
+    edits: [{ file: 'consensus/src/finish-change.ts', replace: 'if (!state.isAlone)', by: 'if (false)' }],
+  },
+  {
     name: 'E11',
     row: 'E11',
     bug: 'A leader that hears no majority continues to lead.',

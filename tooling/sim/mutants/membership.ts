@@ -157,7 +157,7 @@ export const membership: readonly Mutant[] = [
     edits: [
       {
         file: 'consensus/src/finish-change.ts',
-        replace: 'if (answers(state, joint)) configure(state, joint)',
+        replace: 'if (answers(state, joint)) enterJoint(state, joint)',
         by: 'if (answers(state, joint)) configure(state, { ...configuration, servers: finishedServers(configuration) })',
       },
     ],
@@ -185,8 +185,8 @@ export const membership: readonly Mutant[] = [
     edits: [
       {
         file: 'consensus/src/finish-change.ts',
-        replace: 'if (answers(state, joint)) configure',
-        by: 'if (true) configure',
+        replace: 'if (answers(state, joint)) enterJoint',
+        by: 'if (true) enterJoint',
       },
     ],
   },

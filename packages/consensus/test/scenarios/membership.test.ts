@@ -135,6 +135,18 @@ describe('changes of members: nothing that is committed is lost', () => {
     expect(has(cluster.leader, value)).toBe(true)
   })
 
+  it.each([0, 100, 200, 300, 400])('E11: a leader steps down in time if a change needs a silent member (+%i ms)', (offset) => {
+    const { cluster } = started([1, 2, 3], [])
+    const { leader } = cluster
+    // The offset moves the silence relative to the leader's quorum checks.
+    cluster.run(offset)
+    cluster.isolate(3)
+    cluster.run(350)
+    leader.changeMembers([1, 3])
+    cluster.run(160)
+    expect([leader.core.configuration.isJoint, leader.core.role]).toEqual([true, 'follower'])
+  })
+
   it('M5: a removed member that comes back with the longest log disturbs no leader', () => {
     const { cluster, value } = started([1, 2, 3], [])
     cluster.isolate(1)
