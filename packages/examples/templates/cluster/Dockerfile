@@ -1,4 +1,4 @@
-# Runs a member of a Copycat cluster: docker build --build-arg VERSION=0.2.0 -t copycat .
+# Runs a member of a Copycat cluster: docker build --build-arg VERSION=0.3.0 -t copycat .
 FROM node:22-slim
 ARG VERSION=latest
 RUN npm install --global --omit=dev "@copycat/cli@${VERSION}" && npm cache clean --force \

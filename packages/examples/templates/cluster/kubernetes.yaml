@@ -56,7 +56,7 @@ spec:
                 matchLabels: { app: copycat }
       containers:
         - name: copycat
-          image: copycat:0.2.0
+          image: copycat:0.3.0
           args: [server, --config, /etc/copycat/copycat.json, --probe-port, '8080', --metrics-port, '9464']
           env:
             # The members, by the names of their pods: copycat-0 is member 1. The list may only grow at its end.
