@@ -81,7 +81,7 @@ export interface OperationType<O extends Operation<unknown>> {
   readonly operation: string
   /**
    * A handwritten codec for the operation and its result. @default the serializer encodes fields and result. Servers then refuse
-   * operations with more than 100,000 parts, and with errors, regular expressions or URLs
+   * operations with more than 100,000 parts, and with errors, regular expressions or URLs. Shared objects are sent as copies
    */
   readonly codec?: OperationCodec<O, ResultOf<O>>
   /**
@@ -139,7 +139,7 @@ export function writeOperation<O extends Operation<unknown>>(operation: O, out: 
   out.writeUint8(type.operation.length)
   for (let at = 0; at < type.operation.length; at++) out.writeUint8(type.operation.charCodeAt(at))
   if (type.codec !== undefined) type.codec.write(operation, out)
-  else serializer.writeObject({ ...operation }, out)
+  else serializer.writeOperation({ ...operation }, out)
 }
 
 /** Reads the name of the operation at `start`. @throws {RangeError} when it is cut short. */

@@ -82,6 +82,21 @@ export class Serializer {
     return output.writeBytes(bytes)
   }
 
+  /**
+   * Like {@link writeObject}, for the fields of an operation. An object that occurs twice is written twice, even with
+   * `keepReferences`, because {@link readOperation} rejects references.
+   * @throws {SerializationError}
+   */
+  writeOperation(value: unknown, output: BufferOutput): void {
+    let bytes: Uint8Array
+    try {
+      bytes = this.#writer.encodeOperation(value)
+    } catch (error) {
+      throw asSerializationError(error)
+    }
+    output.writeBytes(bytes)
+  }
+
   /** Like {@link writeObject} without an output. */
   encode(value: unknown): Uint8Array {
     try {
@@ -124,8 +139,8 @@ export class Serializer {
 
   /**
    * Like {@link readObject}, for what every server of a cluster must read alike and in little time: the operations of clients. It
-   * refuses errors, regular expressions and URLs, because the engine interprets their text, and values with more than 100,000
-   * parts.
+   * refuses errors, regular expressions and URLs, because the engine interprets their text. It also refuses references
+   * and values with more than 100,000 parts, so that the work for an operation is bounded by its size.
    * @throws {SerializationError}
    */
   readOperation<T = unknown>(bytes: Uint8Array, start: number, end: number): T {

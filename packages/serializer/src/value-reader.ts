@@ -189,6 +189,8 @@ export class ValueReader {
   }
 
   #referred(number: number): unknown {
+    // With references, a kilobyte can stand for a million values, and whatever walks the operation would visit them all.
+    if (this.#partsLeft < Infinity) throw new SerializationError('an operation must not contain references to its own parts')
     const object = this.#objects[number]
     if (object === undefined) throw new SerializationError(`there is no object for the reference to number ${number}`)
     return object

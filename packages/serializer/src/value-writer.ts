@@ -78,6 +78,17 @@ export class ValueWriter {
     }
   }
 
+  /** See `Serializer.writeOperation`. The caller copies the bytes at once. */
+  encodeOperation(value: unknown): Uint8Array {
+    const objects = this.#objects
+    this.#objects = undefined
+    try {
+      return this.encode(value, true)
+    } finally {
+      this.#objects = objects
+    }
+  }
+
   /** Returns the bytes of `value` for the current position of `output`. The caller copies them at once. */
   encodeFor(value: unknown, output: BufferOutput): Uint8Array {
     if (this.#depth === 0 || output !== this.#output) return this.encode(value, true)
