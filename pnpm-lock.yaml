@@ -567,6 +567,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
+      '@copycat-tooling/sim':
+        specifier: workspace:*
+        version: link:../../tooling/sim
       '@copycat-tooling/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig
@@ -585,9 +588,6 @@ importers:
       '@copycat/resource-manager':
         specifier: workspace:*
         version: link:../resource-manager
-      '@copycat/simulator':
-        specifier: workspace:*
-        version: link:../simulator
       '@copycat/testing':
         specifier: workspace:*
         version: link:../testing
@@ -687,12 +687,6 @@ importers:
       '@copycat/serializer':
         specifier: workspace:*
         version: link:../serializer
-      '@copycat/sim-env':
-        specifier: workspace:*
-        version: link:../sim-env
-      '@copycat/simulator':
-        specifier: workspace:*
-        version: link:../simulator
       '@copycat/socket.io-adapter':
         specifier: workspace:*
         version: link:../socket.io-adapter
@@ -1589,119 +1583,6 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
 
-  packages/sim-env:
-    dependencies:
-      '@copycat/storage':
-        specifier: workspace:*
-        version: link:../storage
-      '@copycat/transport':
-        specifier: workspace:^
-        version: link:../transport
-      '@copycat/transport-stream':
-        specifier: workspace:*
-        version: link:../transport-stream
-      '@copycat/utils':
-        specifier: workspace:^
-        version: link:../utils
-    devDependencies:
-      '@copycat-tooling/tsconfig':
-        specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
-      '@copycat-tooling/vitest-config':
-        specifier: workspace:*
-        version: link:../../tooling/vitest-config
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.10.2
-      tsup:
-        specifier: 'catalog:'
-        version: 8.5.1(jiti@2.7.0)(postcss@8.5.33)(supports-color@7.2.0)(tsx@4.23.15)(typescript@6.0.3)(yaml@2.9.1)
-      vitest:
-        specifier: 'catalog:'
-        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
-
-  packages/simulator:
-    dependencies:
-      '@copycat/buffer':
-        specifier: workspace:^
-        version: link:../buffer
-      '@copycat/client':
-        specifier: workspace:^
-        version: link:../client
-      '@copycat/consensus':
-        specifier: workspace:^
-        version: link:../consensus
-      '@copycat/core':
-        specifier: workspace:^
-        version: link:../core
-      '@copycat/executor':
-        specifier: workspace:^
-        version: link:../executor
-      '@copycat/protocol':
-        specifier: workspace:*
-        version: link:../protocol
-      '@copycat/raft':
-        specifier: workspace:*
-        version: link:../raft
-      '@copycat/replicated-state':
-        specifier: workspace:^
-        version: link:../replicated-state
-      '@copycat/resource-manager':
-        specifier: workspace:^
-        version: link:../resource-manager
-      '@copycat/serializer':
-        specifier: workspace:^
-        version: link:../serializer
-      '@copycat/sim-env':
-        specifier: workspace:*
-        version: link:../sim-env
-      '@copycat/state-machine':
-        specifier: workspace:*
-        version: link:../state-machine
-      '@copycat/storage':
-        specifier: workspace:*
-        version: link:../storage
-      '@copycat/transport':
-        specifier: workspace:^
-        version: link:../transport
-      '@copycat/utils':
-        specifier: workspace:^
-        version: link:../utils
-    devDependencies:
-      '@copycat-tooling/linearizability':
-        specifier: workspace:*
-        version: link:../../tooling/linearizability
-      '@copycat-tooling/tsconfig':
-        specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
-      '@copycat-tooling/vitest-config':
-        specifier: workspace:*
-        version: link:../../tooling/vitest-config
-      '@copycat/resources-collections':
-        specifier: workspace:^
-        version: link:../resources-collections
-      '@copycat/resources-coordination':
-        specifier: workspace:^
-        version: link:../resources-coordination
-      '@copycat/transport-local':
-        specifier: workspace:^
-        version: link:../transport-local
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.10.2
-      tsup:
-        specifier: 'catalog:'
-        version: 8.5.1(jiti@2.7.0)(postcss@8.5.33)(supports-color@7.2.0)(tsx@4.23.15)(typescript@6.0.3)(yaml@2.9.1)
-      vitest:
-        specifier: 'catalog:'
-        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
-
   packages/socket.io-adapter:
     dependencies:
       '@copycat/protocol':
@@ -1837,6 +1718,9 @@ importers:
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
+      '@copycat/executor':
+        specifier: workspace:^
+        version: link:../executor
       '@copycat/protocol':
         specifier: workspace:^
         version: link:../protocol
@@ -2412,18 +2296,39 @@ importers:
       '@copycat-tooling/linearizability':
         specifier: workspace:*
         version: link:../linearizability
+      '@copycat-tooling/virtual-time':
+        specifier: workspace:*
+        version: link:../virtual-time
+      '@copycat/buffer':
+        specifier: workspace:*
+        version: link:../../packages/buffer
       '@copycat/bullmq':
         specifier: workspace:*
         version: link:../../packages/bullmq
       '@copycat/client':
         specifier: workspace:*
         version: link:../../packages/client
+      '@copycat/consensus':
+        specifier: workspace:*
+        version: link:../../packages/consensus
       '@copycat/core':
         specifier: workspace:*
         version: link:../../packages/core
+      '@copycat/executor':
+        specifier: workspace:*
+        version: link:../../packages/executor
       '@copycat/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
+      '@copycat/raft':
+        specifier: workspace:*
+        version: link:../../packages/raft
+      '@copycat/replicated-state':
+        specifier: workspace:*
+        version: link:../../packages/replicated-state
+      '@copycat/resource-manager':
+        specifier: workspace:*
+        version: link:../../packages/resource-manager
       '@copycat/resources-atomic':
         specifier: workspace:*
         version: link:../../packages/resources-atomic
@@ -2439,15 +2344,18 @@ importers:
       '@copycat/serializer':
         specifier: workspace:*
         version: link:../../packages/serializer
-      '@copycat/sim-env':
-        specifier: workspace:*
-        version: link:../../packages/sim-env
-      '@copycat/simulator':
-        specifier: workspace:*
-        version: link:../../packages/simulator
       '@copycat/state-machine':
         specifier: workspace:*
         version: link:../../packages/state-machine
+      '@copycat/storage':
+        specifier: workspace:*
+        version: link:../../packages/storage
+      '@copycat/transport':
+        specifier: workspace:*
+        version: link:../../packages/transport
+      '@copycat/transport-stream':
+        specifier: workspace:*
+        version: link:../../packages/transport-stream
       '@copycat/utils':
         specifier: workspace:*
         version: link:../../packages/utils
@@ -2500,9 +2408,6 @@ importers:
 
   tooling/virtual-time:
     dependencies:
-      '@copycat/sim-env':
-        specifier: workspace:*
-        version: link:../../packages/sim-env
       '@copycat/utils':
         specifier: workspace:*
         version: link:../../packages/utils
@@ -2513,6 +2418,12 @@ importers:
       '@copycat-tooling/tsconfig':
         specifier: workspace:*
         version: link:../tsconfig
+      '@copycat-tooling/vitest-config':
+        specifier: workspace:*
+        version: link:../vitest-config
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
 
   tooling/vitest-config:
     dependencies:

@@ -1,32 +1,51 @@
 import assert from 'node:assert/strict'
-import { type Seeds, simulateResources, type SimulationReport } from '@copycat/simulator'
+import { drawOptions, runScript } from '@copycat-tooling/sim/script'
 import { Seats } from './seats.ts'
 
+/** Runs the seeds from 1 to `seeds`, and returns the number of snapshots that servers installed. */
+export async function simulateSeats(seeds: number): Promise<number> {
+  let installed = 0
+  for (let seed = 1; seed <= seeds; seed++) {
+    const { violation, acknowledged, installedSnapshots } = await sellSeats(seed)
+    assert.equal(violation, undefined, `seed ${seed}: ${violation?.message}`)
+    assert(acknowledged > 0, `seed ${seed} acknowledged nothing`)
+    installed += installedSnapshots
+  }
+  return installed
+}
+
 /** Clients buy pairs of seats under faults. No seat is sold twice, and a hold that fails leaves none behind. */
-export function simulateSeats(seeds: Seeds): Promise<SimulationReport> {
-  return simulateResources([Seats], {
-    seeds,
+function sellSeats(seed: number): ReturnType<typeof runScript> {
+  const drawn = drawOptions(seed, 'default')
+  const options = {
+    ...drawn,
     servers: 3,
     clients: 3,
-    duration: 10_000,
-    pause: 300,
-    setup: () => new Map<string, string>(),
-    workload: async (copycat, client, sold) => {
-      const seats = await copycat.create('/seats', Seats)
-      const name = `${client.name} ${client.now()} ${client.random.integer(1e9)}`
-      const [own, shared] = [`seat of ${name}`, String(client.random.integer(300))]
-      try {
-        await seats.hold({ seats: [own, shared], ms: 800 })
-        await copycat.transaction((t) => [own, shared].forEach((seat) => t.on(seats).book({ seat, name })))
-      } catch (error) {
-        if (Seats.failed(error, 'TAKEN')) assert(!(await seats.held()).includes(own), 'a hold has failed, but left a seat held')
-        else if (Seats.failed(error, 'NOT_YOURS')) assert.equal(await seats.owner(own), undefined, 'half of a pair was sold')
-        else throw error
-        return
-      }
-      assert(!sold.has(shared), `seat ${shared} was sold twice`)
-      sold.set(shared, name)
-      assert.equal(await seats.owner(shared), name)
-    },
+    loops: 1 + (seed % 2),
+    thinkMillis: 300,
+    // A run writes very little, so only small logs make followers need snapshots.
+    snapshotThresholdBytes: 4_096,
+    maxSegmentSize: Math.min(drawn.maxSegmentSize, 8_192),
+    faultMillis: 10_000,
+    faultFreeMillis: Math.min(drawn.faultFreeMillis, 1_000),
+    healedMillis: drawn.healing === 'all' ? 20_000 : 30_000,
+  }
+  const sold = new Map<string, string>()
+  return runScript(options, [Seats], async (copycat, client) => {
+    const seats = await copycat.create('/seats', Seats)
+    const name = `${client.name} ${client.now()} ${client.random.integer(1e9)}`
+    const [own, shared] = [`seat of ${name}`, String(client.random.integer(300))]
+    try {
+      await seats.hold({ seats: [own, shared], ms: 800 })
+      await copycat.transaction((t) => [own, shared].forEach((seat) => t.on(seats).book({ seat, name })))
+    } catch (error) {
+      if (Seats.failed(error, 'TAKEN')) assert(!(await seats.held()).includes(own), 'a hold has failed, but left a seat held')
+      else if (Seats.failed(error, 'NOT_YOURS')) assert.equal(await seats.owner(own), undefined, 'half of a pair was sold')
+      else throw error
+      return
+    }
+    assert(!sold.has(shared), `seat ${shared} was sold twice`)
+    sold.set(shared, name)
+    assert.equal(await seats.owner(shared), name)
   })
 }

@@ -20,8 +20,6 @@ const doors = [
   'packages/replica/src/thread/*.ts',
   'packages/resources-jobs/src/calendar/zone-offsets.ts',
   'packages/serializer/src/manifest/*.ts',
-  'packages/sim-env/src/process/ambient-guard.ts',
-  'packages/sim-env/src/time/event-loop.ts',
   'packages/storage/src/node/*.ts',
   'packages/transport-local/src/thread-transport.ts',
   'packages/transport-stream/src/handshake/secrets.ts',
@@ -97,7 +95,7 @@ const abortController = {
 /** Product code must not use what the simulator cannot repeat. */
 export const determinism: Linter.Config[] = [
   {
-    files: ['packages/*/src/**/*.ts'],
+    files: ['packages/*/src/**/*.ts', 'tooling/sim/src/{env,simulator}/**/*.ts'],
     ignores: [...doors, 'packages/docs/**'],
     rules: {
       'no-console': 'error',

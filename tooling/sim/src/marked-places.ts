@@ -7,11 +7,11 @@ export type Mark = 'buggify' | 'cover'
 /** A mark and its place. */
 export interface MarkedPlace {
   readonly name: string
-  /** `packages/…/src/….ts`. */
+  /** Path from the root of the repository. */
   readonly file: string
 }
 
-/** All places with this mark in the sources of all packages, in the order of files and lines. */
+/** All places with this mark in the sources of all packages and of the simulated cluster, in the order of files and lines. */
 export function markedPlaces(root: string, mark: Mark): MarkedPlace[] {
   const call = new RegExp(`\\b${mark}\\('([^']*)'\\)`, 'g')
   return sourcesOf(root).flatMap((file) =>
@@ -20,14 +20,13 @@ export function markedPlaces(root: string, mark: Mark): MarkedPlace[] {
 }
 
 function sourcesOf(root: string): string[] {
-  return readdirSync(path.join(root, 'packages'))
-    .filter((folder) => existsSync(path.join(root, 'packages', folder, 'src')))
-    .sort()
-    .flatMap((folder) => {
-      const directory = `packages/${folder}/src`
-      return (readdirSync(path.join(root, directory), { recursive: true }) as string[])
+  const packages = readdirSync(path.join(root, 'packages')).map((folder) => `packages/${folder}/src`)
+  return [...packages.sort(), 'tooling/sim/src/simulator']
+    .filter((directory) => existsSync(path.join(root, directory)))
+    .flatMap((directory) =>
+      (readdirSync(path.join(root, directory), { recursive: true }) as string[])
         .filter((file) => file.endsWith('.ts') && `${directory}/${file}` !== 'packages/utils/src/instruments.ts')
         .sort()
-        .map((file) => `${directory}/${file}`)
-    })
+        .map((file) => `${directory}/${file}`),
+    )
 }

@@ -1,8 +1,7 @@
 import { randomInt } from 'node:crypto'
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
-import type { ProfileName } from '@copycat/simulator'
-import { profileNames } from '@copycat/simulator/internal'
+import { type ProfileName, profileNames } from './simulator/index.ts'
 import { mutants } from '../mutants/index.ts'
 import type { SearchOptions, Shard } from './seeds/search-seeds.ts'
 

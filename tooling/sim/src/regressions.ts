@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import path from 'node:path'
-import type { ProfileName } from '@copycat/simulator'
+import type { ProfileName } from './simulator/index.ts'
 
 /** A seed that failed once. */
 export interface Regression {

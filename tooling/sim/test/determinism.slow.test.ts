@@ -1,4 +1,4 @@
-import { drawOptions, runOnce, type Workload } from '@copycat/simulator/internal'
+import { drawOptions, runOnce, type Workload } from '../src/simulator/index.ts'
 import { describe, expect, it } from 'vitest'
 import type { Job } from '../src/jobs/job.ts'
 import { runJob } from '../src/jobs/run-job.ts'

@@ -1,6 +1,6 @@
 import { ResourceClient } from '@copycat/core'
 import { DistributedMap } from '@copycat/resources-collections'
-import { drawOptions, Replicas, resourceReplica, runOnce, type Workload } from '@copycat/simulator/internal'
+import { drawOptions, Replicas, resourceReplica, runOnce, type Workload } from '../src/simulator/index.ts'
 import { expect, it } from 'vitest'
 import { connect } from '../src/jobs/run-job.ts'
 

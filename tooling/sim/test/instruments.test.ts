@@ -1,5 +1,5 @@
 import path from 'node:path'
-import { drawOptions, profileNames } from '@copycat/simulator/internal'
+import { drawOptions, profileNames } from '../src/simulator/index.ts'
 import { describe, expect, it } from 'vitest'
 import { allPoints, coveragePoints, pointsOf } from '../src/coverage-points.ts'
 import { markedPlaces } from '../src/marked-places.ts'

@@ -1,4 +1,4 @@
-import { drawOptions } from '@copycat/simulator/internal'
+import { drawOptions } from '../src/simulator/index.ts'
 import { describe, expect, it } from 'vitest'
 import { coveragePoints } from '../src/coverage-points.ts'
 import { formatComparisons, isAsItMustBe } from '../src/determinism/report.ts'

@@ -1,6 +1,6 @@
 import { ResourceClient } from '@copycat/core'
 import { DistributedJobQueue } from '@copycat/resources-jobs'
-import { drawOptions, type PlannedFault, Replicas, resourceReplica, runOnce, type Workload } from '@copycat/simulator/internal'
+import { drawOptions, type PlannedFault, Replicas, resourceReplica, runOnce, type Workload } from '../src/simulator/index.ts'
 import { expect, it } from 'vitest'
 
 const minute = 60_000

@@ -1,4 +1,4 @@
-import { profileNames } from '@copycat/simulator/internal'
+import { profileNames } from '../src/simulator/index.ts'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { Job, Outcome } from '../src/jobs/job.ts'
 import { type SearchOptions, searchSeeds } from '../src/seeds/search-seeds.ts'

@@ -1,4 +1,4 @@
-import { drawOptions } from '@copycat/simulator/internal'
+import { drawOptions } from '../src/simulator/index.ts'
 import { describe, expect, it } from 'vitest'
 import type { Outcome } from '../src/jobs/job.ts'
 import { WorkerPool } from '../src/jobs/worker-pool.ts'

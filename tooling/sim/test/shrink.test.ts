@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
-import { drawPlan, type PlannedFault } from '@copycat/simulator/internal'
+import { drawPlan, type PlannedFault } from '../src/simulator/index.ts'
 import { afterAll, describe, expect, it } from 'vitest'
 import type { Job, Outcome } from '../src/jobs/job.ts'
 import { WorkerPool } from '../src/jobs/worker-pool.ts'

@@ -1,4 +1,4 @@
-import { drawOptions, runOnce, type RunResult, type StagedFaultClass, stagedFaultClasses } from '@copycat/simulator/internal'
+import { drawOptions, runOnce, type RunResult, type StagedFaultClass, stagedFaultClasses } from '../src/simulator/index.ts'
 import { installInstruments } from '@copycat/utils/instruments'
 import { describe, expect, it } from 'vitest'
 import { StoreWorkload } from '../src/store/store-workload.ts'

@@ -1,4 +1,4 @@
-import type { FaultClass } from '@copycat/simulator'
+import type { FaultClass } from '../src/simulator/index.ts'
 import { coveragePoints } from '../src/coverage-points.ts'
 import type { Totals } from '../src/seeds/tally.ts'
 

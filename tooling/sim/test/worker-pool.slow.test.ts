@@ -1,4 +1,4 @@
-import { drawOptions } from '@copycat/simulator/internal'
+import { drawOptions } from '../src/simulator/index.ts'
 import { afterEach, describe, expect, it } from 'vitest'
 import type { Job } from '../src/jobs/job.ts'
 import { WorkerPool, type WorkerPoolOptions } from '../src/jobs/worker-pool.ts'

@@ -1,7 +1,7 @@
 import diagnostics from 'node:diagnostics_channel'
-import { Scheduler, SimContext, SimProcess } from '@copycat/sim-env'
 import { type Context, silentLogger } from '@copycat/utils'
 import { onTestFinished } from 'vitest'
+import { Scheduler, SimContext, SimProcess } from './scheduler.ts'
 
 /** Virtual microseconds after which the clock stops, so that a test which waits in vain does not keep a processor busy. */
 const lifetime = 600_000_000

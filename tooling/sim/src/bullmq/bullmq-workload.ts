@@ -2,7 +2,7 @@ import { CopycatBackend, Host } from '@copycat/bullmq/internal'
 import { BullMQQueues } from '@copycat/bullmq/resource'
 import { ResourceClient } from '@copycat/core'
 import { DistributedMap } from '@copycat/resources-collections'
-import type { SeededRandom } from '@copycat/sim-env'
+import type { SeededRandom } from '../env/index.ts'
 import {
   type ClientWorld,
   Replicas,
@@ -10,7 +10,7 @@ import {
   type RunOptions,
   type Workload,
   type WorkloadPorts,
-} from '@copycat/simulator/internal'
+} from '../simulator/index.ts'
 import type { StateMachine } from '@copycat/state-machine'
 import { CopycatError } from '@copycat/utils'
 import { type Actor, Calls } from '../resources/calls.ts'

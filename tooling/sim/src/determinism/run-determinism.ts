@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { drawOptions } from '@copycat/simulator/internal'
+import { drawOptions } from '../simulator/index.ts'
 import type { Job, Outcome } from '../jobs/job.ts'
 import { WorkerPool } from '../jobs/worker-pool.ts'
 import type { DeterminismCommand } from '../options.ts'

@@ -1,7 +1,7 @@
 import type { ResourceClient } from '@copycat/core'
 import type { DistributedMap } from '@copycat/resources-collections'
 import type { DistributedJobQueue, JobWorker } from '@copycat/resources-jobs'
-import type { ClientWorld } from '@copycat/simulator/internal'
+import type { ClientWorld } from '../simulator/index.ts'
 import type { Actor } from '../resources/calls.ts'
 
 export type RaftClient = Awaited<ReturnType<ClientWorld['open']>>

@@ -8,7 +8,7 @@ import {
   type JobReference,
   type JobState,
 } from '@copycat/resources-jobs'
-import type { SeededRandom } from '@copycat/sim-env'
+import type { SeededRandom } from '../env/index.ts'
 import { CopycatError } from '@copycat/utils'
 import { type Calls, deadline } from '../resources/calls.ts'
 import type { CallOracle } from './call-oracle.ts'

@@ -2,16 +2,16 @@ import { ResourceClient } from '@copycat/core'
 import { DistributedMap } from '@copycat/resources-collections'
 import { DistributedJobQueue } from '@copycat/resources-jobs'
 import { Serializer } from '@copycat/serializer'
-import type { SeededRandom } from '@copycat/sim-env'
-import type { RunOptions } from '@copycat/simulator'
+import type { SeededRandom } from '../env/index.ts'
 import {
+  type RunOptions,
   type ClientWorld,
   errorText,
   Replicas,
   resourceReplica,
   type Workload,
   type WorkloadPorts,
-} from '@copycat/simulator/internal'
+} from '../simulator/index.ts'
 import type { StateMachine } from '@copycat/state-machine'
 import { CopycatError, type Logger, type MemberId, silentLogger } from '@copycat/utils'
 import { type Actor, Calls } from '../resources/calls.ts'

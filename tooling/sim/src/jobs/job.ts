@@ -1,5 +1,4 @@
-import type { RunOptions } from '@copycat/simulator'
-import type { PlannedFault } from '@copycat/simulator/internal'
+import type { RunOptions, PlannedFault } from '../simulator/index.ts'
 
 /** A simulated run to make: plain data, for another process. */
 export interface Job {

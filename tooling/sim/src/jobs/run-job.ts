@@ -1,4 +1,4 @@
-import { SeededRandom } from '@copycat/sim-env'
+import { SeededRandom } from '../env/index.ts'
 import {
   type RunHooks,
   type RunInstruments,
@@ -6,7 +6,7 @@ import {
   type RunResult,
   type Workload,
   type WorkloadPorts,
-} from '@copycat/simulator/internal'
+} from '../simulator/index.ts'
 import { installInstruments } from '@copycat/utils/instruments'
 import { BullMQWorkload } from '../bullmq/bullmq-workload.ts'
 import { JobWorkload } from '../job-queue/job-workload.ts'

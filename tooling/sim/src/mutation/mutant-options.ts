@@ -1,11 +1,12 @@
-import type { FaultClass, RunOptions } from '@copycat/simulator'
 import {
+  type FaultClass,
+  type RunOptions,
   drawOptions,
   lastingFaultClasses,
   messageFaultClasses,
   streamFaultClasses,
   withRestores,
-} from '@copycat/simulator/internal'
+} from '../simulator/index.ts'
 import type { FaultHint } from '../../mutants/mutant.ts'
 
 /** What a hint asks for: faults that every run has, and options of the run. */

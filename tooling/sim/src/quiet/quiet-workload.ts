@@ -2,7 +2,7 @@ import { ResourceClient } from '@copycat/core'
 import { DistributedMap } from '@copycat/resources-collections'
 import { DistributedRateLimiter } from '@copycat/resources-coordination'
 import { DistributedJobQueue } from '@copycat/resources-jobs'
-import { SeededRandom } from '@copycat/sim-env'
+import { SeededRandom } from '../env/index.ts'
 import {
   type ClientWorld,
   type Outages,
@@ -11,7 +11,7 @@ import {
   type RunOptions,
   type Workload,
   type WorkloadPorts,
-} from '@copycat/simulator/internal'
+} from '../simulator/index.ts'
 import type { StateMachine } from '@copycat/state-machine'
 import { type Actor, Calls, deadline } from '../resources/calls.ts'
 

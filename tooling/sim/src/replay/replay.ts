@@ -1,5 +1,5 @@
 import path from 'node:path'
-import { drawOptions, drawPlan, type RunResult } from '@copycat/simulator/internal'
+import { drawOptions, drawPlan, type RunResult } from '../simulator/index.ts'
 import { mutants } from '../../mutants/index.ts'
 import { importBundle } from '../jobs/bundle.ts'
 import type * as running from '../jobs/run-job.ts'

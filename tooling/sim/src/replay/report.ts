@@ -1,5 +1,4 @@
-import type { RunOptions } from '@copycat/simulator'
-import type { RunResult } from '@copycat/simulator/internal'
+import type { RunOptions, RunResult } from '../simulator/index.ts'
 
 const linesShown = 200
 const optionWidth = 20

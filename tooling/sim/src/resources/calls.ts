@@ -1,8 +1,7 @@
 import type { PendingOperation } from '@copycat-tooling/linearizability'
 import type { Copycat, ResourceClient, ResourceType } from '@copycat/core'
-import type { SeededRandom } from '@copycat/sim-env'
-import type { RunOptions } from '@copycat/simulator'
-import { errorText, isCausedByFaults, type WorkloadPorts } from '@copycat/simulator/internal'
+import type { SeededRandom } from '../env/index.ts'
+import { type RunOptions, errorText, isCausedByFaults, type WorkloadPorts } from '../simulator/index.ts'
 import { CopycatError } from '@copycat/utils'
 import type { HoldAsker } from './held-request.ts'
 

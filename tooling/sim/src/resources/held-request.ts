@@ -1,5 +1,5 @@
 import type { PendingOperation } from '@copycat-tooling/linearizability'
-import type { ClientWorld } from '@copycat/simulator/internal'
+import type { ClientWorld } from '../simulator/index.ts'
 import type { HoldHistories, HoldDemand } from './hold-histories.ts'
 
 /** As much of a client's session as says how long the client may rely on it, by the client's clock. */

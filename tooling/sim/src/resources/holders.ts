@@ -4,7 +4,7 @@ import {
   DistributedSemaphore,
   type LockHandle,
 } from '@copycat/resources-coordination'
-import { errorText } from '@copycat/simulator/internal'
+import { errorText } from '../simulator/index.ts'
 import { CopycatError } from '@copycat/utils'
 import { type Actor, type Calls, deadline } from './calls.ts'
 import type { HeldRequest } from './held-request.ts'

@@ -4,16 +4,16 @@ import { DistributedMap, DistributedQueue, DistributedSortedMap } from '@copycat
 import { DistributedLeaderElection, DistributedLock, DistributedSemaphore } from '@copycat/resources-coordination'
 import { DistributedJobQueue } from '@copycat/resources-jobs'
 import { Serializer } from '@copycat/serializer'
-import type { SeededRandom } from '@copycat/sim-env'
-import type { RunOptions } from '@copycat/simulator'
+import type { SeededRandom } from '../env/index.ts'
 import {
+  type RunOptions,
   type ClientWorld,
   errorText,
   Replicas,
   resourceReplica,
   type Workload,
   type WorkloadPorts,
-} from '@copycat/simulator/internal'
+} from '../simulator/index.ts'
 import type { StateMachine } from '@copycat/state-machine'
 import { CopycatError, type Logger, type MemberId, silentLogger } from '@copycat/utils'
 import { Bookkeepers } from '../upgrade/bookkeepers.ts'

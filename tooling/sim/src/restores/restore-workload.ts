@@ -4,9 +4,15 @@ import { DistributedMap } from '@copycat/resources-collections'
 import { DistributedLeaderElection, DistributedLock } from '@copycat/resources-coordination'
 import { DistributedJobQueue } from '@copycat/resources-jobs'
 import { Serializer } from '@copycat/serializer'
-import type { SeededRandom } from '@copycat/sim-env'
-import type { RunOptions } from '@copycat/simulator'
-import { type ClientWorld, Replicas, resourceReplica, type Workload, type WorkloadPorts } from '@copycat/simulator/internal'
+import type { SeededRandom } from '../env/index.ts'
+import {
+  type RunOptions,
+  type ClientWorld,
+  Replicas,
+  resourceReplica,
+  type Workload,
+  type WorkloadPorts,
+} from '../simulator/index.ts'
 import { CopycatError, type MemberId } from '@copycat/utils'
 import { type Actor, Calls, deadline } from '../resources/calls.ts'
 import { AlarmClock } from './alarm-clock.ts'

@@ -1,4 +1,4 @@
-import type { ProfileName } from '@copycat/simulator'
+import type { ProfileName } from '../simulator/index.ts'
 import { pointsOf } from '../coverage-points.ts'
 import { align, whole } from '../table.ts'
 import { failureLine } from './failure-line.ts'

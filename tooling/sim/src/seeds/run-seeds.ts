@@ -1,5 +1,4 @@
-import type { ProfileName } from '@copycat/simulator'
-import { drawOptions } from '@copycat/simulator/internal'
+import { type ProfileName, drawOptions } from '../simulator/index.ts'
 import type { Outcome } from '../jobs/job.ts'
 import { WorkerPool } from '../jobs/worker-pool.ts'
 import { failureLine } from './failure-line.ts'

@@ -1,4 +1,4 @@
-import { drawOptions, type ProfileName, profileNames } from '@copycat/simulator/internal'
+import { drawOptions, type ProfileName, profileNames } from '../simulator/index.ts'
 import type { WorkerPool } from '../jobs/worker-pool.ts'
 import { failureLine } from './failure-line.ts'
 

@@ -1,4 +1,4 @@
-import type { FaultClass } from '@copycat/simulator'
+import type { FaultClass } from '../simulator/index.ts'
 import type { Outcome } from '../jobs/job.ts'
 import { median } from '../table.ts'
 

@@ -1,6 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs'
-import { faultClasses } from '@copycat/simulator'
-import { stagedFaultClasses } from '@copycat/simulator/internal'
+import { faultClasses, stagedFaultClasses } from '../simulator/index.ts'
 import type { Case } from './shrink-case.ts'
 
 /** Writes a case as JSON, together with `more` about it. */

@@ -1,4 +1,4 @@
-import type { RunOptions } from '@copycat/simulator'
+import type { RunOptions } from '../simulator/index.ts'
 import { align } from '../table.ts'
 import type { Case, Shrunk } from './shrink-case.ts'
 

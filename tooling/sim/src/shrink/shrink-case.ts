@@ -1,5 +1,4 @@
-import type { FaultClass, RunOptions } from '@copycat/simulator'
-import type { PlannedFault } from '@copycat/simulator/internal'
+import type { FaultClass, RunOptions, PlannedFault } from '../simulator/index.ts'
 import type { Failure, Job, Outcome } from '../jobs/job.ts'
 import { ddmin } from './ddmin.ts'
 

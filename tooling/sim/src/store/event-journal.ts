@@ -1,5 +1,5 @@
 import type { RaftClient } from '@copycat/client'
-import type { StoreEvent } from '@copycat/simulator/internal'
+import type { StoreEvent } from '../simulator/index.ts'
 import type { LogIndex, SessionId } from '@copycat/utils'
 
 /** Options of an {@link EventJournal}. */

@@ -19,7 +19,7 @@ import {
   versionedRegisterModel,
   type VersionedRegisterOutput,
 } from '@copycat-tooling/linearizability'
-import type { StoreInput, StoreOutput } from '@copycat/simulator/internal'
+import type { StoreInput, StoreOutput } from '../simulator/index.ts'
 
 /** Created once, not for each run: code that is compiled for a model stays in memory as long as the model. */
 const models = {

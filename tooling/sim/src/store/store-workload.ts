@@ -1,6 +1,6 @@
 import type { RaftClient } from '@copycat/client'
 import type { Consistency } from '@copycat/protocol'
-import type { SeededRandom } from '@copycat/sim-env'
+import type { SeededRandom } from '../env/index.ts'
 import {
   Change,
   type ClientWorld,
@@ -13,7 +13,7 @@ import {
   type StoreOutput,
   type Workload,
   type WorkloadPorts,
-} from '@copycat/simulator/internal'
+} from '../simulator/index.ts'
 import { CopycatError } from '@copycat/utils'
 import { EventJournal } from './event-journal.ts'
 import { ProgramOrder } from './program-order.ts'

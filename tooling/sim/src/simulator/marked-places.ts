@@ -1,0 +1,53 @@
+import type { SeededRandom } from '../env/index.ts'
+
+/**
+ * Receives the calls of `buggify` (fault injection) and `cover` (coverage) in product code. Only a program that runs the
+ * simulator on the source code can connect them to this interface.
+ */
+export interface RunInstruments {
+  /** Whether the `buggify` call with this name must take its rare branch now. */
+  forces(name: string): boolean
+  /** Called when product code reaches the `cover` call with this name. */
+  reached(name: string): void
+}
+
+/** `buggify` points that fire only if a run lists them in `always`. They draw no random number, so other runs are unaffected. */
+const onlyOnRequest: ReadonlySet<string> = new Set(['raft-node.slow-install'])
+
+/**
+ * Decides from the seed which `buggify` points are enabled (a quarter of them) and when they fire. Also counts the `cover` calls.
+ */
+export class MarkedPlaces implements RunInstruments {
+  /** How often each `cover` call in product code was reached, by its name. */
+  readonly coverage: Map<string, number> = new Map()
+  /** Whether `buggify` calls (fault injection in product code) may take their rare branch now. */
+  isBuggified = false
+  private readonly random: SeededRandom
+  private readonly always: ReadonlySet<string>
+  private readonly forced: () => void
+  private readonly armed = new Map<string, boolean>()
+
+  /**
+   * @param always `buggify` points that fire throughout the run.
+   * @param forced called each time that any other point fires.
+   */
+  constructor(random: SeededRandom, always: readonly string[], forced: () => void) {
+    this.random = random
+    this.always = new Set(always)
+    this.forced = forced
+  }
+
+  forces(name: string): boolean {
+    if (this.always.has(name)) return true
+    if (!this.isBuggified || onlyOnRequest.has(name)) return false
+    let isArmed = this.armed.get(name)
+    if (isArmed === undefined) this.armed.set(name, (isArmed = this.random.chance(1, 4)))
+    if (!isArmed || !this.random.chance(1, 4)) return false
+    this.forced()
+    return true
+  }
+
+  reached(name: string): void {
+    this.coverage.set(name, (this.coverage.get(name) ?? 0) + 1)
+  }
+}

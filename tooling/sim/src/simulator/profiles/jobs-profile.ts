@@ -1,0 +1,42 @@
+import type { SeededRandom } from '../../env/index.ts'
+import type { RunOptions } from '../faults/run-options.ts'
+import { transactionsOptions } from './transactions-profile.ts'
+
+/**
+ * Options for runs with job workers: the faults of profile `transactions`, with more client crashes and more starts from
+ * snapshots.
+ */
+export function workerOptions(resources: RunOptions, random: SeededRandom): RunOptions {
+  const options = transactionsOptions(resources, random)
+  const rates = { ...options.rates, kill: random.between(6, 12), clientKill: random.between(6, 12) }
+  return {
+    ...options,
+    thinkMillis: 800,
+    servers: options.seed % 16 === 5 ? 5 : 3,
+    // Some runs are long enough for a handler to outlast its grace period.
+    healedMillis: options.seed % 8 === 0 ? 50_000 : options.healedMillis,
+    // With a tiny event buffer, workers miss notifications and must ask for jobs themselves.
+    maxEventsPerSession: random.chance(1, 3) ? 2 : options.maxEventsPerSession,
+    always: random.chance(3, 4) ? ['snapshotter.small-log'] : [],
+    faults: Object.keys(rates) as RunOptions['faults'],
+    rates,
+  }
+}
+
+/**
+ * Options of profile `jobs`. Sessions are short, so that job locks, which last at least a session timeout, expire several times.
+ */
+export function jobsOptions(resources: RunOptions, random: SeededRandom): RunOptions {
+  const { seed } = resources
+  return {
+    ...workerOptions(resources, random),
+    profile: 'jobs',
+    clients: random.pick([2, 3, 3, 4]),
+    thinkMillis: 500,
+    sessionTimeout: random.pick([1_500, 1_500, 2_500]),
+    recovery: seed % 4 === 0 ? 'close' : 'recover',
+    faultMillis: 24_000,
+    // Some runs are long enough for a worker to abandon more than 100 handlers.
+    healedMillis: seed % 8 === 3 ? 40_000 : 28_000,
+  }
+}
