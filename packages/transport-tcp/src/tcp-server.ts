@@ -22,6 +22,10 @@ export class TcpServer extends SocketServer<ResolvedTcpOptions> {
     return this.options.tls?.end
   }
 
+  get requiresProof(): boolean {
+    return this.options.access.hasSecrets || this.options.tls?.requestCert === true
+  }
+
   /** Uses the current certificates of the options for new connections. */
   reloadCertificates(): void {
     this.tlsServer?.setSecureContext(this.options.tls!.serverOptions)

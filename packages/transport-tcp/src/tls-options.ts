@@ -17,7 +17,7 @@ export interface TlsCredentials {
 
 /** Options for TLS, version 1.3. The connecting side always checks the certificate of the server. */
 export interface TlsOptions extends TlsCredentials {
-  /** Whether clients must present a certificate that `ca` has signed (mutual TLS). @default false */
+  /** Whether clients must present a certificate that `ca` has signed (mutual TLS). Needs `ca`. @default false */
   readonly requestCert?: boolean
   /**
    * Names in the certificates of the cluster's members: where members have no secrets, a client whose certificate has one of them
@@ -75,10 +75,10 @@ export class TlsSettings {
 
   /**
    * The settings to listen with, as `createServer` and `setSecureContext` expect them.
-   * @throws {ConfigurationError} without a key and a certificate.
+   * @throws {ConfigurationError} without a key and a certificate, or with `requestCert` but no `ca`.
    */
   get serverOptions(): SecureContextOptions {
-    checkListening(this.current)
+    checkListening(this.current, this.requestCert)
     return contextOptions(this.current)
   }
 
@@ -88,7 +88,7 @@ export class TlsSettings {
    * @throws {ConfigurationError} if they are invalid or have expired; nothing has changed then.
    */
   replace(credentials: TlsCredentials, isListening: boolean): void {
-    if (isListening) checkListening(credentials)
+    if (isListening) checkListening(credentials, this.requestCert)
     const [context, end] = [secureContext(credentials), endOf(credentials)]
     const expiry = this.expiryAt(end)
     if (expiry !== undefined) throw new ConfigurationError('tls', '(hidden)', `must be valid, but ${expiry}`)
@@ -118,8 +118,12 @@ function namesOf(socket: TLSSocket): readonly string[] {
   return names.length > 0 || typeof common !== 'string' ? names : [common]
 }
 
-function checkListening({ key, cert }: TlsCredentials): void {
+function checkListening({ key, cert, ca }: TlsCredentials, requestCert: boolean): void {
   if (key === undefined || cert === undefined) throw new ConfigurationError('tls', '(hidden)', 'must have key and cert to listen')
+  if (requestCert && ca === undefined) {
+    const rule = 'must have ca with requestCert, because otherwise anybody with a certificate of a public authority gets in'
+    throw new ConfigurationError('tls', '(hidden)', rule)
+  }
 }
 
 function secureContext(credentials: TlsCredentials): SecureContext {

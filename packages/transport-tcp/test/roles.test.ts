@@ -31,13 +31,7 @@ describe('The role of a connection', () => {
       { secrets: { clients: { any: [secrets.clients.web[1]!] } } },
       { role: 'client', name: 'web' },
     ],
-    [
-      'a client without a secret, where only members have some',
-      { secrets: { members: secrets.members } },
-      {},
-      { role: 'client', name: '' },
-    ],
-    ['anybody of this machine, where nobody has a secret', {}, {}, { role: 'member', name: '' }],
+    ['anybody of this machine, where nobody has a secret', {}, {}, { role: 'member', name: '', isAssumed: true }],
   ])('is that of %s', async (_, server, client, identity) => {
     expect(await identityOf(server, client)).toEqual(identity)
   })
@@ -61,6 +55,11 @@ describe('The role of a connection', () => {
     await expect(refusal).rejects.not.toThrow(/web|ops/)
   })
 
+  it('is never decided by the public authorities that Node.js trusts', async () => {
+    const tls = { ...new TestAuthority().issue('server'), requestCert: true }
+    await expect(identityOf({ tls }, {})).rejects.toThrow('must have ca with requestCert')
+  })
+
   it('cannot be chosen when the secrets are those of several clients', async () => {
     await expect(identityOf({ secrets }, { secrets: { clients: secrets.clients } })).rejects.toMatchObject({
       code: 'COPYCAT_CONFIGURATION',
@@ -77,11 +76,11 @@ describe('Protected mode', () => {
       expect((await create(options).listen(address, () => {})).address.port).toBeGreaterThan(0)
   })
 
-  it.skipIf(outside === undefined)('takes no connection of another machine for a role that has no secret', async () => {
+  it.skipIf(outside === undefined)('needs the secret, from this machine and from others', async () => {
     const server = await create({ secrets: { members: secrets.members } }).listen({ host: '0.0.0.0', port: 0 }, () => {})
     const { port } = server.address
-    expect((await create({}).connect({ host: '127.0.0.1', port })).isOpen).toBe(true)
-    await expect(create({}).connect({ host: outside!, port })).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_HANDSHAKE' })
+    for (const host of ['127.0.0.1', outside!])
+      await expect(create({}).connect({ host, port })).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_HANDSHAKE' })
     const member = create({ secrets: { members: secrets.members } })
     expect((await member.connect({ host: outside!, port })).isOpen).toBe(true)
   })

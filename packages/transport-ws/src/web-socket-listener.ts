@@ -30,6 +30,10 @@ export class WebSocketListener extends SocketServer<ResolvedWebSocketOptions> {
     this.webSockets.on('wsClientError', (error, socket) => this.refuse(socket as Socket, 400, error.message))
   }
 
+  get requiresProof(): boolean {
+    return this.options.access.hasSecrets
+  }
+
   protected checkListening(host: string): void {
     this.options.access.checkListening(host, false)
   }

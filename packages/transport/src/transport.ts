@@ -28,6 +28,11 @@ export interface PeerIdentity {
   readonly role: 'member' | 'client'
   /** The name of the client's secret or certificate; empty: it has none. */
   readonly name: string
+  /**
+   * True if the peer has proven nothing, and was let in because the transport has neither secrets nor certificates. A server
+   * whose own listener {@link TransportServer.requiresProof | requires a proof} refuses such a peer on every other listener too.
+   */
+  readonly isAssumed?: boolean
 }
 
 /** Options of one {@link Connection.request}. */
@@ -121,6 +126,8 @@ export interface TransportServer {
   readonly reachedLimits?: readonly ReachedLimit[]
   /** When the server's TLS certificate expires, in milliseconds since 1970. Copycat's servers report it. */
   readonly certificateEnd?: number | undefined
+  /** Whether peers need a secret or a certificate to connect. */
+  readonly requiresProof?: boolean
   /** Stops listening and closes all accepted connections. Resolves when all resources are released. */
   close(): Promise<void>
 }

@@ -7,6 +7,7 @@ import type { Member } from '@copycat/protocol'
 import { NodeFileSystem } from '@copycat/storage'
 import { makeDirectoryDurably, publishFile } from '@copycat/storage/internal'
 import { ConfigurationError, CopycatError } from '@copycat/utils'
+import { checkOwnDirectory } from './own-directory.ts'
 
 /** The directory of the local cluster: the single-member cluster that a process runs when nothing is configured. */
 export const localDirectory = '.copycat'
@@ -30,8 +31,12 @@ export function hasMemberData(directory: string): boolean {
   return existsSync(join(directory, 'identity'))
 }
 
-/** @returns undefined if the directory has no local cluster. @throws {ConfigurationError} if its file is damaged. */
+/**
+ * @returns undefined if the directory has no local cluster.
+ * @throws {ConfigurationError} if its file is damaged, or if the directory belongs to another user or contains links.
+ */
 export function readLocalCluster(directory: string): LocalCluster | undefined {
+  checkOwnDirectory(directory)
   const file = localFile(directory)
   if (!existsSync(file)) return undefined
   const { port, secret } = parsed(readFileSync(file, 'utf8'))
@@ -58,6 +63,7 @@ export async function ensureLocalCluster(directory: string): Promise<LocalCluste
     try {
       await create(directory)
     } catch (error) {
+      if (error instanceof ConfigurationError) throw error
       if (!CopycatError.is(error, 'COPYCAT_STORAGE_LOCKED'))
         throw new ConfigurationError('dataDir', directory, `must be a directory that can be written (${String(error)})`)
       await delay(20)
@@ -87,6 +93,8 @@ function write(path: string, text: string): Promise<void> {
 async function create(directory: string): Promise<void> {
   const files = new NodeFileSystem()
   await makeDirectoryDurably(files, directory)
+  // Another user may have created the directory since it was found missing.
+  checkOwnDirectory(directory)
   const lock = await files.lock(join(directory, 'local.lock'))
   try {
     if (existsSync(localFile(directory))) return

@@ -92,7 +92,7 @@ function localPlacement(settings: Settings, env: Environment): Placement {
   if (sign === undefined) return { kind: 'local', dataDir }
   const advice =
     'Set COPYCAT_MEMBERS (such as shop-{0..2}.shop), COPYCAT_SECRET and COPYCAT_DATA_DIR. '
-    + 'For a single instance, set COPYCAT_MEMBERS=127.0.0.1:5001, COPYCAT_ID=1 and COPYCAT_DATA_DIR. '
+    + 'For a single instance, set COPYCAT_MEMBERS=127.0.0.1:5001, COPYCAT_ID=1, COPYCAT_SECRET and COPYCAT_DATA_DIR. '
     + 'For development, set none of these, and NODE_ENV=development'
   const rule = `must list the voters because ${sign}`
   throw new ConfigurationError(variables.members, undefined, rule, `variable ${variables.members} ${rule}. ${advice}`)

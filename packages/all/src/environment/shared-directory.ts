@@ -35,7 +35,7 @@ export class SharedDirectory {
 
   /** Writes the file `failed`, so that standbys do not take over. @param failure undefined removes it: the member runs again. */
   setFailure(failure: Error | undefined): void {
-    attempt(() => (failure === undefined ? rmSync(this.failed) : writeFileSync(this.failed, `${failure.message}\n`)))
+    attempt(() => (failure === undefined ? rmSync(this.failed) : writeNote(this.failed, `${failure.message}\n`)))
   }
 
   /**
@@ -47,7 +47,7 @@ export class SharedDirectory {
     const file = join(this.path, 'code')
     const before = attempt(() => new Map(JSON.parse(readFileSync(file, 'utf8')) as [string, string][]))
     const entries = [...(fingerprints ?? [])]
-    attempt(() => (entries.length === 0 ? rmSync(file) : writeFileSync(file, JSON.stringify(entries))))
+    attempt(() => (entries.length === 0 ? rmSync(file) : writeNote(file, JSON.stringify(entries))))
     return entries.filter(([name, fingerprint]) => (before?.get(name) ?? fingerprint) !== fingerprint).map(([name]) => name)
   }
 
@@ -57,7 +57,7 @@ export class SharedDirectory {
     attempt(() => {
       if (state === undefined) return rmSync(file)
       if (!existsSync(this.standbys)) mkdirSync(this.standbys)
-      writeFileSync(file, state)
+      writeNote(file, state)
     })
   }
 
@@ -71,6 +71,12 @@ export class SharedDirectory {
       return []
     })
   }
+}
+
+/** Replaces a file by a new one, so that a link in its place is never followed. */
+function writeNote(file: string, text: string): void {
+  rmSync(file, { force: true })
+  writeFileSync(file, text, { flag: 'wx', mode: 0o600 })
 }
 
 function attempt<T>(action: () => T): T | undefined {

@@ -110,9 +110,10 @@ function readAll(
   const file = flags.config === undefined ? {} : readConfiguration(flags.config, named)
   // If the file lists members, ignore a `COPYCAT_MEMBERS` without ids: it is probably set for the client commands in this shell.
   const hasOwnList = file.members !== undefined && env['COPYCAT_MEMBERS']?.includes('=') !== true
-  // With `COPYCAT_CLIENT`, `COPYCAT_SECRET` is a client's secret. Using it as the members' secret would make that client a
-  // member.
-  const isOfClient = (env['COPYCAT_CLIENT'] ?? '') !== ''
+  // With `COPYCAT_CLIENT`, `COPYCAT_SECRET` is a client's secret, meant for the other commands in this shell. It is only ignored
+  // if the server has credentials of its own, because the server would otherwise let everybody in.
+  const hasCredentials = file.secrets !== undefined || common.secretFile !== undefined || file.tls?.['requestCert'] === true
+  const isOfClient = (env['COPYCAT_CLIENT'] ?? '') !== '' && hasCredentials
   const ownEnv = {
     ...env,
     ...(hasOwnList && { COPYCAT_MEMBERS: '' }),
@@ -127,7 +128,8 @@ function readAll(
     if (given[name] !== undefined)
       sources[name] = (name in flagged ? (flagNames as Environment)[name] : undefined) ?? given.sources[name]
   const { secrets, insecure } = file
-  const tls = common.tls === true ? tlsOptions(common) : file.tls && readTls(file.tls)
+  // The flags only name files, so they must not drop the file's `requestCert` and `members`.
+  const tls = common.tls === true ? { ...readTls(file.tls ?? {}), ...tlsOptions(common) } : file.tls && readTls(file.tls)
   const transport = definedOptions({
     insecure,
     tls,

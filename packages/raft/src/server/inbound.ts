@@ -3,7 +3,7 @@ import { guarded } from '@copycat/client-service/internal'
 import { ForbiddenError, ProtocolError } from '@copycat/protocol'
 import { encodeClusterView, encodeFailure, encodeOk, MessageType } from '@copycat/protocol/internal'
 import { resultOfError } from '@copycat/replicated-state/internal'
-import type { Connection, MessageHandler, PeerIdentity } from '@copycat/transport'
+import type { Connection, MessageHandler, PeerIdentity, TransportServer } from '@copycat/transport'
 import { rateLimitedLogger } from '@copycat/transport-stream'
 import type { Context, Logger } from '@copycat/utils'
 import type { AdminService } from '../admin/admin-service.ts'
@@ -39,13 +39,20 @@ export class Inbound {
     this.peers = new PeerInbound(phase, clients, options.context, this.logger)
   }
 
-  /** Serves a connection until it closes. @param identity the authenticated peer. Without one, the connection is closed. */
-  accept(connection: Connection, identity: PeerIdentity | undefined): void {
-    if (identity === undefined) {
-      this.logger.warn(`a connection of ${connection.remoteAddress} was refused: its transport does not say who has opened it`)
+  /**
+   * Serves a connection until it closes.
+   * @param identity the authenticated peer. Without one, the connection is closed.
+   * @param listener the server's own listener, once it is open. A second listener must not be a way around its secrets.
+   */
+  accept(connection: Connection, identity: PeerIdentity | undefined, listener: TransportServer | undefined): void {
+    const refuse = (reason: string): void => {
+      this.logger.warn(`a connection of ${connection.remoteAddress} was refused: ${reason}`)
       connection.close()
-      return
     }
+    if (identity === undefined) return refuse('its transport does not say who has opened it')
+    if (identity.isAssumed === true && listener === undefined) return connection.close()
+    if (identity.isAssumed === true && listener?.requiresProof === true)
+      return refuse('this member requires secrets or certificates, but the transport that accepted it has none. Give it secrets')
     const client = this.clients.accept(connection, identity)
     const { caller, address } = client
     this.connections.add(connection)

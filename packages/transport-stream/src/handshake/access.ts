@@ -8,13 +8,14 @@ import { type KnownSecret, resolveSecrets, type Secrets } from './secrets.ts'
 export interface AccessOptions {
   /**
    * Shared secrets with which connections authenticate as a member or as a client, before any message is read. A transport that
-   * has the members' secrets connects as a member. Any other needs the secrets of exactly one client to connect.
-   * @default none: only this machine may connect, or clients with certificates
+   * has the members' secrets connects as a member. Any other needs the secrets of exactly one client to connect. Once there is
+   * any secret, every peer needs a secret or a certificate, even on this machine.
+   * @default none: every program on this machine may connect; with `tls.requestCert`, only peers with a certificate
    */
   readonly secrets?: Secrets
   /**
    * Accepts connections of other machines without authentication. Anybody who reaches the port can then read, change and delete
-   * everything. @default false
+   * everything. It has no effect once there are secrets. @default false
    */
   readonly insecure?: boolean
 }
@@ -56,20 +57,20 @@ export class Access {
   }
 
   /**
-   * How an accepted connection must authenticate. Each role has one method: its secrets if it has any, otherwise the certificate,
-   * otherwise a connection from this machine.
+   * How an accepted connection must authenticate. A role that has secrets needs one of them, and any other role needs a
+   * certificate. The peer's address only matters while there are neither secrets nor certificates, because other users and local
+   * proxies connect from a loopback address too.
    * @param host the address of the other side.
    * @param certified the identity in its certificate, if there is one.
    */
   accepting(host: string, certified?: PeerIdentity): Authentication {
-    const [hasMembers, hasClients] = [this.has('member'), this.has('client')]
-    const isKnown = certified !== undefined || this.isInsecure || isLoopback(host)
-    // A peer without a certificate that is allowed to connect counts as a member, unless client secrets are configured.
-    const isMember = certified === undefined ? isKnown && !hasClients : certified.role === 'member'
-    const authentication = this.with(this.secrets)
-    if (isMember && !hasMembers) return { ...authentication, withoutSecret: { role: 'member', name: '' } }
-    if (isKnown && !hasClients) return { ...authentication, withoutSecret: { role: 'client', name: certified?.name ?? '' } }
-    return authentication
+    const withoutSecret = certified === undefined ? this.identityByAddress(host) : this.identityByCertificate(certified)
+    return { ...this.with(this.secrets), ...(withoutSecret !== undefined && { withoutSecret }) }
+  }
+
+  /** Whether any secret is configured. */
+  get hasSecrets(): boolean {
+    return this.secrets.length > 0
   }
 
   /**
@@ -78,13 +79,23 @@ export class Access {
    * @throws {ConfigurationError} if `host` is reachable from other machines, but they would have no way to authenticate.
    */
   checkListening(host: string, usesCertificates: boolean): void {
-    if (this.secrets.length > 0 || usesCertificates || this.isInsecure || isLoopback(host)) return
+    if (this.hasSecrets || usesCertificates || this.isInsecure || isLoopback(host)) return
     throw new ConfigurationError(
       'secrets',
       undefined,
       `is required to listen at ${host}, which other machines reach: set secrets, or tls with requestCert. `
         + 'Only in a network where everybody may read and change everything, set insecure: true instead',
     )
+  }
+
+  private identityByAddress(host: string): PeerIdentity | undefined {
+    if (this.hasSecrets || !(this.isInsecure || isLoopback(host))) return undefined
+    return { role: 'member', name: '', isAssumed: true }
+  }
+
+  private identityByCertificate(certified: PeerIdentity): PeerIdentity | undefined {
+    if (certified.role === 'member' && !this.has('member')) return certified
+    return this.has('client') ? undefined : { role: 'client', name: certified.name }
   }
 
   private has(role: PeerIdentity['role']): boolean {

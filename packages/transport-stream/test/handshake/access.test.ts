@@ -6,15 +6,16 @@ import { mac } from '../node-mac.ts'
 const members = { members: ['the secret of members'] }
 const clients = { clients: { web: ['the secret of web!'] } }
 const member: PeerIdentity = { role: 'member', name: '' }
+const assumed: PeerIdentity = { ...member, isAssumed: true }
 const nameless: PeerIdentity = { role: 'client', name: '' }
 const web: PeerIdentity = { role: 'client', name: 'web.example' }
 
 describe('Access', () => {
   it.each<[string, AccessOptions, PeerIdentity | undefined, PeerIdentity | undefined, PeerIdentity | undefined]>([
-    ['without secrets, anybody of this machine is a member', {}, undefined, member, undefined],
-    ['insecure, anybody is a member', { insecure: true }, undefined, member, member],
-    ['clients need no secret where only members have some', { secrets: members }, undefined, nameless, undefined],
-    ['insecure, the same counts for other machines', { secrets: members, insecure: true }, undefined, nameless, nameless],
+    ['without secrets, anybody of this machine is a member', {}, undefined, assumed, undefined],
+    ['insecure, anybody is a member', { insecure: true }, undefined, assumed, assumed],
+    ['a loopback address proves nothing where members have secrets', { secrets: members }, undefined, undefined, undefined],
+    ["insecure does not switch the members' secrets off", { secrets: members, insecure: true }, undefined, undefined, undefined],
     ['nobody is a member without a secret where clients have some', { secrets: clients }, undefined, undefined, undefined],
     [
       'everybody needs a secret where both roles have some',

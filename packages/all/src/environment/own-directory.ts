@@ -1,0 +1,62 @@
+import { lstatSync, readdirSync, type Stats, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { ConfigurationError } from '@copycat/utils'
+
+/**
+ * Checks that nobody else has prepared the directory of a local cluster. Unlike a configured directory, it is picked up from
+ * wherever a program happens to run, such as `/tmp`. Whoever made it would know its secret and choose its jobs, and a link inside
+ * it would redirect our writes to any file of this user. A directory that does not exist passes.
+ * @throws {ConfigurationError} if the directory or something in it belongs to another user, or if it contains a symbolic link.
+ */
+export function checkOwnDirectory(directory: string): void {
+  // The directory itself may be a link, as long as this user owns both ends.
+  checkOwner(
+    directory,
+    directory,
+    attempt(() => lstatSync(directory)),
+  )
+  checkOwner(
+    directory,
+    directory,
+    attempt(() => statSync(directory)),
+  )
+  for (const folder of checkEntries(directory, directory)) checkEntries(directory, folder)
+}
+
+/** @returns the subfolders of `folder`. */
+function checkEntries(directory: string, folder: string): string[] {
+  // `lost+found` belongs to root on any volume.
+  const names = (attempt(() => readdirSync(folder)) ?? []).filter((name) => name !== 'lost+found')
+  return names.flatMap((name) => {
+    const path = join(folder, name)
+    const stats = attempt(() => lstatSync(path))
+    if (stats?.isSymbolicLink() === true)
+      refuse(directory, `${path} is a symbolic link, and Copycat does not write through links in ${directory}. Remove the link`)
+    checkOwner(directory, path, stats)
+    return stats?.isDirectory() === true ? [path] : []
+  })
+}
+
+function checkOwner(directory: string, path: string, stats: Pick<Stats, 'uid'> | undefined): void {
+  // Windows has no user ids.
+  const user = process.geteuid?.()
+  if (stats === undefined || user === undefined || stats.uid === user) return
+  refuse(
+    directory,
+    `${path} belongs to another user (uid ${stats.uid}, while this process has uid ${user}), so its cluster cannot be trusted. `
+      + 'Run as that user, start in another folder, or change the owner if the data is yours',
+  )
+}
+
+function refuse(directory: string, message: string): never {
+  throw new ConfigurationError('dataDir', directory, 'must belong to this user, and contain no links', message)
+}
+
+/** A running member renames and removes files at any time, and it reports the ones it cannot read by itself. */
+function attempt<T>(read: () => T): T | undefined {
+  try {
+    return read()
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,81 @@
+import { chownSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { silentLogger } from '@copycat/utils'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { SharedDirectory } from '../../src/environment/shared-directory.ts'
+import { CopycatClient, type CopycatInstance, openCopycat, type OpenCopycatOptions, TcpTransport } from '../../src/index.ts'
+
+function newFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'copycat-strangers-'))
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+  return folder
+}
+
+async function open(dataDir: string, options: OpenCopycatOptions = {}): Promise<CopycatInstance> {
+  const copycat = await openCopycat({ dataDir, logger: silentLogger, handleSignals: false, ...options })
+  onTestFinished(() => copycat.close())
+  return copycat
+}
+
+function newTransport(): TcpTransport {
+  const transport = new TcpTransport({ logger: silentLogger, connectTimeout: 20_000 })
+  onTestFinished(() => transport.close())
+  return transport
+}
+
+describe('A program on the same machine without the secret', () => {
+  it.each<[string, OpenCopycatOptions]>([
+    ['the local cluster', {}],
+    ['a member with a secret', { members: '127.0.0.1:0', memberId: 1, secret: 'the secret of the members' }],
+  ])('gets no session from %s', async (_, options) => {
+    const { server } = await open(newFolder(), options)
+    const stranger = { members: [server!.address], transport: newTransport(), logger: silentLogger, openTimeout: 500 }
+    await expect(CopycatClient.open(stranger)).rejects.toThrow()
+    await expect(stranger.transport.connect(server!.address)).rejects.toThrow('the peer requires a secret')
+  })
+
+  it('does not get in through a second listener that has no secrets', async () => {
+    const warn = vi.fn()
+    const { server } = await open(newFolder(), { logger: { warn } })
+    const second = await newTransport().listen({ host: '127.0.0.1', port: 0 }, (connection) => server!.accept(connection))
+    await newTransport()
+      .connect(second.address)
+      .then((connection) => new Promise((closed) => connection.onClose(closed)), vi.fn())
+    expect(String(warn.mock.calls)).toContain('the transport that accepted it has none')
+  })
+})
+
+describe.skipIf(process.platform === 'win32')('The local directory', () => {
+  it.each(['auto', 'client'] as const)('is refused in the role %s if it belongs to another user', async (role) => {
+    const dataDir = newFolder()
+    const user = vi.spyOn(process, 'geteuid').mockReturnValue(process.geteuid!() + 1)
+    onTestFinished(() => user.mockRestore())
+    await expect(open(dataDir, { role })).rejects.toThrow(`${dataDir} belongs to another user`)
+    expect(readdirSync(dataDir)).toEqual([])
+  })
+
+  it.skipIf(process.geteuid?.() !== 0)('is refused if another user has put a secret into it (needs root)', async () => {
+    const file = join(newFolder(), 'local.json')
+    writeFileSync(file, JSON.stringify({ port: 20_000, secret: 'known to the other user' }))
+    chownSync(file, 65_534, 65_534)
+    await expect(open(dirname(file))).rejects.toThrow(`${file} belongs to another user`)
+  })
+
+  it.each(['code', 'local.json', 'log', 'snapshots/1'])('is refused if %s is a link', async (name) => {
+    const [dataDir, elsewhere] = [newFolder(), newFolder()]
+    mkdirSync(dirname(join(dataDir, name)), { recursive: true })
+    symlinkSync(elsewhere, join(dataDir, name))
+    await expect(open(dataDir)).rejects.toThrow(`${name} is a symbolic link`)
+    expect(readdirSync(elsewhere)).toEqual([])
+  })
+
+  it('does not write through a link that appears later', () => {
+    const [dataDir, victim] = [newFolder(), join(newFolder(), 'victim')]
+    writeFileSync(victim, 'precious')
+    for (const name of ['code', 'failed']) symlinkSync(victim, join(dataDir, name))
+    new SharedDirectory(dataDir).setFailure(new Error('failed'))
+    new SharedDirectory(dataDir).setCode(new Map([['seats', 'fingerprint']]))
+    expect(readFileSync(victim, 'utf8')).toBe('precious')
+  })
+})

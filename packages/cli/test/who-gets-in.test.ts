@@ -1,0 +1,179 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { TestAuthority } from '@copycat-tooling/certificates'
+import { openCopycat, type OpenCopycatOptions, TcpTransport, type TcpTransportOptions } from '@copycat/all'
+import { AdminClient } from '@copycat/client'
+import type { Address } from '@copycat/transport'
+import { CopycatError, silentLogger } from '@copycat/utils'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { ExitCode, runCli } from '../src/index.ts'
+import { FakeTerminal } from './fake-terminal.ts'
+
+const [ofMembers, ofWeb, wrong] = ['the secret of the members', 'the secret of the web client', 'a secret that nobody knows']
+const authority = new TestAuthority()
+const { ca } = authority
+const own = { ...authority.issue('server', 'member.example'), ca }
+const mutual = { ...own, requestCert: true, members: ['member.example'] }
+const both = { members: [ofMembers], clients: { web: [ofWeb] } }
+
+const secretsOfPeers = {
+  none: {},
+  wrong: { secrets: { members: [wrong] } },
+  web: { secrets: { clients: { web: [ofWeb] } } },
+  members: { secrets: { members: [ofMembers] } },
+}
+const certificatesOfPeers = {
+  none: {},
+  foreign: new TestAuthority('Another authority').issue('peer', 'member.example'),
+  web: authority.issue('peer', 'web.example'),
+  member: authority.issue('peer', 'member.example'),
+}
+
+/** How a member is configured. `copycat server` gets `options` through its configuration file. */
+interface Setup {
+  readonly env?: Readonly<Record<string, string>>
+  readonly options?: Pick<OpenCopycatOptions, 'secrets' | 'insecure' | 'tls'>
+}
+
+/** The role of each peer that gets in, by `secret` or by `secret/certificate`. All other combinations must be refused. */
+type Admitted = Readonly<Record<string, 'member' | 'client'>>
+
+const withAnyCertificate = (secret: string, role: 'member' | 'client'): Admitted =>
+  Object.fromEntries(Object.keys(certificatesOfPeers).map((certificate) => [`${secret}/${certificate}`, role]))
+
+const table: readonly (readonly [string, Setup, Admitted])[] = [
+  ['no secret', {}, { none: 'member' }],
+  ['COPYCAT_SECRET', { env: { COPYCAT_SECRET: ofMembers } }, { members: 'member' }],
+  ['COPYCAT_SECRET and insecure', { env: { COPYCAT_SECRET: ofMembers }, options: { insecure: true } }, { members: 'member' }],
+  ['secrets of members', { options: { secrets: { members: [ofMembers] } } }, { members: 'member' }],
+  ['a secret in a variable', { env: { S: ofMembers }, options: { secrets: { members: [{ env: 'S' }] } } }, { members: 'member' }],
+  ['secrets of clients', { options: { secrets: { clients: both.clients } } }, { web: 'client' }],
+  ['secrets of both', { options: { secrets: both } }, { web: 'client', members: 'member' }],
+  [
+    'COPYCAT_SECRET and secrets of clients',
+    { env: { COPYCAT_SECRET: ofMembers }, options: { secrets: { clients: both.clients } } },
+    { web: 'client', members: 'member' },
+  ],
+  ['TLS alone', { options: { tls: own } }, withAnyCertificate('none', 'member')],
+  [
+    'TLS and COPYCAT_SECRET',
+    { env: { COPYCAT_SECRET: ofMembers }, options: { tls: own } },
+    withAnyCertificate('members', 'member'),
+  ],
+  ['mutual TLS', { options: { tls: mutual } }, { 'none/web': 'client', 'none/member': 'member' }],
+  [
+    'mutual TLS and COPYCAT_SECRET',
+    { env: { COPYCAT_SECRET: ofMembers }, options: { tls: mutual } },
+    { 'none/web': 'client', 'none/member': 'client', 'members/web': 'member', 'members/member': 'member' },
+  ],
+  [
+    'mutual TLS and secrets of both',
+    { options: { tls: mutual, secrets: both } },
+    { 'web/web': 'client', 'web/member': 'client', 'members/web': 'member', 'members/member': 'member' },
+  ],
+]
+
+const members = '1=127.0.0.1:0'
+
+function newFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'copycat-access-'))
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+  return folder
+}
+
+/** @param setup undefined: the local cluster. */
+async function startApplication(dataDir: string, setup?: Setup): Promise<Address> {
+  for (const [name, value] of Object.entries(setup?.env ?? {})) vi.stubEnv(name, value)
+  onTestFinished(() => void vi.unstubAllEnvs())
+  const place = setup && { members, memberId: 1, ...setup.options }
+  const copycat = await openCopycat({ ...place, dataDir, logger: silentLogger, handleSignals: false })
+  onTestFinished(() => copycat.close())
+  return copycat.server!.address
+}
+
+async function startServer(dataDir: string, setup?: Setup, flags: readonly string[] = []): Promise<Address> {
+  for (const [name, value] of Object.entries(setup?.env ?? {})) vi.stubEnv(name, value)
+  onTestFinished(() => void vi.unstubAllEnvs())
+  const { tls, ...options } = setup?.options ?? {}
+  const files = tls && { key: fileWith(own.key), cert: fileWith(own.cert), ca: fileWith(ca) }
+  const config = fileWith(JSON.stringify({ ...options, tls: tls && { ...tls, ...files } }))
+  const place = setup === undefined ? [] : ['--members', members, '--id', '1', '--config', config]
+  const ending = new AbortController()
+  const terminal = Object.assign(new FakeTerminal(setup?.env), { signal: ending.signal })
+  const serving = runCli(['server', '--data-dir', dataDir, ...place, ...flags], terminal)
+  onTestFinished(async () => void (ending.abort(), await serving))
+  const openAt = /is open at \S+:(\d+)/
+  await expect.poll(() => terminal.errors, { timeout: 30_000 }).toMatch(openAt)
+  return { host: '127.0.0.1', port: Number(openAt.exec(terminal.errors)![1]) }
+}
+
+function fileWith(text: string): string {
+  const file = join(newFolder(), 'file')
+  writeFileSync(file, text)
+  return file
+}
+
+/** Connects, and then tells a member from a client by an admin call. @returns undefined if the peer is refused. */
+async function roleOf(address: Address, options: TcpTransportOptions): Promise<'member' | 'client' | undefined> {
+  const transport = new TcpTransport({ ...options, connectTimeout: 20_000, logger: silentLogger })
+  try {
+    await transport.connect(address)
+    await using admin = new AdminClient({ members: [address], transport })
+    await admin.sessions()
+    return 'member'
+  } catch (error) {
+    if (CopycatError.is(error, 'COPYCAT_FORBIDDEN')) return 'client'
+    expect(error).toMatchObject({ code: expect.stringMatching(/^COPYCAT_TRANSPORT_(HANDSHAKE|AUTHENTICATION)$/) as unknown })
+    return undefined
+  } finally {
+    await transport.close()
+  }
+}
+
+/** Tries every secret without TLS, and if the member uses TLS, with every certificate too. */
+async function admittedAt(address: Address, usesTls: boolean): Promise<Record<string, string | undefined>> {
+  const roles: Record<string, string | undefined> = {}
+  for (const [secret, options] of Object.entries(secretsOfPeers)) {
+    roles[secret] = await roleOf(address, options)
+    for (const [name, certificate] of usesTls ? Object.entries(certificatesOfPeers) : [])
+      roles[`${secret}/${name}`] = await roleOf(address, { ...options, tls: { ...certificate, ca } })
+  }
+  return roles
+}
+
+describe.each([
+  ['openCopycat', startApplication],
+  ['copycat server', startServer],
+])('Who gets in on loopback through %s', { timeout: 60_000 }, (_, start) => {
+  it.each(table)('with %s', async (_, setup, admitted) => {
+    expect(await admittedAt(await start(newFolder(), setup), setup.options?.tls !== undefined)).toEqual(admitted)
+  })
+
+  it('without any setting: only whoever can read the local directory', async () => {
+    const dataDir = newFolder()
+    const address = await start(dataDir)
+    const { secret } = JSON.parse(readFileSync(join(dataDir, 'local.json'), 'utf8')) as { secret: string }
+    expect(await admittedAt(address, false)).toEqual({})
+    expect(await roleOf(address, { secrets: { members: [secret] } })).toBe('member')
+  })
+})
+
+describe('copycat server', { timeout: 60_000 }, () => {
+  it('takes the secret from --secret-file', async () => {
+    const address = await startServer(newFolder(), {}, ['--secret-file', fileWith(ofMembers)])
+    expect(await admittedAt(address, false)).toEqual({ members: 'member' })
+  })
+
+  it("keeps its file's mutual TLS when flags name the certificate", async () => {
+    const flags = ['--tls-key', fileWith(own.key), '--tls-cert', fileWith(own.cert)]
+    const address = await startServer(newFolder(), { options: { tls: mutual } }, flags)
+    expect(await admittedAt(address, true)).toEqual({ 'none/web': 'client', 'none/member': 'member' })
+  })
+
+  it("does not start unprotected when its only secret is a client's", async () => {
+    const terminal = new FakeTerminal({ COPYCAT_MEMBERS: members, COPYCAT_CLIENT: 'web', COPYCAT_SECRET: ofWeb })
+    expect(await runCli(['server', '--id', '1', '--data-dir', newFolder()], terminal)).toBe(ExitCode.failed)
+    expect(terminal.errors).toContain('COPYCAT_CLIENT')
+  })
+})
