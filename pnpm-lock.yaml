@@ -290,6 +290,9 @@ importers:
       '@copycat/client':
         specifier: workspace:^
         version: link:../client
+      '@copycat/console':
+        specifier: workspace:^
+        version: link:../console
       '@copycat/core':
         specifier: workspace:^
         version: link:../core

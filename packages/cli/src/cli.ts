@@ -22,12 +22,17 @@ export interface CommonOptions extends ConnectionOptions {
 const firstProgressDelay = 1_000
 const progressInterval = 5_000
 
+/** The error codes which mean that the cluster did not answer, or turned the connection down. */
+const noAnswer = /^COPYCAT_(TIMEOUT|INDETERMINATE|TRANSPORT_.*)$/
+
 /** What the commands share: options, output, connections, and the exit code. */
 export class Cli {
   readonly terminal: Terminal
   /** The exit code of a command that ends without an error. */
   exitCode: number = ExitCode.done
   private readonly program: Command
+  private origin: string | undefined
+  private hasNamedCluster = false
 
   constructor(program: Command, terminal: Terminal) {
     this.program = program
@@ -62,7 +67,10 @@ export class Cli {
   async reports(what: string): Promise<MemberReport[]> {
     const asked = await this.useAdmin((admin) => this.wait(what, admin.reports()))
     const reports = asked.flatMap(({ report }) => report ?? [])
-    if (reports.length === 0) throw new CommandFailure('No member answers. Run `copycat status` to see why.')
+    if (reports.length === 0) {
+      this.nameCluster()
+      throw new CommandFailure('No member answers. Run `copycat status` to see why.')
+    }
     return reports.sort((a, b) => b.lastApplied - a.lastApplied)
   }
 
@@ -101,14 +109,30 @@ export class Cli {
     if (answer.trim().toLowerCase() !== 'yes') throw new CommandFailure('Nothing was changed.')
   }
 
-  private async useClients<T>(use: (clients: ClusterClients) => Promise<T>): Promise<T> {
+  /** Runs `use` with the clients of the cluster, and closes them afterwards. */
+  async useClients<T>(use: (clients: ClusterClients) => Promise<T>): Promise<T> {
     await using clients = new ClusterClients(this.options, this.terminal.env)
-    return await use(clients)
+    this.origin = clients.origin
+    try {
+      return await use(clients)
+    } catch (error) {
+      const cause = error instanceof CommandFailure ? error.cause : error
+      if (CopycatError.is(cause) && noAnswer.test(cause.code)) this.nameCluster()
+      throw error
+    }
+  }
+
+  /** Says, once, which cluster the command is talking to and why. A cluster that does not answer is often the wrong one. */
+  nameCluster(): void {
+    if (this.origin === undefined || this.hasNamedCluster) return
+    this.hasNamedCluster = true
+    this.notify(`This command is using ${this.origin}.`)
   }
 
   private async showProgress(what: string, signal: AbortSignal): Promise<void> {
     try {
       await delay(firstProgressDelay, undefined, { signal, ref: false })
+      this.nameCluster()
       for (let seconds = firstProgressDelay / 1_000; ; seconds += progressInterval / 1_000) {
         this.terminal.writeError(`waiting for ${what} (${seconds} s)\n`)
         await delay(progressInterval, undefined, { signal, ref: false })

@@ -3,7 +3,7 @@ import { AdminClient } from '@copycat/client'
 import { CopycatClient } from '@copycat/core'
 import { claimedName } from '@copycat/protocol/internal'
 import { silentLogger } from '@copycat/utils'
-import { type ConnectionOptions, openConnection } from './connection.ts'
+import { type Connection, type ConnectionOptions, openConnection } from './connection.ts'
 import { TolerantSerializer } from './tolerant-serializer.ts'
 
 /** Milliseconds in which a client must find the cluster, and in which each of its calls must be answered. */
@@ -11,7 +11,9 @@ const clientTimeout = 5_000
 
 /** The clients of one cluster, each made when it is first needed. */
 export class ClusterClients implements AsyncDisposable {
-  private readonly connection: ReturnType<typeof openConnection>
+  readonly connection: Connection
+  /** Which cluster this is, and why it was chosen. */
+  readonly origin: string
   /** The client name for the audit log, which shows who ran the command. */
   private readonly name: string
   /** The admin clients, keyed by their timeout in milliseconds. */
@@ -20,7 +22,9 @@ export class ClusterClients implements AsyncDisposable {
 
   /** @throws as {@link openConnection}. */
   constructor(options: ConnectionOptions, env: Readonly<Record<string, string | undefined>>) {
-    this.connection = openConnection(options, env)
+    const { connection, origin } = openConnection(options, env)
+    this.connection = connection
+    this.origin = origin
     const user = env['SUDO_USER'] ?? env['USER'] ?? env['USERNAME']
     this.name = claimedName(`copycat ${user === undefined ? '' : `${user}@`}${hostname()}/${process.pid}`)
   }

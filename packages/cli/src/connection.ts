@@ -10,6 +10,7 @@ import {
   type Settings,
 } from '@copycat/all/internal'
 import type { MemberAddress } from '@copycat/protocol'
+import { formatAddress } from '@copycat/protocol/internal'
 import { TcpTransport, type TcpTransportOptions } from '@copycat/transport-tcp'
 import { definedOptions, silentLogger } from '@copycat/utils'
 import { type Command, Option } from 'commander'
@@ -50,24 +51,44 @@ export function addConnectionOptions(command: Command): void {
     .addOption(tls('--tls-servername <name>', "name in the members' certificates"))
 }
 
+/** How to reach a cluster: options for its clients. */
+export interface Connection {
+  readonly members: readonly MemberAddress[]
+  readonly transport: TcpTransport
+  readonly clusterId?: string
+}
+
 /**
  * The addresses to ask, and the transport to do it with.
+ * @returns as `origin`, a phrase that tells the user which cluster this is and why it was chosen.
  * @throws {ConfigurationError} as the transport does.
  * @throws {CommandFailure} if a file cannot be read.
  */
 export function openConnection(
   options: ConnectionOptions,
   env: Environment,
-): { readonly members: readonly MemberAddress[]; readonly transport: TcpTransport; readonly clusterId?: string } {
+): { readonly connection: Connection; readonly origin: string } {
   const given = readSettings(connectionSettings(options), env)
-  const settings = { ...(given.members === undefined && findLocalCluster(given)), ...given }
+  const directory = given.members === undefined ? findLocalDirectory(given) : undefined
+  const settings = { ...(directory !== undefined && readLocalCluster(directory)), ...given }
   const { members = [defaultMember], clusterId } = settings
   const transport = new TcpTransport({
     ...(settings.secret !== undefined && { secrets: secretsOf(settings) }),
     ...(options.tls === true && { tls: tlsOptions(options) }),
     logger: silentLogger,
   })
-  return { members, transport, ...(clusterId !== undefined && { clusterId }) }
+  return { connection: { members, transport, ...(clusterId !== undefined && { clusterId }) }, origin: originOf(given, directory) }
+}
+
+function originOf({ members, sources, dataDir }: Settings, localCluster: string | undefined): string {
+  if (members !== undefined) {
+    const source = sources.members === 'members' ? '--members' : sources.members
+    return `the cluster at ${members.map(formatAddress).join(', ')}, which ${source} names`
+  }
+  const unset = 'neither --members nor COPYCAT_MEMBERS is set'
+  if (localCluster !== undefined) return `the local cluster in ${localCluster}, because ${unset}`
+  const searched = dataDir === undefined ? `${resolve()} or above` : `${resolve(dataDir)} (${sources.dataDir})`
+  return `the default address ${defaultMember}, because ${unset} and there is no local cluster in ${searched}`
 }
 
 /**
@@ -79,12 +100,12 @@ export function connectionSettings({ members, clusterId, client, secretFile }: C
   return definedOptions({ members, clusterId, client, secret }) as EnvironmentOptions
 }
 
-/** The cluster that `openCopycat` runs in development. Like git, this also looks in the directories above the current one. */
-function findLocalCluster({ dataDir }: Settings): ReturnType<typeof readLocalCluster> {
-  if (dataDir !== undefined) return readLocalCluster(dataDir)
+/** The directory of the cluster that `openCopycat` runs in development. Like git, this also looks above the current directory. */
+function findLocalDirectory({ dataDir }: Settings): string | undefined {
+  if (dataDir !== undefined) return readLocalCluster(dataDir) && resolve(dataDir)
   for (let directory = resolve(); ; directory = dirname(directory)) {
-    const local = readLocalCluster(join(directory, localDirectory))
-    if (local !== undefined || dirname(directory) === directory) return local
+    if (readLocalCluster(join(directory, localDirectory)) !== undefined) return join(directory, localDirectory)
+    if (dirname(directory) === directory) return undefined
   }
 }
 

@@ -6,6 +6,7 @@ import { addAudit } from './commands/audit.ts'
 import { addBackup } from './commands/backup.ts'
 import { addClients } from './commands/clients.ts'
 import { addCompletion } from './commands/completion.ts'
+import { addConsole } from './commands/console.ts'
 import { addEntries } from './commands/entries.ts'
 import { addJobs } from './commands/jobs.ts'
 import { addLimits, withLimitedClient } from './commands/limits.ts'
@@ -26,7 +27,7 @@ import { escapingTerminal, type Terminal } from './terminal.ts'
 
 /** The functions that add the subcommands, grouped and ordered as in the help. */
 const commands = {
-  'The cluster:': [addStatus, addMembers, addClients, addSessions, addResources, addAudit, addLimits, addUpgrade],
+  'The cluster:': [addStatus, addConsole, addMembers, addClients, addSessions, addResources, addAudit, addLimits, addUpgrade],
   'What it stores:': [addEntries, addJobs],
   'Servers and their files:': [addServer, addBackup, addRestore, addRecover, addLog],
   'More:': [addCompletion],

@@ -24,6 +24,8 @@ const state = { cluster: undefined, points: [], sessions: [], queues: [], manage
 
 /** @param {boolean} isNew whether the view must load its content again at once. */
 function show(isNew) {
+  // A browser that is already logged in skips the login page, which would have removed the token from the address.
+  if (location.hash.startsWith('#token=')) history.replaceState(null, '', location.pathname)
   const [given, query] = location.hash.slice(1).split('?')
   // Until the first event, the console answers no other request.
   const name = views.has(given) && state.cluster !== undefined ? given : 'overview'

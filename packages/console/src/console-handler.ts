@@ -10,7 +10,7 @@ import { readPageFile } from './page-files.ts'
 export type ConsoleHandler = (request: IncomingMessage, response: ServerResponse) => void
 
 /** Files that are served without authentication. They reveal nothing about the cluster. */
-const openFiles: ReadonlySet<string> = new Set(['login.html', 'style.css'])
+const openFiles: ReadonlySet<string> = new Set(['login.html', 'login.js', 'style.css'])
 
 const files: ReadonlySet<string> = new Set([
   ...openFiles,

@@ -180,3 +180,21 @@ it.skipIf(executablePath === undefined)(
   },
   240_000,
 )
+
+it.skipIf(executablePath === undefined)(
+  `an address with the token logs in, and the token leaves the address bar${skipped}`,
+  async () => {
+    const cluster = await openCluster()
+    await using served = await serveConsole({ ...cluster.access, token })
+    const browser = await chromium.launch({ executablePath: executablePath! })
+    onTestFinished(() => browser.close())
+    const context = await browser.newContext()
+    // The second tab is logged in already.
+    for (const page of [await context.newPage(), await context.newPage()]) {
+      await page.goto(`${served.url}#token=${encodeURIComponent(token)}`, { waitUntil: 'commit' })
+      await page.locator('#members').waitFor()
+      await expect.poll(() => page.url(), { timeout: 20_000 }).toBe(served.url)
+    }
+  },
+  120_000,
+)

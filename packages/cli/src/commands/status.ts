@@ -24,6 +24,7 @@ export function addStatus(program: Command, cli: Cli): void {
     .addHelpText('after', examples)
     .action(async ({ timeout }: { timeout: number }) => {
       const status = diagnose(await cli.useAdmin((admin) => admin.reports(), timeout))
+      if (status.members.every(({ state }) => state === undefined)) cli.nameCluster()
       cli.print(status, statusText(status, Date.now(), cli.terminal.columns))
       if (!status.canWrite) cli.exitCode = ExitCode.failed
     })

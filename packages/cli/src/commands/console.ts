@@ -1,0 +1,38 @@
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import type { Command } from 'commander'
+import { parseCount } from '../arguments.ts'
+import type { Cli } from '../cli.ts'
+
+const examples = `
+Examples:
+  copycat console
+  copycat console --members 10.0.0.1:5001 --port 9000
+
+Anyone who has the printed address can read, retry and remove jobs. The console
+does not use TLS, so reach it from other machines through a tunnel.`
+
+/** Adds `copycat console`. */
+export function addConsole(program: Command, cli: Cli): void {
+  program
+    .command('console')
+    .description('Serves a web page that shows the cluster and its jobs, until Ctrl+C.')
+    .option('--port <port>', 'port to listen on (default: any free port)', parseCount)
+    .option('--host <address>', 'address to listen on, such as 0.0.0.0 in a container (default: 127.0.0.1)')
+    .addHelpText('after', examples)
+    .action(async (listen: { port?: number; host?: string }) => {
+      // A wrong address or secret is easier to understand here than on an empty page.
+      await cli.reports('the members')
+      const { serveConsole } = await import('@copycat/console')
+      await cli.useClients(async ({ connection: { members, transport }, origin }) => {
+        const { signal } = cli.terminal
+        const token = randomBytes(16).toString('hex')
+        await using served = await serveConsole({ ...listen, members, transport, token, manageJobs: true })
+        // Browsers refuse to open the address that stands for all interfaces.
+        const url = `${served.url.replace(/\/\/(0\.0\.0\.0|\[::\]):/, '//127.0.0.1:')}#token=${token}`
+        cli.notify(`The console shows ${origin}. Open this address, and press Ctrl+C when you are done:`)
+        cli.print({ url }, `${url}\n`)
+        if (!signal.aborted) await once(signal, 'abort')
+      })
+    })
+}

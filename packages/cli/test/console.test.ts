@@ -1,0 +1,62 @@
+import { mkdirSync, writeFileSync } from 'node:fs'
+import path from 'node:path'
+import { temporaryFiles } from '@copycat-tooling/vitest-config/temporary-files'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { ExitCode, runCli } from '../src/index.ts'
+import { FakeTerminal } from './fake-terminal.ts'
+import { openReplica } from './one-replica.ts'
+
+const temporaryPath = temporaryFiles()
+
+describe('copycat console', () => {
+  it('prints an address whose token logs in, may manage jobs, and stops at Ctrl+C', async () => {
+    const { env } = await openReplica()
+    const stop = new AbortController()
+    onTestFinished(() => stop.abort())
+    const terminal = Object.assign(new FakeTerminal(env), { signal: stop.signal })
+    const running = runCli(['console'], terminal)
+    await expect.poll(() => terminal.output, { timeout: 20_000 }).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/#token=\w{32}\n$/)
+    const { origin, hash } = new URL(terminal.output)
+
+    expect((await fetch(`${origin}/events`)).status).toBe(401)
+    const login = await fetch(`${origin}/login`, { method: 'POST', body: hash.slice(1), redirect: 'manual' })
+    const events = await fetch(`${origin}/events`, { headers: { cookie: login.headers.get('set-cookie')! } })
+    const first = await events.body!.pipeThrough(new TextDecoderStream()).getReader().read()
+    expect(first.value).toContain('"manageJobs":true')
+
+    stop.abort()
+    expect(await running).toBe(ExitCode.done)
+    await expect(fetch(origin)).rejects.toThrow('fetch failed')
+  })
+})
+
+describe('a command whose cluster does not answer', () => {
+  async function errorsOf(args: readonly string[], env: Record<string, string>): Promise<string> {
+    const terminal = new FakeTerminal(env)
+    terminal.columns = undefined
+    expect(await runCli(args, terminal)).toBe(ExitCode.failed)
+    return terminal.errors.replace(/\s+/g, ' ')
+  }
+
+  it.each(['status', 'console', 'members remove 2 --force --yes --timeout 0', 'get /a b'])(
+    '`%s` says once which cluster it is using, and why',
+    async (command) => {
+      const errors = await errorsOf(command.split(' '), { COPYCAT_MEMBERS: '127.0.0.1:1' })
+      expect(errors.split('is using the cluster at 127.0.0.1:1, which COPYCAT_MEMBERS names.')).toHaveLength(2)
+    },
+    30_000,
+  )
+
+  it('names the option that overrides the variable', async () => {
+    const errors = await errorsOf(['status', '--members', '127.0.0.1:2'], { COPYCAT_MEMBERS: '127.0.0.1:1' })
+    expect(errors).toContain('the cluster at 127.0.0.1:2, which --members names.')
+  })
+
+  it('names the folder of a local cluster, or where it looked for one', async () => {
+    const env = { COPYCAT_DATA_DIR: temporaryPath(), COPYCAT_CLUSTER_ID: '0'.repeat(32) }
+    expect(await errorsOf(['status'], env)).toContain(`there is no local cluster in ${env.COPYCAT_DATA_DIR}`)
+    mkdirSync(env.COPYCAT_DATA_DIR)
+    writeFileSync(path.join(env.COPYCAT_DATA_DIR, 'local.json'), JSON.stringify({ port: 1, secret: 'x'.repeat(32) }))
+    expect(await errorsOf(['status'], env)).toContain(`the local cluster in ${env.COPYCAT_DATA_DIR}, because neither`)
+  })
+})
