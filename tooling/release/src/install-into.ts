@@ -31,7 +31,10 @@ if (`${project}${path.sep}`.startsWith(`${root}${path.sep}`)) {
 } else {
   // All packages of a project must come from one build.
   const named = new Set([...installedIn(project), ...names.map((name) => name.replace(/^(@copycat\/)?/, '@copycat/'))])
-  const wanted = named.size === 0 ? ['@copycat/all'] : [...named]
+  if (named.size === 0) named.add('@copycat/all')
+  // The `copycat` command depends on `all`, so `all` cannot bring it along as a dependency.
+  if (named.has('@copycat/all')) named.add('@copycat/cli')
+  const wanted = [...named]
   const folders = withDependencies(root, wanted)
   console.log(`Building ${folders.length} packages. The first time, that takes about two minutes on two idle cores.`)
   await build(folders)

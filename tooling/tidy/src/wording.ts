@@ -7,9 +7,13 @@ const banned: readonly { readonly pattern: RegExp; readonly message: string }[] 
   { pattern: /\b(TO[D]O|FIX[M]E|XX[X])\b/, message: 'marks unfinished work: finish it, or document the limitation' },
   { pattern: /(^|[\s'"`(=])\/(work|home|root|Users)[/]\w/, message: 'names a path of one machine' },
   { pattern: /\bregistry\.(npmjs|npmmirror|yarnpkg)[.]|\bartifact[o]ry\b|\bverdacc[i]o\b/, message: 'names a registry host' },
+  {
+    pattern: /\b(npx|(npm|pnpm|yarn) (install|i|add))( [\w@/.-]+)* "?@copycat[/]/,
+    message: 'installs a package that is not on npm, where somebody else could publish it: use `npm run install-into`',
+  },
 ]
 
-/** Finds markers of unfinished work, paths of one machine, and hosts of registries. */
+/** Finds markers of unfinished work, paths of one machine, hosts of registries, and install commands that cannot work. */
 export function checkWording(workspace: Workspace): Finding[] {
   return workspace.files.flatMap(fileFindings)
 }

@@ -13,11 +13,13 @@ describe('checkWording', () => {
     ['(/ho', 'me/me)'],
     ['https://registry.', 'npmjs.org/a'],
     ['https://arti', 'factory/a'],
+    ['npm install --global @copy', 'cat/cli'],
+    ['npx @copy', 'cat/cli status'],
   ])('finds %s%s', (first, second) => {
     expect(findings(`before\n${first}${second}\n`)).toBe(1)
   })
 
-  it.each(['todo', 'a/home/run', 'TODOS', 'the registry'])('accepts %s', (text) => {
+  it.each(['todo', 'a/home/run', 'TODOS', 'the registry', 'npx copycat status', 'npm install bullmq'])('accepts %s', (text) => {
     expect(findings(text)).toBe(0)
   })
 })
