@@ -52,7 +52,7 @@ async function resourcesOf(copycat: all.Copycat, prefix: string) {
   }
 }
 
-/** Leaves values, timers, a subscription, a held lock, and an entry of the audit log. */
+/** Leaves values, timers, a subscription and a held lock. */
 async function fill(copycat: all.Copycat, prefix: string): Promise<void> {
   const { map, sorted, queue, long, lock, jobs, seats } = await resourcesOf(copycat, prefix)
   await map.onChange(() => {})

@@ -2,7 +2,6 @@ import { inspect } from 'node:util'
 import { Command, CommanderError } from 'commander'
 import manifest from '../package.json' with { type: 'json' }
 import { Cli } from './cli.ts'
-import { addAudit } from './commands/audit.ts'
 import { addBackup } from './commands/backup.ts'
 import { addClients } from './commands/clients.ts'
 import { addCompletion } from './commands/completion.ts'
@@ -27,7 +26,7 @@ import { escapingTerminal, type Terminal } from './terminal.ts'
 
 /** The functions that add the subcommands, grouped and ordered as in the help. */
 const commands = {
-  'The cluster:': [addStatus, addConsole, addMembers, addClients, addSessions, addResources, addAudit, addLimits, addUpgrade],
+  'The cluster:': [addStatus, addConsole, addMembers, addClients, addSessions, addResources, addLimits, addUpgrade],
   'What it stores:': [addEntries, addJobs],
   'Servers and their files:': [addServer, addBackup, addRestore, addRecover, addLog],
   'More:': [addCompletion],

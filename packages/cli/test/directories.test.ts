@@ -84,22 +84,17 @@ describe('the commands for directories', () => {
     expect((await run(['log', restored, '--limit', '20'])).output).toMatch(/ web-1 +\d+ +clear \/carts /)
   })
 
-  it('date sessions, holds and deletions by the time of day after an outage, and a snapshot keeps the audit log', async () => {
-    const folder = await newFolder()
-    const [directory, backup] = [join(folder, 'member'), join(folder, 'backup')]
+  it('date sessions and holds by the time of day after an outage', async () => {
+    const directory = join(await newFolder(), 'member')
     await (await openMember(directory)).close()
     await using member = await openMember(directory, undefined, 30)
     await (await member.create('/lock', DistributedLock)).lock()
-    await (await member.create('/carts', DistributedMap)).delete()
     const daysIn = async ({ server }: CopycatReplica, ...args: string[]): Promise<number[]> => {
       const { output } = await run([...args, '--members', `127.0.0.1:${server.address.port}`])
       return Array.from(output.matchAll(/\d{4}-\S+Z/g), ([date]) => Math.round((Date.parse(date) - Date.now()) / day))
     }
     expect(await daysIn(member, 'sessions')).toEqual([30])
     expect(await daysIn(member, 'resources', 'show', '/lock')).toEqual([30, 30])
-    await member.server.cluster.backup(backup)
-    await using restored = await openMember(join(folder, 'restored'), backup, 31)
-    expect(await daysIn(restored, 'audit', '/carts')).toEqual([30])
   })
 
   it('say that recoverBackup needs a ResourceManager', async () => {

@@ -1,5 +1,4 @@
 import type { ClientLimits, ClusterLimits, MemberId, SessionId } from '@copycat/utils'
-import type { AuditEntry, AuditListOptions } from './audit.ts'
 import type { Member } from './member.ts'
 import type {
   MemberReport,
@@ -84,15 +83,6 @@ export abstract class ClusterAdmin {
   /** Lists resources in ascending order of their paths, as the leader or another member knows them. */
   resources(options?: ResourceListOptions): Promise<ResourceStatus[]> {
     return this.call('resources', [options])
-  }
-
-  /**
-   * Lists who has deleted or cleared resources, and what operators have changed, the oldest first. Works on any server, also
-   * without a leader. The cluster keeps about 1000 entries: beyond that, it drops the oldest entries of the client that has the
-   * most entries.
-   */
-  audit(options?: AuditListOptions): Promise<AuditEntry[]> {
-    return this.call('audit', [options])
   }
 
   /**

@@ -10,7 +10,6 @@
  *
  * @packageDocumentation
  */
-export type { AuditEntry, AuditListOptions } from './audit.ts'
 export type { ClientOrigin, SessionOrigin } from './client-origin.ts'
 export { ClusterAdmin } from './cluster-admin.ts'
 export type { AdminMethods } from './cluster-admin.ts'

@@ -106,8 +106,8 @@ export interface OperationType<O extends Operation<unknown>> {
    */
   readonly clientsMaySend?: boolean
   /**
-   * Says that the audit log records who has sent this command, each time it succeeds. Set it for commands that can delete much at
-   * once, such as a clear. Subclasses inherit it.
+   * Makes every member write an audit line that says who sent this command, each time it succeeds. Set it for commands that can
+   * delete much at once, such as a clear. Subclasses inherit it.
    * @default false
    */
   readonly audited?: boolean

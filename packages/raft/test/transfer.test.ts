@@ -126,18 +126,15 @@ describe('drain', () => {
     expect((await cluster.leader()).memberId).not.toBe(leader.memberId)
   })
 
-  it('is not in the audit log, and warns of nothing when all members stop together', async () => {
-    const warnings: string[] = []
+  it('writes no audit line, because no operator asked for the transfer', async () => {
+    const lines: string[] = []
     const fileSystems = [1, 2, 3].map(() => new MemoryFileSystem())
-    cluster = new Cluster(fileSystems, undefined, { logger: { warn: (line) => void warnings.push(line) } })
+    cluster = new Cluster(fileSystems, undefined, { logger: { info: (line) => void lines.push(line) } })
     await cluster.openAll()
-    const first = await cluster.leader()
-    await first.drain()
-    await cluster.open(first.memberId)
-    expect(await (await cluster.leader()).cluster.audit()).toEqual([])
-    await Promise.all(Array.from(cluster.servers.values(), (server) => server.drain()))
-    await cluster.time.sleep(6_000)
-    expect(warnings.filter((line) => line.includes('audit'))).toEqual([])
+    await (await cluster.leader()).drain()
+    expect(lines.filter((line) => line.includes('audit'))).toEqual([])
+    await (await cluster.leader()).cluster.setLimits({ maxSessions: 500 })
+    expect(lines.filter((line) => line.includes('audit'))).toHaveLength(1)
   })
 
   it('of a follower, of a single server and without a majority just closes', async () => {

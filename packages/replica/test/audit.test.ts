@@ -1,3 +1,4 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { AdminClient } from '@copycat/client'
 import {
   decodeResponse,
@@ -6,11 +7,21 @@ import {
   encodeSnapshotRead,
   MessageType,
 } from '@copycat/protocol/internal'
+import { auditChannel, type AuditEvent } from '@copycat/raft'
 import { DistributedMap } from '@copycat/resources-collections'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
 import { openCluster, time, transportOn } from './clusters.ts'
 
-it('every member records what operators have changed, and neither what was refused nor what they have looked at', async () => {
+function auditEvents(): AuditEvent[] {
+  const events: AuditEvent[] = []
+  const listener = (event: unknown): void => void events.push(event as AuditEvent)
+  subscribe(auditChannel, listener)
+  onTestFinished(() => void unsubscribe(auditChannel, listener))
+  return events
+}
+
+it('all members report a deletion, and one reports what an operator changed, but not what was refused or read', async () => {
+  const events = auditEvents()
   const { network, members, replicas } = await openCluster(3)
   await using admin = new AdminClient({ members, name: 'ann', context: time().context, transport: transportOn(network) })
   await (await replicas[0]!.create('/carts', DistributedMap)).delete()
@@ -19,24 +30,19 @@ it('every member records what operators have changed, and neither what was refus
   await admin.setLimits({ maxSessions: 500 })
   const leader = await admin.transferLeadership()
   const leaving = replicas.find(({ server }) => server.memberId === leader)!
-  const others = replicas.filter((replica) => replica !== leaving)
-  await time().waitFor(async () => expect(await leaving.server.cluster.audit()).toHaveLength(3), 5_000)
   await leaving.server.cluster.leave()
-  for (const { server } of others) {
-    await time().waitFor(
-      async () =>
-        expect(await server.cluster.audit()).toMatchObject([
-          { action: 'delete', path: '/carts', details: 'map/1', origin: { address: 'member 1' } },
-          { action: 'setLimits', details: '{"maxSessions":500}', origin: { name: 'ann' } },
-          { action: 'transferLeadership' },
-          { action: 'remove', details: `${leader}; recorded before it began`, origin: { address: `member ${leader}` } },
-        ]),
-      5_000,
-    )
-  }
+  const deletions = events.filter(({ index }) => index > 0)
+  expect(deletions.map(({ member }) => member).sort((a, b) => a - b)).toEqual([1, 2, 3])
+  expect(deletions[0]).toMatchObject({ action: 'delete', path: '/carts', details: 'map/1', origin: { address: 'member 1' } })
+  expect(events.filter(({ index }) => index === 0)).toMatchObject([
+    { action: 'setLimits', details: '{"maxSessions":500}', origin: { name: 'ann' } },
+    { action: 'transferLeadership' },
+    { action: 'remove', member: leader, origin: { address: `member ${leader}` } },
+  ])
 })
 
 it('a hostile program gets no long or unprintable name, and cannot read a snapshot unrecorded', async () => {
+  const events = auditEvents()
   const { network, members, replicas } = await openCluster(1)
   const { cluster } = replicas[0]!.server
   const transport = transportOn(network)
@@ -51,10 +57,6 @@ it('a hostile program gets no long or unprintable name, and cannot read a snapsh
   await ask(MessageType.admin, encodeAdminCall({ method: 'snapshot', args: [], name }))
   const index = replicas[0]!.server.status.snapshotIndex
   for (const offset of [1, 2]) await ask(MessageType.readSnapshot, encodeSnapshotRead({ index, offset }))
-  await cluster.confirmLeader()
-  await time().waitFor(
-    async () => expect(await cluster.audit()).toMatchObject([{ action: 'backup', origin: { name: kept } }]),
-    5_000,
-  )
+  expect(events).toMatchObject([{ action: 'backup', origin: { name: kept } }])
   await transport.close()
 })

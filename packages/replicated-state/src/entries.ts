@@ -1,5 +1,4 @@
 // The formats of the entries in the log, for servers that write them and for tools that read them.
-export type { AuditedAction } from './entries/audit-entry.ts'
 export { clockChangeOf, encodeClockChange } from './entries/clock-change.ts'
 export type { ClockChange } from './entries/clock-change.ts'
 export {

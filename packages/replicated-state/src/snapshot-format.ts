@@ -1,9 +1,8 @@
 import { HeapBuffer, latin1FromBytes, writeLatin1 } from '@copycat/buffer'
-import { type AuditEntry, SessionExpiredError } from '@copycat/protocol'
+import { SessionExpiredError } from '@copycat/protocol'
 import { decodeError, encodeError, type OperationResult } from '@copycat/protocol/internal'
 import { type ClockOffset, type SnapshotInstallation, maxSnapshotChunkBytes } from '@copycat/state-machine'
 import { CopycatError, type LoggedConfiguration, type LogIndex } from '@copycat/utils'
-import { readAuditedAction, writeAuditedAction } from './entries/audit-entry.ts'
 import { decodeConfiguration, encodeConfiguration } from './entries/configuration.ts'
 import { readOrigin, writeOrigin } from './entries/origin.ts'
 import { Session } from './sessions/session.ts'
@@ -14,7 +13,7 @@ import { SessionEvents } from './sessions/session-events.ts'
 const version = 1
 
 /** The tag byte of each kind of record in a snapshot chunk. */
-const kinds = { end: 0, reason: 1, session: 2, result: 3, events: 4, audit: 5 } as const
+const kinds = { end: 0, reason: 1, session: 2, result: 3, events: 4 } as const
 
 /** The tag byte of each kind of stored result: no value, bytes, or an error. */
 const results = { none: 0, bytes: 1, error: 2 } as const
@@ -34,12 +33,11 @@ export interface StatePosition {
   readonly control: Uint8Array
 }
 
-/** The result of {@link readState}: the decoded header, sessions and audit log, and the state machine's undecoded chunks. */
+/** The result of {@link readState}: the decoded header and sessions, and the state machine's undecoded chunks. */
 export interface RestoredState extends StatePosition {
   /** All sessions, in ascending order of their ids. */
   readonly sessions: readonly Session[]
   readonly reasons: readonly EndReason[]
-  readonly audit: readonly AuditEntry[]
   /** The chunks of the state machine, as it has written them. */
   readonly machine: Iterable<Uint8Array>
 }
@@ -47,11 +45,11 @@ export interface RestoredState extends StatePosition {
 /**
  * Writes the replicated state as chunks of at most {@link maxSnapshotChunkBytes} bytes, unless a single result or event is
  * larger. Each is made when it is taken. The first chunks are records, little endian: a header ({@link writeHeader}),
- * the audit log, why sessions ended, then each session followed by its results and events; a record of kind `end` closes them.
+ * why sessions ended, then each session followed by its results and events; a record of kind `end` closes them.
  * The chunks of the state machine follow unchanged.
  */
 export function writeState(
-  position: StatePosition & Pick<RestoredState, 'audit'>,
+  position: StatePosition,
   sessions: SessionCapture,
   machine: Iterable<Uint8Array>,
 ): IterableIterator<Uint8Array> {
@@ -63,7 +61,7 @@ export function writeState(
 }
 
 function* chunksOf(
-  position: StatePosition & Pick<RestoredState, 'audit'>,
+  position: StatePosition,
   sessions: SessionCapture,
   machine: Iterator<Uint8Array>,
 ): Generator<Uint8Array | undefined, void> {
@@ -72,10 +70,6 @@ function* chunksOf(
     yield undefined
     const out = new ChunkWriter()
     writeHeader(out.buffer, position)
-    for (const entry of position.audit) {
-      writeAuditedAction(out.buffer.writeUint8(kinds.audit).writeSafeInteger(entry.index).writeDouble(entry.at), entry)
-      if (out.isFull) yield out.take()
-    }
     for (const [session, error] of sessions.reasons) {
       out.buffer.writeUint8(kinds.reason).writeSafeInteger(session)
       writeBytes(out.buffer, encodeError(error))
@@ -118,7 +112,6 @@ export function* readState(chunks: Iterable<Uint8Array>): SnapshotInstallation<R
   const position = readHeader(input)
   const sessions: Session[] = []
   const reasons: EndReason[] = []
-  const audit: AuditEntry[] = []
   for (;;) {
     if (input.remaining === 0) {
       yield
@@ -126,10 +119,7 @@ export function* readState(chunks: Iterable<Uint8Array>): SnapshotInstallation<R
     }
     switch (input.readUint8()) {
       case kinds.end:
-        return { ...position, sessions, reasons, audit, machine: { [Symbol.iterator]: () => iterator } }
-      case kinds.audit:
-        audit.push({ index: input.readSafeInteger(), at: input.readDouble(), ...readAuditedAction(input) })
-        break
+        return { ...position, sessions, reasons, machine: { [Symbol.iterator]: () => iterator } }
       case kinds.reason:
         reasons.push([input.readSafeInteger(), readReason(input)])
         break

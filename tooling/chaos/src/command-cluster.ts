@@ -49,9 +49,14 @@ export class CommandCluster implements AsyncDisposable {
   }
 
   /** Starts the server of a member. */
-  start(id: number, options: readonly string[] = [], members: string = this.members): ChildProcess {
+  start(
+    id: number,
+    options: readonly string[] = [],
+    members: string = this.members,
+    stdio: 'ignore' | 'pipe' = 'ignore',
+  ): ChildProcess {
     const args = ['server', '--id', String(id), '--data-dir', path.join(this.directory, String(id)), '--members', members]
-    const child = spawn(process.execPath, [program, ...args, ...options], { stdio: 'ignore' })
+    const child = spawn(process.execPath, [program, ...args, ...options], { stdio })
     this.servers.set(id, child)
     return child
   }

@@ -15,6 +15,8 @@ const secretOf = (client: string): string => `the secret of the client ${client}
 const patience = { timeout: 60_000, interval: 200 }
 
 let cluster: CommandCluster
+/** What the members have logged. */
+let logged = ''
 
 /** Runs the command in a process of its own, as the client `ops`. @returns what it has printed. */
 function copycat(line: string, exitCode = 0): string {
@@ -47,7 +49,10 @@ function start(client: string, does: Trouble['does'], name?: string): { pid: num
 }
 
 async function startMembers(): Promise<void> {
-  for (const id of [1, 2, 3]) cluster.start(id, ['--config', path.join(cluster.directory, 'copycat.json')])
+  for (const id of [1, 2, 3]) {
+    const { stdout, stderr } = cluster.start(id, ['--config', path.join(cluster.directory, 'copycat.json')], undefined, 'pipe')
+    for (const stream of [stdout!, stderr!]) stream.on('data', (text) => (logged += String(text)))
+  }
   await vi.waitFor(() => expect(cluster.runAlone(['status']).output.match(/ ready$/gm)).toHaveLength(3), patience)
 }
 
@@ -73,11 +78,12 @@ describe('an operator with the manual and the command', { timeout: 240_000 }, ()
     copycat('backup monday.backup')
     // The culprit claims to be the operator.
     await start('jobs', 'delete', 'ops').said('deleted')
+    const line = /audit: delete "\/carts" \(map\/1\) by session \d+ of "ops" \(client jobs, from 127\.0\.0\.1:\d+\)/
+    await vi.waitFor(() => expect(logged).toMatch(line), patience)
     const servers = [...cluster.servers.values()]
     await Promise.all(servers.map((server) => (server.kill('SIGKILL'), once(server, 'exit'))))
     await startMembers()
 
-    expect(fromManual('audit /carts')).toMatch(/^20\S+Z +ops +jobs +127\.0\.0\.1:\d+ +delete \/carts \(map\/1\)$/m)
     expect(copycat(`log ${path.join(cluster.directory, '3')} --limit 20`)).toMatch(/ ops +\d+ +delete \/carts /)
     expect(fromManual('restore monday.backup --path /carts')).toMatch(/The map \/carts is restored as of 20\S+Z: 2 values/)
     copycat('put /carts ann pears')
@@ -98,7 +104,8 @@ describe('an operator with the manual and the command', { timeout: 240_000 }, ()
     expect(shown).toMatch(/^waiter .* next /m)
     expect(fromManual('resources release /locks/nightly --yes')).toMatch(/^holder .* next /m)
     await Promise.all([holder.said('lost'), next.said('holds')])
-    expect(copycat('audit')).toMatch(new RegExp(`copycat ann@\\S+ +ops .* endSession \\d+ of "${hostname()}/${holder.pid}"`))
+    const line = new RegExp(`audit: endSession\\(\\d+ of "${hostname()}/${holder.pid}".* by "copycat ann@\\S+" \\(client ops`)
+    await vi.waitFor(() => expect(logged).toMatch(line), patience)
   })
 
   it('finds out which client makes the load, and limits it', async () => {

@@ -328,7 +328,7 @@ const cleaningFields: Fields<Cleaning> = {
 }
 const cleanedField = recordField<Cleaned>({ ids, cursor: cursorField })
 
-/** Only the first page (`Clean`) is audited. Hundreds of `CleanMore` pages would push everything else out of the audit log. */
+/** Only the first page (`Clean`) is audited. Hundreds of `CleanMore` pages would use up the client's audit lines. */
 export const Clean: CommandType<Cleaning, Cleaned> = command('clean', cleaningFields, cleanedField, audited)
 export const CleanMore: CommandType<Cleaning, Cleaned> = command('cleanMore', cleaningFields, cleanedField, always)
 

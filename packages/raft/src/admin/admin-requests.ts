@@ -7,8 +7,7 @@ import {
   maxSessionPage,
 } from '@copycat/client-service/internal'
 import {
-  type AuditEntry,
-  type AuditListOptions,
+  type ClientOrigin,
   type ClusterMember,
   type Member,
   NotLeaderError,
@@ -16,8 +15,8 @@ import {
   type SessionOrigin,
   type SessionStatus,
 } from '@copycat/protocol'
-import { type AuditedAction, defaultLimits, encodeControlRecord } from '@copycat/replicated-state/entries'
-import { auditText } from '@copycat/replicated-state/internal'
+import { defaultLimits } from '@copycat/replicated-state/entries'
+import { AuditLog } from '@copycat/replicated-state/internal'
 import type { Storage, StoredSnapshot } from '@copycat/storage'
 import {
   ClosedError,
@@ -44,8 +43,8 @@ export interface AdminCallOptions {
   readonly memberId: MemberId
   readonly members: readonly Member[]
   readonly storage: Storage
-  readonly context: Pick<Context, 'monotonic' | 'timer'>
-  readonly logger: Pick<Logger, 'warn'>
+  readonly context: Pick<Context, 'monotonic' | 'wall' | 'timer' | 'channel'>
+  readonly logger: Logger
 }
 
 /** The server on which {@link AdminRequests} run. Operators can call it at any time, also while it starts. */
@@ -59,9 +58,6 @@ export interface AdminHost {
 /** Milliseconds between two requests to the leader for a membership change that is still pending. */
 const askAgainMillis = 50
 
-/** Milliseconds for which a server retries to get an admin call into the audit log. */
-const auditMillis = 5_000
-
 /** The most sessions that are listed as users of one resource. A list of 1000 resources must fit into one message. */
 const maxUsers = 30
 
@@ -70,11 +66,13 @@ export class AdminRequests implements ClusterPorts {
   private readonly server: AdminHost
   private readonly options: AdminCallOptions
   private readonly memberListeners: MemberListeners
+  private readonly auditLog: AuditLog
 
   constructor(server: AdminHost, options: AdminCallOptions, memberListeners: MemberListeners) {
     this.server = server
     this.options = options
     this.memberListeners = memberListeners
+    this.auditLog = new AuditLog(options)
   }
 
   onMemberChange(callback: (change: MemberChange) => void): Listener {
@@ -142,23 +140,9 @@ export class AdminRequests implements ClusterPorts {
     return this.server.target()?.state.sessions.get(session)?.origin
   }
 
-  audit(options: Required<AuditListOptions>): AuditEntry[] {
-    return this.server.target()?.state.audit.list(options) ?? []
-  }
-
-  /** Asks the leader to append an admin call to the audit log. Logs a warning instead if no leader confirms it. Never rejects. */
-  async record(call: AuditedAction): Promise<void> {
-    const { context, logger } = this.options
-    const end = context.monotonic() + auditMillis
-    const record = encodeControlRecord({ kind: 'audit', call })
-    while (this.server.target()?.isStopped === false && context.monotonic() < end) {
-      try {
-        return void (await this.askLeader('audit', record))
-      } catch {
-        await this.pause()
-      }
-    }
-    logger.warn(`no leader was available to record this call in the audit log: ${auditText(call)}`)
+  /** Writes an operator's call to this member's audit log. */
+  record(action: string, details: string, origin: ClientOrigin): void {
+    this.auditLog.write({ index: 0, at: this.options.context.wall(), action, path: '', details, session: 0, origin })
   }
 
   async endSession(session: SessionId): Promise<boolean> {

@@ -25,7 +25,7 @@ import type { AdminRequests } from './admin-requests.ts'
 /** The most bytes of a snapshot that one response to a remote backup carries. */
 const maxChunkBytes = 1 << 20
 
-/** The most characters of a call's arguments that the audit log keeps. */
+/** The most characters of a call's arguments that an audit line shows. */
 const maxDetailsLength = 400
 
 /** Which methods are recorded in the audit log. A remote backup is recorded when the snapshot is read. */
@@ -34,7 +34,6 @@ const isAudited: Readonly<Record<keyof AdminMethods | 'setLeaseReads' | 'backup'
   snapshot: false,
   sessions: false,
   resources: false,
-  audit: false,
   confirmLeader: false,
   transferLeadership: true,
   setLimits: true,
@@ -112,12 +111,6 @@ export class AdminService {
       const found = this.runtime.listResources?.({ prefix: String(prefix), after: String(after), limit }) ?? []
       return found.map((resource) => this.requests.withOrigins(resource))
     },
-    audit: (options = {}) => {
-      checkOptions(options, { prefix: true, limit: true })
-      const { prefix = '', limit = 100 } = options
-      checkInteger('limit', limit, 1, 2_000)
-      return this.requests.audit({ prefix: String(prefix), limit })
-    },
     confirmLeader: async () => void (await this.requests.confirmedIndex()),
     join: (member, { type = 'voter', ...options } = {}) => {
       if (type !== 'voter' && type !== 'learner') throw new ConfigurationError('type', type, "must be 'voter' or 'learner'")
@@ -181,8 +174,8 @@ export class AdminService {
         const snapshot = this.requests.snapshotAt(index)
         if (snapshot === undefined || offset >= snapshot.size)
           throw new ProtocolError(`this server has no byte ${offset} of a snapshot at entry ${index}`)
-        // Write one audit entry per backup: at the first read of this snapshot, whatever its offset.
-        if (index !== recorded) this.record('backup', `the state after entry ${index}`, { ...peer, name })
+        // Write one audit line per backup: at the first read of this snapshot, whatever its offset.
+        if (index !== recorded) this.requests.record('backup', `the state after entry ${index}`, { ...peer, name })
         recorded = index
         return snapshot.read(offset, maxChunkBytes)
       },
@@ -196,18 +189,13 @@ export class AdminService {
     const handler = handlers[method as keyof Handlers] as (...args: readonly unknown[]) => unknown
     if (!isAudited[method as keyof Handlers]) return await handler(...args)
     const details = this.detailsOf(call)
-    if ((method === 'remove' || method === 'replace') && args[0] === this.requests.memberId) {
-      // Record first: the leader accepts no audit entry from a removed member.
-      this.record(method, `${details}; recorded before it began`, origin)
-      return await handler(...args)
-    }
     try {
       const result = await handler(...args)
-      this.record(method, details, origin)
+      this.requests.record(method, details, origin)
       return result
     } catch (error) {
       if (CopycatError.is(error) && error.outcome === 'unknown')
-        this.record(method, [details, 'the outcome is unknown'].filter(Boolean).join('; '), origin)
+        this.requests.record(method, [details, 'the outcome is unknown'].filter(Boolean).join('; '), origin)
       throw error
     }
   }
@@ -216,10 +204,6 @@ export class AdminService {
     const ended = method === 'endSession' ? this.requests.originOf(args[0] as number) : undefined
     const text = ended === undefined ? argumentsText(args) : `${String(args[0])} of ${originText(ended)}`
     return shortText(text, maxDetailsLength)
-  }
-
-  private record(action: string, details: string, origin: ClientOrigin): void {
-    void this.requests.record({ action, path: '', details, session: 0, origin })
   }
 
   private changeMembers(request: MembershipRequest, options: MembershipOptions = {}): Promise<void> {

@@ -14,7 +14,7 @@ export interface AdminTarget {
     RaftCore,
     'role' | 'leader' | 'currentTerm' | 'leaseReadsEnabled' | 'configuration' | 'singleVoterRefusalOf'
   >
-  readonly state: Pick<ReplicatedState, 'limits' | 'sessions' | 'audit' | 'isInstalling'>
+  readonly state: Pick<ReplicatedState, 'limits' | 'sessions' | 'isInstalling'>
   readonly peers: Pick<Peers, 'isReached'>
   readonly leadership: { readonly isEstablished: boolean; whenServing(): Promise<void> }
   readonly settings: Pick<SettingsChanges, 'setLimits' | 'setClientLimits' | 'setLeaseReads'>

@@ -3,7 +3,7 @@ import type { RoleEffect } from '@copycat/consensus'
 import type { Configuration, Incarnation } from '@copycat/utils'
 
 /** The kinds of requests that clients, other members and operators send to a leader. */
-export type LeaderRequest = ServiceRequest | 'membership' | 'audit'
+export type LeaderRequest = ServiceRequest | 'membership'
 
 /** Handles a one-way message from another member. @throws {ProtocolError} if it is malformed. */
 export type NotificationHandler = (from: Incarnation, bytes: Uint8Array) => void

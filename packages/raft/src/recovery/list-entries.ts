@@ -16,7 +16,7 @@ import {
   decodeSessionRecord,
   type SessionRecord,
 } from '@copycat/replicated-state/entries'
-import { auditText, readState } from '@copycat/replicated-state/internal'
+import { readState } from '@copycat/replicated-state/internal'
 import { runToEnd } from '@copycat/state-machine'
 import type { Block, StoredSnapshot } from '@copycat/storage'
 import type { BlockKind, Configuration, LogIndex, SessionId, Term } from '@copycat/utils'
@@ -120,7 +120,6 @@ function sessionChange(record: SessionRecord, index: LogIndex): Pick<ListedEntry
 function controlText(body: Uint8Array): string {
   const record = decodeControlRecord(body)
   if (record === undefined) return 'an entry of a newer release'
-  if (record.kind === 'audit') return auditText(record.call)
   if (record.kind === 'alarms') return hasAlarms(record.alarms) ? 'the quota alarms change' : 'all quota alarms end'
   if (record.kind !== 'capabilities') return 'the members compare their states'
   const raised = [...record.active].filter(([, { revision }]) => revision > 1)

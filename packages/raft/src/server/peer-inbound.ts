@@ -22,7 +22,7 @@ import type { RaftNode } from './raft-node.ts'
 import type { ServerPhase } from './server-phase.ts'
 
 /** Requests that a member sends directly to the leader, and that are never forwarded. */
-const memberRequests: readonly MemberRequest[] = ['readIndex', 'sessionList', 'endSession', 'audit']
+const memberRequests: readonly MemberRequest[] = ['readIndex', 'sessionList', 'endSession']
 
 /**
  * When a follower sends one of these requests, its clients probably wait for reads or events on that follower. The leader then

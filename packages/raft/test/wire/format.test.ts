@@ -148,7 +148,6 @@ it('messages keep their type numbers', () => {
     stateHash: 78,
     membership: 79,
     removed: 80,
-    audit: 82,
     compare: 90,
     stopped: 91,
   })

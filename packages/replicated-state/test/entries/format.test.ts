@@ -49,7 +49,6 @@ describeGolden(new URL('../golden/formats.json', import.meta.url), {
   }),
   'hash check': control({ kind: 'comparison' }),
   'initial hash check': control({ kind: 'initialHashCheck' }),
-  audit: control({ kind: 'audit', call: { action: 'remove', path: '/a', details: '3', session: 300, origin } }),
   'memory alarm': control({ kind: 'alarms', alarms: { isMemoryFull: true, isDiskFull: false, resources: new Set([300]) } }),
   'disk alarm': control({ kind: 'alarms', alarms: { isMemoryFull: false, isDiskFull: true, resources: new Set() } }),
 })
