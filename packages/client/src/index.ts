@@ -5,7 +5,6 @@
  */
 export { AdminClient } from './admin-client.ts'
 export type { AdminClientOptions, MemberReportResult } from './admin-client.ts'
-export type { ClockReading } from './clock-reading.ts'
 export { RaftSession } from './raft-session.ts'
 export type { SessionState } from './raft-session.ts'
 export { SessionSuspendedError } from './errors.ts'
@@ -18,5 +17,4 @@ export { RaftClient } from './raft-client.ts'
 export type { QueryOptions } from './operations/query-options.ts'
 export type { RecoveryAction, RecoveryStrategy, SessionLoss, SessionRecovery } from './recovery.ts'
 export type { SessionLease } from './session-lease.ts'
-export type { RenewedSession, SessionRenewer } from './session-renewer.ts'
 export type { ClientStall } from './stall-watch.ts'

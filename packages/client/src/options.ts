@@ -18,7 +18,6 @@ import {
   warningLogger,
 } from '@copycat/utils'
 import { checkRecoveryStrategy, type RecoveryStrategy } from './recovery.ts'
-import type { SessionRenewer } from './session-renewer.ts'
 import { type ConnectionStrategy, leaderFirst, withFallback } from './connection/connection-strategy.ts'
 
 /** Options of `RaftClient.open`. */
@@ -67,12 +66,6 @@ export interface RaftClientOptions {
   /** Milliseconds in which a server must answer a request. After that, the client sends it to another server. @default 5000 */
   readonly requestTimeout?: number
   /**
-   * Renews the session from another thread while this one is blocked: a `ThreadRenewer` of `@copycat/client/thread`, one for each
-   * client.
-   * @default none
-   */
-  readonly renewer?: SessionRenewer
-  /**
    * Shortest stall of the event loop in milliseconds that the client reports. A stall is measured to within a quarter of this.
    * `Infinity`: none.
    * @default 1000
@@ -105,8 +98,8 @@ export interface ClientDrainOptions {
 }
 
 /** Options with every default filled in. */
-export type ResolvedRaftClientOptions = Required<Omit<RaftClientOptions, 'signal' | 'renewer' | 'logger' | 'clusterId'>>
-  & Pick<RaftClientOptions, 'signal' | 'renewer' | 'clusterId'> & { readonly logger: Logger }
+export type ResolvedRaftClientOptions = Required<Omit<RaftClientOptions, 'signal' | 'logger' | 'clusterId'>>
+  & Pick<RaftClientOptions, 'signal' | 'clusterId'> & { readonly logger: Logger }
 
 /** The defaults of {@link RaftClientOptions}. */
 export const raftClientDefaults: Readonly<{
@@ -152,7 +145,6 @@ const optionRules: OptionRules<RaftClientOptions> = Object.freeze({
   recovery: true,
   connectTimeout: true,
   requestTimeout: true,
-  renewer: true,
   stallThreshold: true,
   strategy: true,
   maxInFlight: true,

@@ -11,7 +11,6 @@ import {
 import { cover } from '@copycat/utils/instruments'
 import { SessionSuspendedError } from './errors.ts'
 import { type ClockReading, instantOf } from './clock-reading.ts'
-import type { SessionRenewer } from './session-renewer.ts'
 import { SessionLease } from './session-lease.ts'
 
 /**
@@ -42,8 +41,6 @@ export interface RaftSessionOptions {
   readonly context: Context
   /** Listeners for the state changes of this session. */
   readonly listeners: Listeners<SessionState>
-  /** An optional helper thread that also renews the session. Its renewals extend the lease too. */
-  readonly renewer?: Pick<SessionRenewer, 'renewedAt'> | undefined
 }
 
 /** Where the events of a session come from. */
@@ -61,7 +58,6 @@ export class RaftSession {
   /** The cluster may end the session when it has not heard from the client for this many milliseconds. */
   readonly timeout: number
   private readonly events: SessionEventSource
-  private readonly renewer: Pick<SessionRenewer, 'renewedAt'> | undefined
   private readonly context: Context
   private readonly listeners: Listeners<SessionState>
   /** State changes not yet delivered. All listeners get one change before any gets the next. */
@@ -76,13 +72,12 @@ export class RaftSession {
   private currentLease: SessionLease
 
   constructor({ id, timeout, sentAt }: Registration, events: SessionEventSource, options: RaftSessionOptions) {
-    const { context, listeners, renewer } = options
+    const { context, listeners } = options
     this.id = id
     this.timeout = timeout
     this.renewedAt = sentAt
     this.events = events
     this.context = context
-    this.renewer = renewer
     this.listeners = listeners
     this.suspendedBefore = context.suspended?.() ?? 0
     this.currentLease = this.newLease()
@@ -156,8 +151,6 @@ export class RaftSession {
    * have been paused since the last turn of the event loop.
    */
   assess(): void {
-    const renewedAt = this.renewer?.renewedAt()
-    if (renewedAt !== undefined && renewedAt.monotonic > this.renewedAt.monotonic) this.renewedAt = renewedAt
     const suspensionReason = this.current === 'CONNECTED' ? this.suspensionReason() : undefined
     if (suspensionReason === undefined) return
     cover('raft-session.suspended')

@@ -14,7 +14,6 @@ import type { EventReceiver } from './event-receiver.ts'
 import { type ClockReading, instantOf } from './clock-reading.ts'
 import { KeepAlive, keepAliveIntervalOf, renewSession } from './keep-alive.ts'
 import type { ResolvedRaftClientOptions } from './options.ts'
-import { takeRenewer } from './session-renewer.ts'
 import { type ClientStall, StallWatch } from './stall-watch.ts'
 
 /** Callbacks from a {@link SessionManager} to its client. */
@@ -38,8 +37,8 @@ const minStallInterval = 100
 const clientChannel = 'copycat:client'
 
 /**
- * Registers the sessions of a client, one after the other, and keeps the current one alive: by keep-alives, by an optional helper
- * thread, and by watching the event loop for stalls.
+ * Registers the sessions of a client, one after the other, and keeps the current one alive. It also watches the event
+ * loop for stalls.
  */
 export class SessionManager {
   private readonly options: ResolvedRaftClientOptions
@@ -50,7 +49,6 @@ export class SessionManager {
   private readonly stalls: Listeners<ClientStall>
   /** State listeners. They carry over from each session to the next. */
   readonly states: Listeners<SessionState>
-  private readonly returnRenewer: () => void
   /** The random secret key with which the next session will be registered. */
   private nextKey: Uint8Array
   /** The secret key of the current session. Keep-alives present it to the cluster. */
@@ -64,7 +62,7 @@ export class SessionManager {
     receiver: EventReceiver,
     ports: SessionManagerPorts,
   ) {
-    const { context, logger, renewer, stallThreshold } = options
+    const { context, logger, stallThreshold } = options
     this.options = options
     this.connection = connection
     this.receiver = receiver
@@ -74,17 +72,9 @@ export class SessionManager {
     this.states.add((state) => {
       if (state === 'SUSPENDED') this.keepAlive?.now()
     })
-    this.returnRenewer = takeRenewer(renewer)
-    // A helper thread needs frequent liveness signals from this thread. Without one, rare checks are enough, and cheaper with
-    // thousands of clients.
-    const stallInterval = renewer === undefined ? Math.max(minStallInterval, stallThreshold / 4) : minStallInterval
-    this.stallWatch = new StallWatch(
-      context,
-      stallInterval,
-      stallThreshold,
-      () => renewer?.alive(),
-      (milliseconds) => this.stalled(milliseconds),
-    )
+    // Rare checks are enough, and cheaper with thousands of clients.
+    const stallInterval = Math.max(minStallInterval, stallThreshold / 4)
+    this.stallWatch = new StallWatch(context, stallInterval, stallThreshold, (milliseconds) => this.stalled(milliseconds))
     this.nextKey = this.newKey()
   }
 
@@ -99,7 +89,7 @@ export class SessionManager {
 
   /** Registers the first or the next session. @throws (rejects) the error of the server, or {TransportError}. */
   async register(connection: Connection): Promise<void> {
-    const { context, requestTimeout, sessionTimeout, stallThreshold, serializer, renewer } = this.options
+    const { context, requestTimeout, sessionTimeout, stallThreshold, serializer } = this.options
     const previous = this.current
     const sentAt = instantOf(context)
     const key = this.nextKey
@@ -125,8 +115,7 @@ export class SessionManager {
     })
     this.current = session
     this.key = key
-    renewer?.start({ id: session.id, key, timeout: session.timeout, members: this.connection.addresses }, context)
-    if (previous === undefined && (renewer !== undefined || stallThreshold !== Infinity)) this.stallWatch.start()
+    if (previous === undefined && stallThreshold !== Infinity) this.stallWatch.start()
     this.keepAlive = new KeepAlive(context, keepAliveIntervalOf(session.timeout), {
       age: () => session.age,
       hasUnacknowledged: () => this.receiver.hasUnacknowledged,
@@ -203,11 +192,10 @@ export class SessionManager {
     this.nextKey = this.newKey()
   }
 
-  /** Stops the keep-alives, the stall watch and the renewer. */
+  /** Stops the keep-alives and the stall watch. */
   stop(): void {
     this.keepAlive?.stop()
     this.stallWatch.stop()
-    this.returnRenewer()
   }
 
   /**

@@ -17,7 +17,6 @@ export class StallWatch {
   private readonly context: Context
   private readonly threshold: number
   private readonly interval: number
-  private readonly ticked: () => void
   private readonly stalled: (milliseconds: number) => void
   private timer: Timer | undefined
   private tickedAt: number
@@ -28,20 +27,12 @@ export class StallWatch {
   /**
    * @param interval milliseconds between two checks.
    * @param threshold shortest stall in milliseconds that is reported.
-   * @param ticked called at every check.
    * @param stalled called with the longest stall since the last report, at most once a second.
    */
-  constructor(
-    context: Context,
-    interval: number,
-    threshold: number,
-    ticked: () => void,
-    stalled: (milliseconds: number) => void,
-  ) {
+  constructor(context: Context, interval: number, threshold: number, stalled: (milliseconds: number) => void) {
     this.context = context
     this.interval = interval
     this.threshold = threshold
-    this.ticked = ticked
     this.stalled = stalled
     this.tickedAt = context.monotonic()
   }
@@ -61,7 +52,6 @@ export class StallWatch {
       const late = now - this.tickedAt - this.interval
       this.tickedAt = now
       this.wait()
-      this.ticked()
       if (late >= this.threshold) this.longest = Math.max(this.longest, late)
       if (this.longest === 0 || now - this.reportedAt < reportInterval) return
       const { longest } = this

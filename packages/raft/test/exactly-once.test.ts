@@ -7,7 +7,7 @@ import { CopycatError } from '@copycat/utils'
 import { afterEach, expect, it } from 'vitest'
 import { Cluster } from './cluster.ts'
 import { Add, Fail, Get } from './counter.ts'
-import { KeyLearner } from './raw-session.ts'
+import { BorrowedSession } from './raw-session.ts'
 
 let cluster: Cluster
 
@@ -79,19 +79,18 @@ async function repeated(connection: Connection, frame: Uint8Array): Promise<stri
 it('X1, X2: after a restart of all servers, a repeated command returns its stored result or says that it is gone', async () => {
   cluster = new Cluster(Array.from({ length: 3 }, () => new MemoryFileSystem()))
   await cluster.openAll()
-  const learners = [new KeyLearner(), new KeyLearner()] as const
-  const recordedClient = (sent: Sent[], renewer: KeyLearner): Promise<RaftClient> =>
+  const recordedClient = (sent: Sent[]): Promise<RaftClient> =>
     cluster.client({
       sessionTimeout: 30_000,
-      renewer,
       transport: recorded(cluster.transport(), sent),
     })
   const [sent, failing]: [Sent[], Sent[]] = [[], []]
-  const client = await recordedClient(sent, learners[0])
+  const client = await recordedClient(sent)
   await client.submit(new Add(20))
   // Each frame says which results its client has: that of the first command need not be kept from here on.
   expect(await client.submit(new Add(22))).toBe(42)
-  const other = await recordedClient(failing, learners[1])
+  const other = await recordedClient(failing)
+  const sessions = [client, other].map((each) => new BorrowedSession(each))
   await expect(other.submit(new Fail())).rejects.toMatchObject({ code: 'COPYCAT_APPLICATION' })
   const [[first, second], [third]] = [sent, failing]
   expect(second!.result).toMatch(/^[0-9a-f]+$/)
@@ -103,7 +102,7 @@ it('X1, X2: after a restart of all servers, a repeated command returns its store
     const { memberId } = await cluster.leader()
     const leader = cluster.members.find(({ id }) => id === memberId)!
     const connection = await cluster.transport().connect(leader)
-    for (const learner of learners) await learner.moveTo(connection)
+    for (const session of sessions) await session.moveTo(connection)
     expect(await repeated(connection, third!.frame)).toBe(third!.result)
     expect(third!.result).toMatch(/^COPYCAT_APPLICATION: .*failed on purpose/)
     expect(await repeated(connection, first!.frame)).toMatch(/^COPYCAT_RESULT_EXPIRED/)

@@ -1,4 +1,4 @@
-import type { RenewedSession, SessionRenewer } from '@copycat/client'
+import type { RaftClient } from '@copycat/client'
 import {
   decodeKeepAliveResponse,
   decodeRegisterResponse,
@@ -12,25 +12,19 @@ import {
 import type { Connection } from '@copycat/transport'
 import type { SessionId } from '@copycat/utils'
 
-/** Learns the session of its client and the key of it, and renews nothing. */
-export class KeyLearner implements SessionRenewer {
-  session: RenewedSession | undefined
+/** The current session of a client with its secret key, for tests that send keep-alives themselves. */
+export class BorrowedSession {
+  readonly id: SessionId
+  readonly key: Uint8Array
 
-  start(session: RenewedSession): void {
-    this.session = session
+  constructor(client: RaftClient) {
+    this.id = client.session.id
+    this.key = client['sessionManager']['key']
   }
-
-  alive(): void {}
-
-  renewedAt(): undefined {
-    return undefined
-  }
-
-  stop(): void {}
 
   /** A renewal that acknowledges nothing, and leaves the session on its connection. */
   renewal(changes: Partial<KeepAliveRequest> = {}): Uint8Array {
-    const { id, key } = this.session!
+    const { id, key } = this
     return encodeKeepAliveRequest({ session: id, acknowledgedSequence: 0, eventIndex: 0, binding: 0, key, ...changes })
   }
 

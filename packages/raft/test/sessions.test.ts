@@ -12,7 +12,7 @@ import type { CopycatError } from '@copycat/utils'
 import { afterEach, describe, expect, it } from 'vitest'
 import { Board, Note, Watch } from './board.ts'
 import { Cluster } from './cluster.ts'
-import { KeyLearner, rawKey, registerRaw } from './raw-session.ts'
+import { BorrowedSession, rawKey, registerRaw } from './raw-session.ts'
 
 let cluster: Cluster
 
@@ -96,15 +96,16 @@ describe('sessions of a cluster', () => {
   it('log nothing for a client that pauses, and give its results back when it rests', async () => {
     await fresh(1)
     const leader = await cluster.leader()
-    const learner = new KeyLearner()
-    const client = await cluster.client({ sessionTimeout: 1_000, renewer: learner })
+    const client = await cluster.client({ sessionTimeout: 1_000 })
     const { id } = client.session
     await client.submit(new Note())
     const results = async (): Promise<number | undefined> => (await leader.cluster.session(id))?.results
     const connection = await cluster.transport().connect(cluster.members[0]!)
     expect(
       errorOf(
-        await connection.request(MessageType.keepAlive, [learner.renewal({ acknowledgedSequence: 1 })], { timeout: 5_000 }),
+        await connection.request(MessageType.keepAlive, [new BorrowedSession(client).renewal({ acknowledgedSequence: 1 })], {
+          timeout: 5_000,
+        }),
       ),
     ).toBeUndefined()
     expect(await results()).toBe(1)
@@ -159,13 +160,12 @@ describe('sessions of a cluster', () => {
     const connection = await cluster.transport().connect(cluster.members[0]!)
     // The renewal is to come just behind the end: in one of the next turns.
     for (let turns = 0; turns < 4; turns++) {
-      const learner = new KeyLearner()
-      const client = await cluster.clientAt('leader', { renewer: learner })
+      const client = await cluster.clientAt('leader')
       await client.submit(new Watch())
       await client.submit(new Note())
       const { id } = client.session
       // It acknowledges the note, which is what is logged.
-      const renewal = learner.renewal({ acknowledgedSequence: 1, eventIndex: Number.MAX_SAFE_INTEGER })
+      const renewal = new BorrowedSession(client).renewal({ acknowledgedSequence: 1, eventIndex: Number.MAX_SAFE_INTEGER })
       const answer = connection.request(MessageType.keepAlive, [renewal], { timeout: 5_000 })
       for (let turn = 0; turn < turns; turn++) await cluster.time.nextTurn()
       expect(await leader.cluster.endSession(id)).toBe(true)

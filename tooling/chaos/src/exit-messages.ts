@@ -8,7 +8,6 @@ export const exits = [
   'cluster out of reach',
   'draining',
   'session expired',
-  'helper thread',
   'shared transport',
   'replica without others',
   'replica without majority',

@@ -1,7 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises'
 import { RaftClient } from '@copycat/client'
-import { ThreadRenewer } from '@copycat/client/thread'
 import { CopycatClient } from '@copycat/core'
 import { CopycatReplica } from '@copycat/replica'
 import { DistributedMap } from '@copycat/resources-collections'
@@ -103,11 +102,6 @@ const applications: Readonly<Record<ExitConfiguration['exit'], Application>> = {
     })
     for (const end = performance.now() + 900; performance.now() < end;);
     await ended
-    await client.close()
-  },
-  'helper thread': async ({ members }) => {
-    const renewer = new ThreadRenewer({ transport: tcp, execArgv: [], logger })
-    const client = await RaftClient.open({ members, transport: new TcpTransport(), renewer, logger })
     await client.close()
   },
   'shared transport': async (configuration) => {

@@ -1,25 +1,14 @@
 /**
- * Uses what differs most between module systems: errors by class, a replica whose server runs in a worker thread, and a client
- * with a helper thread that renews its session. Where no packages are installed, `MODULES` names the folder of the modules that
- * threads load.
+ * Uses what differs most between module systems: errors by class, and a replica whose server runs in a worker thread.
  */
 export const everyFeature = `
-import { createRequire } from 'node:module'
-import * as path from 'node:path'
 import { CopycatClient, CopycatError, CopycatReplica, DistributedMap, Storage, TcpTransport, TimeoutError } from '@copycat/all'
 import { defineResource, Query, type ResultOf, table } from '@copycat/all'
-import { ThreadRenewer } from '@copycat/client/thread'
 
-const folder = process.env['MODULES']
-const moduleOf = (name: string): string =>
-  folder === undefined
-    ? createRequire(path.join(process.cwd(), 'main.js')).resolve(name)
-    : path.join(folder, path.basename(name) + '.js')
 const members = [{ id: 1, host: '127.0.0.1', port: 0 }]
 const failures: unknown[] = []
 const ignore = (): void => {}
 const fail = (...line: unknown[]): void => { failures.push(line) }
-// This program blocks its event loop, and replicas warn of that.
 const logger = { trace: ignore, debug: ignore, info: ignore, warn: ignore, error: fail }
 
 class Find extends Query<string | undefined> {}
@@ -59,12 +48,7 @@ async function usePlainReplica(): Promise<void> {
   if (!(error instanceof CopycatError) || error instanceof TimeoutError) throw new Error('wrong class: ' + error)
 }
 
-/** In Bun and Deno each thread has a clock of its own, so a helper thread cannot tell how long another one is blocked. */
-const sharesClock = process.versions['bun'] === undefined && process.versions['deno'] === undefined
-
-/** The client blocks this thread until the helper thread has renewed its session. */
 async function useThreads(): Promise<void> {
-  const transport = { module: moduleOf('@copycat/transport-tcp'), export: 'TcpTransport' }
   const replica = await CopycatReplica.open({
     thread: 'worker',
     memberId: 1,
@@ -74,16 +58,10 @@ async function useThreads(): Promise<void> {
     resources: [DistributedMap],
     logger,
   })
-  const renewer = new ThreadRenewer({ transport, logger: { ...logger, warn: fail } })
   const { port } = replica.server.address
   const client = await CopycatClient.open({
-    members: ['127.0.0.1:' + port], transport: new TcpTransport(), sessionTimeout: 3000, renewer, logger,
+    members: ['127.0.0.1:' + port], transport: new TcpTransport(), logger,
   })
-  for (let turns = 0; sharesClock && renewer.renewedAt() === undefined; turns += 1) {
-    if (turns === 20) throw new Error('the helper thread has renewed nothing')
-    for (const end = Date.now() + 1300; Date.now() < end;);
-    await new Promise((resolve) => setTimeout(resolve, 200))
-  }
   const map = await client.create('/users', DistributedMap<string, string>)
   await map.put('ada', 'Ada Lovelace')
   await client.close()

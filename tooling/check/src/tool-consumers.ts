@@ -143,14 +143,10 @@ export class ToolConsumers {
 
   /** Copies a bundle with its threads to a place without packages. */
   private runBundleAlone(): void {
-    const entries = [
-      'replica-thread=@copycat/all/replica-thread',
-      'renewer-thread=@copycat/client/renewer-thread',
-      'transport-tcp=@copycat/transport-tcp',
-    ]
+    const entries = ['replica-thread=@copycat/all/replica-thread']
     const alone = `${this.directory}-alone`
     cpSync(path.dirname(this.bundle('cjs', entries)), alone, { recursive: true })
-    this.expectSuccess(process.execPath, [path.join(alone, 'main.js')], { cwd: alone, env: { ...process.env, MODULES: alone } })
+    this.expectSuccess(process.execPath, [path.join(alone, 'main.js')], { cwd: alone })
   }
 
   private runViteServer(): void {

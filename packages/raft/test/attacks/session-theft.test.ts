@@ -15,7 +15,7 @@ import type { Connection } from '@copycat/transport'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { Board, Note, Watch } from '../board.ts'
 import { Cluster } from '../cluster.ts'
-import { KeyLearner, rawKey, registerRaw } from '../raw-session.ts'
+import { BorrowedSession, rawKey, registerRaw } from '../raw-session.ts'
 
 const forbidden = { code: 'COPYCAT_FORBIDDEN', outcome: 'not-applied' }
 
@@ -54,10 +54,9 @@ it('The key of a session is in no list and in no log', async () => {
   const cluster = new Cluster([fileSystem], () => new Board())
   onTestFinished(() => cluster.close())
   const server = await cluster.open(1)
-  const learner = new KeyLearner()
-  const client = await cluster.client({ renewer: learner })
+  const client = await cluster.client()
   await client.submit(new Note())
-  const key = Buffer.from(learner.session!.key)
+  const key = Buffer.from(new BorrowedSession(client).key)
   expect((await server.cluster.session(client.session.id))!.client).not.toContain(key.toString('hex'))
   const files = await fileSystem.list('data/log')
   for (const name of files) {
