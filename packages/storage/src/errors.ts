@@ -23,8 +23,10 @@ export class StorageLockedError extends StorageError {
   /** Process id of the owner. */
   readonly pid: number
 
-  constructor(directory: string, pid: number) {
-    super('COPYCAT_STORAGE_LOCKED', `${directory} is in use by process ${pid}`)
+  /** @param host the owner's host name, if it runs in another container or on another machine. */
+  constructor(directory: string, pid: number, host?: string) {
+    const where = host === undefined ? '' : ` in another container or on another machine (${host})`
+    super('COPYCAT_STORAGE_LOCKED', `${directory} is in use by process ${pid}${where}`)
     this.pid = pid
   }
 }

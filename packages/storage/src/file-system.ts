@@ -24,8 +24,18 @@ export interface File {
   close(): Promise<void>
 }
 
+/** Tells the holder of a {@link FileLock} whether it still has the lock. */
+export interface FileLease {
+  /** Called before each write and after each sync, so it must be cheap. @throws if the lock is lost or cannot be read. */
+  check(): void
+  /** Resolves with the reason when the lock is lost. */
+  readonly lost: Promise<Error>
+}
+
 /** Holds a lock file for this process. */
 export interface FileLock {
+  /** Present if another process can take the lock while this one is still running, for example from another machine. */
+  readonly lease?: FileLease
   release(): Promise<void>
 }
 
@@ -56,7 +66,7 @@ export interface FileSystem {
   freeBytes(path: string): Promise<number>
   /**
    * Takes the lock file at `path` for this process. The lock ends with the process at the latest: a lock file that a dead process
-   * has left is taken over.
+   * has left is taken over, which can take seconds if that process ran on another machine.
    * @throws (rejects) {StorageLockedError} with the pid of the owner, also when the disk is full. Any other error means that at
    * some moment of this call, nobody held the lock.
    */

@@ -6,7 +6,7 @@
 export type { Block } from '@copycat/utils'
 export { StorageCorruptionError, StorageError, StorageFailedError, StorageMismatchError, StorageLockedError } from './errors.ts'
 export type { DiskPressure, DiskStatus } from './member/disk-needs.ts'
-export type { File, FileLock, FileSystem } from './file-system.ts'
+export type { File, FileLease, FileLock, FileSystem } from './file-system.ts'
 export { inspectDirectory } from './inspect-directory.ts'
 export type { DirectoryReport, InspectedLog, InspectedSnapshot, InspectionOptions } from './inspect-directory.ts'
 export type { Log, LogEvents, LogRecovery, TornWrite } from './log/log.ts'

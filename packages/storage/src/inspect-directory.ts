@@ -82,7 +82,7 @@ export interface InspectionOptions {
 export function inspectDirectory(directory: string, options: InspectionOptions): Promise<DirectoryReport> {
   return onDisk(directory, 'cannot be read', async () => {
     for (let attempt = 1; ; attempt++) {
-      const pid = await lockOwner(`${directory}/lock`)
+      const pid = (await lockOwner(`${directory}/lock`))?.pid
       const isLast = pid === undefined || attempt === maxAttempts
       try {
         const report = await new Inspection(directory, options).run(pid)

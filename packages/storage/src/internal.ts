@@ -10,6 +10,7 @@ export type { LogOwner, SegmentHeader } from './log/segment-format.ts'
 export { bootstrapWith, readBootstrap, writeBootstrap } from './member/bootstrap.ts'
 export { readIdentity } from './member/identity-file.ts'
 export { lockOwner } from './node/lock-file.ts'
+export type { LockOwner } from './node/lock-file.ts'
 export { SnapshotCheck } from './snapshot/snapshot-check.ts'
 export {
   chunkHeaderBytes,

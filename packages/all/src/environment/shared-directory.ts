@@ -1,41 +1,46 @@
 // eslint-disable-next-line no-restricted-syntax -- These files describe running processes, and need not survive a power cut.
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { lockOwner } from '@copycat/storage/internal'
+import { type LockOwner, lockOwner } from '@copycat/storage/internal'
+import { CopycatError } from '@copycat/utils'
 
 /**
- * A data directory that several processes of one machine share. The process that has its lock runs the member, and the others are
- * standbys. They leave notes for each other: the files `failed` and `code`, and a file for each standby in `standbys`.
+ * A data directory that several processes share. The process that has its lock runs the member, and the others are standbys.
  *
- * Only the lock keeps the data safe. The notes are hints, so a note that cannot be written is left out.
+ * Only the lock keeps the data safe. The other files here are hints, so one that cannot be written is left out.
  */
 export class SharedDirectory {
   readonly path: string
-  private readonly failed: string
-  private readonly standbys: string
+  private readonly removed: string
 
   constructor(path: string) {
     this.path = path
-    this.failed = join(path, 'failed')
-    this.standbys = join(path, 'standbys')
+    this.removed = join(path, 'removed')
   }
 
   /**
-   * The id of the process that runs the member, or undefined if none does. An unreadable lock also gives undefined; opening
-   * the member then reports the error.
+   * The process that runs the member, or undefined if none does. An unreadable lock also gives undefined; opening the member
+   * then reports the error.
+   * @param options with `wait: false`, an owner on another machine or mount is not reported, because finding out whether it is
+   * alive takes seconds. Use that before opening the member, which has to find out anyway.
    */
-  owner(): Promise<number | undefined> {
-    return lockOwner(join(this.path, 'lock')).catch(() => undefined)
+  owner(options: { readonly wait?: boolean } = {}): Promise<LockOwner | undefined> {
+    return lockOwner(join(this.path, 'lock'), options).catch(() => undefined)
   }
 
-  /** Whether the member was removed or has failed permanently, and no process has started it since. */
-  get hasFailed(): boolean {
-    return existsSync(this.failed)
+  /** Whether the member was removed from its cluster, and no process has started it since. */
+  get wasRemoved(): boolean {
+    return existsSync(this.removed)
   }
 
-  /** Writes the file `failed`, so that standbys do not take over. @param failure undefined removes it: the member runs again. */
-  setFailure(failure: Error | undefined): void {
-    attempt(() => (failure === undefined ? rmSync(this.failed) : writeNote(this.failed, `${failure.message}\n`)))
+  /** If the member has stopped because it was removed, writes the file `removed`, so that no standby joins the cluster again. */
+  recordFailure(failure: unknown): void {
+    if (CopycatError.is(failure, 'COPYCAT_REMOVED')) attempt(() => writeNote(this.removed, `${failure.message}\n`))
+  }
+
+  /** Notes that the member runs again. */
+  recordStart(): void {
+    attempt(() => rmSync(this.removed))
   }
 
   /**
@@ -49,27 +54,6 @@ export class SharedDirectory {
     const entries = [...(fingerprints ?? [])]
     attempt(() => (entries.length === 0 ? rmSync(file) : writeNote(file, JSON.stringify(entries))))
     return entries.filter(([name, fingerprint]) => (before?.get(name) ?? fingerprint) !== fingerprint).map(([name]) => name)
-  }
-
-  /** Publishes this standby's state for the process that runs the member. @param state undefined removes the standby's file. */
-  setStandby(state: 'running' | 'draining' | undefined): void {
-    const file = join(this.standbys, String(process.pid))
-    attempt(() => {
-      if (state === undefined) return rmSync(file)
-      if (!existsSync(this.standbys)) mkdirSync(this.standbys)
-      writeNote(file, state)
-    })
-  }
-
-  /** The states of the other standby processes. Removes the files of processes that no longer exist. */
-  standbyStates(): string[] {
-    return (attempt(() => readdirSync(this.standbys)) ?? []).flatMap((name) => {
-      const [file, pid] = [join(this.standbys, name), Number(name)]
-      if (pid > 0 && pid !== process.pid && attempt(() => process.kill(pid, 0)) === true)
-        return attempt(() => readFileSync(file, 'utf8')) ?? []
-      attempt(() => rmSync(file))
-      return []
-    })
   }
 }
 

@@ -1,4 +1,3 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { CopycatClient } from '@copycat/core'
 import type { Health } from '@copycat/protocol'
 import { CopycatReplica } from '@copycat/replica'
@@ -19,9 +18,6 @@ const announceDelay = 2_000
 
 /** Milliseconds after which a member says, once, that it waits for others to start. */
 const waitingDelay = 4_000
-
-/** Milliseconds to wait for standby processes to notice a shutdown signal that was sent to all processes at once. */
-const signalSpread = 200
 
 /** What a {@link RoleRunner} tells its owner. */
 export interface RoleEvents {
@@ -79,12 +75,12 @@ export class RoleRunner {
     return replica === undefined || replica === current || !health.isReady ? health : replica.health()
   }
 
-  /** Stops workers from taking new work, and stops a standby from taking over the member. Calls keep working. */
+  /**
+   * Stops workers from taking new work. Calls keep working, and a standby still takes over: Ctrl+C reaches all processes at once,
+   * and it needs a member to record its last jobs.
+   */
   quiesce(): void {
-    if (!this.hasOpened) return
-    this.current!.quiesce()
-    void this.standby?.stop()
-    if (this.standby !== undefined && this.replica === undefined) this.plan.member!.directory.setStandby('draining')
+    if (this.hasOpened) this.current!.quiesce()
   }
 
   /** @param timeout milliseconds for the work in progress. */
@@ -93,8 +89,8 @@ export class RoleRunner {
     const end = performance.now() + timeout
     const left = (): number => Math.max(0, end - performance.now())
     this.quiesce()
-    if (this.replica !== undefined) await this.waitForStandbys(left)
     await this.current!.drain({ timeout: left() })
+    await this.standby?.stop()
     await this.replica?.drain({ timeout: Math.max(left(), 1_000) })
     await this.close()
   }
@@ -108,7 +104,6 @@ export class RoleRunner {
       await this.replica?.close()
       if (this.replica?.server.state === 'closed') this.plan.member!.directory.setCode(undefined)
     } finally {
-      if (this.standby !== undefined) this.plan.member!.directory.setStandby(undefined)
       await this.plan.transport.close()
     }
   }
@@ -118,8 +113,8 @@ export class RoleRunner {
     const { current: replica, plan, request } = this
     if (!(replica instanceof CopycatReplica)) return undefined
     const { directory } = plan.member!
-    const owner = await directory.owner()
-    if (owner !== undefined) return owner
+    const owner = await directory.owner({ wait: false })
+    if (owner !== undefined) return owner.pid
     let line: string | undefined = describePlace(request)
     const announce = (): void => {
       if (line !== undefined) this.events.announce(line)
@@ -132,12 +127,11 @@ export class RoleRunner {
     } catch (error) {
       if (CopycatError.is(error, 'COPYCAT_STORAGE_MISMATCH')) await checkDirectoryMember(request)
       if (!CopycatError.is(error, 'COPYCAT_STORAGE_LOCKED')) throw error
-      return error instanceof StorageLockedError ? error.pid : ((await directory.owner()) ?? 0)
+      return error instanceof StorageLockedError ? error.pid : ((await directory.owner())?.pid ?? 0)
     } finally {
       clearTimeout(timer)
       clearInterval(waiting)
     }
-    directory.setFailure(undefined)
     announce()
     this.run(replica)
     return undefined
@@ -185,8 +179,9 @@ export class RoleRunner {
   }
 
   private standBy({ options, directory }: NonNullable<Plan['member']>): Standby {
-    return new Standby(options, directory, this.logger, {
+    return new Standby(directory, this.logger, {
       isStarting: () => !this.hasOpened,
+      open: (signal) => CopycatReplica.open({ ...options, signal }),
       tookOver: (replica) => {
         this.logger.info(`has taken over the member in ${directory.path}`)
         this.run(replica)
@@ -199,11 +194,13 @@ export class RoleRunner {
   }
 
   private run(replica: CopycatReplica): void {
+    const { directory } = this.plan.member!
     this.replica = replica
+    directory.recordStart()
     this.warnOfEditedCode()
     replica.onFailure((failure) => {
-      // `onFailure` also fires if only the replica's own session has ended. Mark the directory only if the server has failed.
-      if (replica.server.state === 'failed') this.plan.member!.directory.setFailure(failure)
+      directory.recordFailure(failure)
+      // `onFailure` also fires if only the replica's own session has ended, which a standby does not use.
       if (replica === this.current || replica.server.state === 'failed') this.events.failed(failure)
     })
   }
@@ -219,17 +216,6 @@ export class RoleRunner {
         + 'new code, and the state may differ from what their callers were told. To keep data through an edit, add a definition '
         + `that \`follows\` the old one (for a class: raise its revision). To begin anew, delete ${directory.path}`,
     )
-  }
-
-  /**
-   * Ctrl+C and process managers signal all processes at once. A draining standby does not take over the member, but needs it
-   * running to complete its jobs. So the member stays until those standbys have ended.
-   */
-  private async waitForStandbys(left: () => number): Promise<void> {
-    const { directory } = this.plan.member!
-    if (directory.standbyStates().length === 0) return
-    await delay(Math.min(signalSpread, left()))
-    while (!this.isClosing && left() > 0 && directory.standbyStates().includes('draining')) await delay(20)
   }
 
   private explained(error: unknown): unknown {

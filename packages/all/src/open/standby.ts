@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { type AnyReplicaOptions, CopycatReplica } from '@copycat/replica'
+import type { CopycatReplica } from '@copycat/replica'
 import { ContextFreeAbortController, CopycatError, type Logger } from '@copycat/utils'
 import type { SharedDirectory } from '../environment/shared-directory.ts'
 
@@ -8,33 +8,38 @@ import type { SharedDirectory } from '../environment/shared-directory.ts'
  */
 const pollInterval = 200
 
-/** Attempts to take over while the port is in use: a killed process may release its directory lock a moment before its port. */
-const maxPortAttempts = 10
+/** Each failed takeover doubles the pause before the next one, up to this many milliseconds. */
+const maxPause = 2_000
+
+/** Failed takeovers after which a process that is still opening reports the error to its caller. */
+const maxOpeningAttempts = 3
 
 /** Callbacks from a {@link Standby} to the `RoleRunner` that owns it. */
 export interface StandbyPorts {
-  /** Whether this process is still opening. If so, it starts the member even if the directory is marked as failed. */
+  /** Whether this process is still opening. If so, it starts the member even if that was removed from its cluster. */
   isStarting(): boolean
+  /** Opens the member in this process. */
+  open(signal: AbortSignal): Promise<CopycatReplica>
   tookOver(replica: CopycatReplica): void
   /** Called if the member cannot be started while this process is still opening, which makes the opening fail. */
   failed(error: unknown): void
 }
 
-/** Waits until the process that runs the member of a shared directory has ended, and then runs the member in this process. */
+/**
+ * Waits until the process that runs the member of a shared directory has exited, and then runs the member in this process. It
+ * retries after every error except outdated code, because a busy port or a full disk may be fine a moment later.
+ */
 export class Standby {
-  private readonly options: AnyReplicaOptions
   private readonly directory: SharedDirectory
   private readonly logger: Logger
   private readonly ports: StandbyPorts
   private readonly stopping = new ContextFreeAbortController()
   private readonly watching: Promise<void>
 
-  constructor(options: AnyReplicaOptions, directory: SharedDirectory, logger: Logger, ports: StandbyPorts) {
-    this.options = options
+  constructor(directory: SharedDirectory, logger: Logger, ports: StandbyPorts) {
     this.directory = directory
     this.logger = logger
     this.ports = ports
-    directory.setStandby('running')
     this.watching = this.watch()
   }
 
@@ -45,37 +50,36 @@ export class Standby {
   }
 
   private async watch(): Promise<void> {
-    const { directory, ports } = this
+    const { directory, ports, logger } = this
     const { signal } = this.stopping
-    for (let portAttempts = 0; ;) {
-      await delay(pollInterval, undefined, { signal }).catch(() => undefined)
-      const isFree = (await directory.owner()) === undefined
+    for (let failures = 0; ;) {
+      await delay(Math.min(pollInterval * 2 ** failures, maxPause), undefined, { signal }).catch(() => undefined)
+      const isFree = (await directory.owner({ wait: false })) === undefined
       if (signal.aborted) return
-      if (!isFree || (directory.hasFailed && !ports.isStarting())) continue
+      if (!isFree) failures = 0
+      if (!isFree || (directory.wasRemoved && !ports.isStarting())) continue
       try {
         return await this.takeOver()
       } catch (error) {
         if (signal.aborted) return
-        portAttempts = CopycatError.is(error, 'COPYCAT_TRANSPORT_ADDRESS_IN_USE') ? portAttempts + 1 : 0
-        const mayPass = CopycatError.is(error, 'COPYCAT_STORAGE_LOCKED') || (portAttempts > 0 && portAttempts < maxPortAttempts)
-        if (!mayPass) return this.giveUp(error)
+        if (CopycatError.is(error, 'COPYCAT_STORAGE_LOCKED')) continue
+        // This process lacks a type or code revision that the log needs, but another one may have it.
+        if (isOutdatedCode(error))
+          return logger.warn(`does not take over the member in ${directory.path}, and stays a client`, error)
+        directory.recordFailure(error)
+        failures += 1
+        if (ports.isStarting() && failures >= maxOpeningAttempts) return ports.failed(error)
+        // A killed process may release its directory a moment before its port, so a single failure is not worth a warning.
+        if (failures === 2) logger.warn(`cannot take over the member in ${directory.path} yet, and keeps trying`, error)
       }
     }
   }
 
   private async takeOver(): Promise<void> {
     const { signal } = this.stopping
-    const replica = await CopycatReplica.open({ ...this.options, signal })
+    const replica = await this.ports.open(signal)
     if (signal.aborted) return replica.close()
-    this.directory.setFailure(undefined)
-    this.directory.setStandby(undefined)
     this.ports.tookOver(replica)
-  }
-
-  private giveUp(error: unknown): void {
-    // If this process's code lacks a type or code revision that the log needs, stay a client: another process may have it.
-    if (!isOutdatedCode(error) && this.ports.isStarting()) return this.ports.failed(error)
-    this.logger.warn(`does not take over the member in ${this.directory.path}, and stays a client`, error)
   }
 }
 

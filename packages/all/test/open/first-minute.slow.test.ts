@@ -121,7 +121,7 @@ describe('SIGTERM', { timeout }, () => {
     expect(program.stderr).not.toMatch(/Error|^\s+at /m)
   })
 
-  it('for all processes of a directory lets a client complete its job before the member ends', async () => {
+  it('for all processes of a directory lets a standby complete its job', async () => {
     const project = newProject()
     const [member, client] = [await project.open(), await project.open()]
     for (const [command, argument] of [['holdJobs'], ['add', 1_000], ['work']] as const) await client.ask(command, argument)

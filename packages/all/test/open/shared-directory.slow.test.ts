@@ -1,5 +1,7 @@
+import { once } from 'node:events'
+import { createServer } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { freePorts, type Program } from './processes.ts'
 import { deployed, useProjects } from './project.ts'
 
@@ -55,6 +57,34 @@ describe('processes that share a directory', { timeout }, () => {
     const next = await project.open({}, { hasTickets: true })
     expect(await Promise.all([next, lacking, script].map((one) => one.ask('role')))).toEqual(['member', 'client', 'client'])
     expect(await script.ask('ticket')).toBe(2)
+  })
+
+  it('keep trying to take over while another program has the port', async () => {
+    const [project, ports] = [newProject(), await freePorts(1)]
+    const [member, standby] = [await project.open(deployed(ports, 1)), await project.open(deployed(ports, 1))]
+    standby.child.kill('SIGSTOP')
+    await member.kill('SIGKILL')
+    const stranger = createServer((connection) => connection.destroy()).listen(ports[0], '127.0.0.1')
+    onTestFinished(() => void stranger.close())
+    await once(stranger, 'listening')
+    standby.child.kill('SIGCONT')
+    await standby.prints(/cannot take over the member .* yet, and keeps trying.*EADDRINUSE/s)
+    stranger.close()
+    await standby.ask('put', 'a', 1)
+    await memberAmong([standby])
+  })
+
+  it('take over while they drain, to record their last job', async () => {
+    const project = newProject()
+    const [member, standby] = [await project.open(), await project.open({}, { drainTimeout: 60_000 })]
+    for (const [command, argument] of [['holdJobs'], ['add', 0], ['work']] as const) await standby.ask(command, argument)
+    await standby.prints(/job began/)
+    standby.child.kill('SIGTERM')
+    await expect.poll(() => standby.ask('health'), { timeout }).toMatchObject({ problems: [{ message: 'Copycat drains' }] })
+    await member.kill('SIGKILL')
+    await standby.ask('resumeJobs')
+    expect([await standby.ended, standby.stdout]).toEqual(['SIGTERM', 'ready\njob began\njob ended\n'])
+    expect(await (await project.open()).ask('counts')).toMatchObject({ waiting: 0, active: 0, delayed: 0 })
   })
 
   it('do not take over a member that was removed', async () => {

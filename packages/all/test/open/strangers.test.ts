@@ -1,7 +1,7 @@
 import { chownSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { silentLogger } from '@copycat/utils'
+import { CopycatError, silentLogger } from '@copycat/utils'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { SharedDirectory } from '../../src/environment/shared-directory.ts'
 import { CopycatClient, type CopycatInstance, openCopycat, type OpenCopycatOptions, TcpTransport } from '../../src/index.ts'
@@ -73,8 +73,8 @@ describe.skipIf(process.platform === 'win32')('The local directory', () => {
   it('does not write through a link that appears later', () => {
     const [dataDir, victim] = [newFolder(), join(newFolder(), 'victim')]
     writeFileSync(victim, 'precious')
-    for (const name of ['code', 'failed']) symlinkSync(victim, join(dataDir, name))
-    new SharedDirectory(dataDir).setFailure(new Error('failed'))
+    for (const name of ['code', 'removed']) symlinkSync(victim, join(dataDir, name))
+    new SharedDirectory(dataDir).recordFailure(new CopycatError('COPYCAT_REMOVED', 'removed', { outcome: 'not-applied' }))
     new SharedDirectory(dataDir).setCode(new Map([['seats', 'fingerprint']]))
     expect(readFileSync(victim, 'utf8')).toBe('precious')
   })

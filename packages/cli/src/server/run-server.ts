@@ -53,7 +53,7 @@ export async function runServer(cli: Cli, flags: ServerFlags): Promise<void> {
   if (metricsPort !== undefined) await endpoints.serveMetrics(metricsPort)
   try {
     const ended = new Promise<void>((resolve) => terminal.signal.addEventListener('abort', () => resolve(), { once: true }))
-    const owner = await shared.owner()
+    const owner = (await shared.owner())?.pid
     if (owner !== undefined) {
       await checkDirectoryMember({ placement, settings }, owner)
       await waitForDirectory(shared, owner, logger, terminal.signal)
@@ -80,17 +80,15 @@ export async function runServer(cli: Cli, flags: ServerFlags): Promise<void> {
 async function waitForDirectory(directory: SharedDirectory, owner: number, logger: Logger, signal: AbortSignal): Promise<void> {
   logger.info(`process ${owner} runs the member in ${directory.path}; this one takes over when it ends`)
   while (!signal.aborted && (await directory.owner()) !== undefined) await delay(200)
-  if (signal.aborted || !directory.hasFailed) return
-  throw new CommandFailure(
-    `The member in ${directory.path} was removed or has failed in process ${owner}. Read the log of that one.`,
-  )
+  if (signal.aborted || !directory.wasRemoved) return
+  throw new CommandFailure(`The member in ${directory.path} was removed from its cluster while process ${owner} ran it.`)
 }
 
 /** Opens the replica and watches it. Rejects if it cannot open or fails later, and never resolves. */
 async function serve(replica: CopycatReplica, directory: SharedDirectory, logger: Logger): Promise<void> {
   await replica.open()
-  directory.setFailure(undefined)
-  replica.onFailure((failure) => directory.setFailure(failure))
+  directory.recordStart()
+  replica.onFailure((failure) => directory.recordFailure(failure))
   const { server } = replica
   const { id, host, port } = server.address
   logger.info(`member ${id} is open at ${host}:${port}`)

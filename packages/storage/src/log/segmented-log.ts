@@ -150,7 +150,12 @@ export class SegmentedLog implements Log {
    */
   async checkFiles(): Promise<void> {
     const path = this.closing === undefined ? await this.files.findCorruption() : undefined
-    if (path !== undefined) this.queue.watch(Promise.reject(new Error(`another program has removed or truncated ${path}`)))
+    if (path !== undefined) this.fail(new Error(`another program has removed or truncated ${path}`))
+  }
+
+  /** Fails the log permanently, as a failed write does. */
+  fail(error: Error): void {
+    this.queue.watch(Promise.reject(error))
   }
 
   get bytesOnDisk(): number {

@@ -265,7 +265,8 @@ export class WriteQueue {
   /** Fails the log permanently: nothing becomes durable from now on. */
   private fail(error: unknown): void {
     if (this.failure !== undefined) return
-    const failure = new StorageFailedError('the log could not be written', { cause: error })
+    const failure =
+      error instanceof StorageFailedError ? error : new StorageFailedError('the log could not be written', { cause: error })
     this.failure = failure
     this.context.execute(() => this.failed(failure))
   }

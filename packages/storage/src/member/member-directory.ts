@@ -13,6 +13,7 @@ import { AcknowledgedFile } from './acknowledged-file.ts'
 import type { DiskPressure, DiskStatus, DiskUse, SegmentSizes } from './disk-needs.ts'
 import { lockDirectory } from './disk-reserve.ts'
 import { DiskSpace } from './disk-space.ts'
+import { fenced } from './fenced-file-system.ts'
 import { bootstrapWith } from './bootstrap.ts'
 import { readIdentity, type StoredIdentity, writeIdentity } from './identity-file.ts'
 import type { BootstrapRecord, InitialMember, Identity, MemberStorage } from './member-storage.ts'
@@ -86,10 +87,12 @@ export class MemberDirectory implements MemberStorage {
     return onDisk(options.directory, 'cannot be opened', () => MemberDirectory.openLocked(options, cause))
   }
 
-  private static async openLocked(options: MemberDirectoryOptions, cause: QuarantineCause | undefined): Promise<MemberDirectory> {
-    const { fileSystem, directory } = options
-    await makeDirectoryDurably(fileSystem, directory)
-    const lock = await lockDirectory(fileSystem, directory)
+  private static async openLocked(given: MemberDirectoryOptions, cause: QuarantineCause | undefined): Promise<MemberDirectory> {
+    const { directory } = given
+    await makeDirectoryDurably(given.fileSystem, directory)
+    const lock = await lockDirectory(given.fileSystem, directory)
+    const fileSystem = lock.lease === undefined ? given.fileSystem : fenced(given.fileSystem, lock.lease)
+    const options = { ...given, fileSystem }
     try {
       if (cause === undefined) await finishQuarantine(options)
       else await quarantine(options, cause)
@@ -223,6 +226,8 @@ export class MemberDirectory implements MemberStorage {
         return open()
       }),
     )
+    // An idle member must stop too, or it would keep answering queries from a state that the next owner has moved on from.
+    void this.lock.lease?.lost.then((error) => this.log?.fail(error))
     // Measure the disk space again, now that the sizes of the log and the snapshots are known.
     await this.space.check()
     return this.log

@@ -7,10 +7,10 @@ import { isOutOfSpace } from '../errors.ts'
 /**
  * A socket beside a lock file. It accepts connections as long as the owner of the lock lives. The operating system ensures that,
  * also when the process is killed, its thread ends or its event loop is blocked. Unlike a process id, a socket works across
- * containers that share the directory.
+ * containers that share the directory, as long as they share the kernel and the mounted device too.
  */
 export class LivenessSocket {
-  /** Identifies the socket for {@link isAnswered}. Empty when the file system does not support sockets. */
+  /** Identifies the socket for {@link knock}. */
   readonly name: string
   private readonly server: Server | undefined
   private readonly place: Place
@@ -36,18 +36,26 @@ export class LivenessSocket {
     if (problem === undefined) return new LivenessSocket(name, server, place)
     place.leave()
     if (isOutOfSpace(problem)) throw problem
-    return new LivenessSocket('', undefined, place)
+    return new LivenessSocket(name, undefined, place)
+  }
+
+  /** False if the file system does not support sockets. */
+  get isListening(): boolean {
+    return this.server?.listening === true
   }
 
   async close(): Promise<void> {
-    if (this.server?.listening !== true) return
+    if (!this.isListening) return
     await new Promise((resolve) => this.server!.close(resolve))
     this.place.leave()
   }
 }
 
-/** Whether the owner of this socket lives. If the connection fails for an unclear reason, the owner counts as alive. */
-export async function isAnswered(path: string, name: string): Promise<boolean> {
+/** The result of connecting to a socket. It is `unclear` after any other error, such as a full queue on Linux. */
+export type SocketAnswer = 'connected' | 'refused' | 'missing' | 'unclear'
+
+/** Connects to the socket `name` of the lock file at `path`, and hangs up. */
+export async function knock(path: string, name: string): Promise<SocketAnswer> {
   const place = placeOf(path, name)
   try {
     const code = await new Promise<string | undefined>((resolve) => {
@@ -57,7 +65,8 @@ export async function isAnswered(path: string, name: string): Promise<boolean> {
       })
       connection.once('error', (error: NodeJS.ErrnoException) => resolve(error.code))
     })
-    return code !== 'ENOENT' && code !== 'ECONNREFUSED'
+    if (code === undefined) return 'connected'
+    return code === 'ECONNREFUSED' ? 'refused' : code === 'ENOENT' ? 'missing' : 'unclear'
   } finally {
     place.leave()
   }

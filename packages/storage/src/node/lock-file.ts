@@ -1,55 +1,180 @@
 import { randomBytes } from 'node:crypto'
 // eslint-disable-next-line no-restricted-syntax -- A lock need not survive a power cut.
-import { linkSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { readFile } from 'node:fs/promises'
-import { crc32 } from 'node:zlib'
-import { StorageCorruptionError, StorageLockedError } from '../errors.ts'
+import { closeSync, fstatSync, linkSync, openSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { codeOf, StorageLockedError } from '../errors.ts'
 import type { FileLock } from '../file-system.ts'
-import { isAnswered, LivenessSocket, removeSocket } from './liveness-socket.ts'
+import { LivenessSocket, removeSocket } from './liveness-socket.ts'
+import { isMissing, leaseDuration, LockLease, touchInterval } from './lock-lease.ts'
+import { decodeOwner, encodeOwner, judgeOwner, type OwnerRecord, ownRecord } from './lock-owner.ts'
+import { type LockSystem, nodeLockSystem } from './lock-system.ts'
+
+/** An owner that the operating system knows nothing about counts as dead after it has missed this many touches. */
+const missedTouches = 10
+
+/** How often a waiting process looks at the lock file between two touches. */
+const looksPerTouch = 4
+
+/** Milliseconds until a replaced owner has certainly stopped writing: its lease, plus a second for the caches of its mount. */
+const fencingDelay = leaseDuration + 1_000
+
+/** The process that holds a lock. */
+export interface LockOwner {
+  /** Different each time the lock is taken. */
+  readonly id: string
+  readonly pid: number
+  readonly host: string
+  /** Whether 127.0.0.1 means the same to the owner as to this process. It does not in another container or machine. */
+  readonly sharesLoopback: boolean
+}
+
+/** A lock file as it was at one moment. */
+interface Sighting {
+  readonly text: string
+  readonly modified: bigint
+  readonly owner: OwnerRecord | undefined
+}
+
+/** An owner is `silent` if it has stopped touching its lock. Unlike one that is `gone`, it may only be paused. */
+type Verdict = 'alive' | 'gone' | 'silent' | 'replaced'
 
 /**
- * Takes the lock file at `path`. The lock lasts until it is released, or until the process or thread of its owner ends. The file
- * contains `<pid> <name of the owner's socket, or -> <boot id> <start of the process> <checksum of the text before, 8 digits>`.
+ * Takes the lock file at `path`. The lock lasts until it is released, or until the process or thread of its owner exits. Taking
+ * over from a dead owner is immediate if that owner used the same kernel and mount, and takes 13 seconds otherwise.
  * @throws (rejects) {StorageLockedError} {StorageCorruptionError} as of `FileSystem.lock`.
  */
-export async function lockFile(path: string): Promise<FileLock> {
+export async function lockFile(path: string, system: LockSystem = nodeLockSystem): Promise<Required<FileLock>> {
+  const contest = new LockContest(path, system)
   // Check for a running owner before creating anything, so that a full disk does not hide that the directory is locked.
-  await checkOwner(path, ownerOf(path))
+  await contest.refuseLiveOwner(path)
   const socket = await LivenessSocket.listen(path)
-  const fields = [process.pid, socket.name === '' ? '-' : socket.name, ...(await lifeOf(process.pid))].join(' ')
-  const own = `${fields} ${checksumOf(fields)}`
+  let own: string
+  let lease: LockLease
   try {
-    await take(path, own)
+    own = encodeOwner(ownRecord(system.viewpointOf(dirname(path)), socket.name, socket.isListening))
+    await contest.take(path, own)
+    lease = new LockLease(path, own, system)
   } catch (error) {
     await socket.close()
     throw error
   }
+  if (contest.hasReplacedSilentOwner) await system.sleep(fencingDelay)
   return {
+    lease,
     release: async () => {
-      // Remove the lock file only if it is still ours: if `release` is called twice, another process may own it by now.
-      if (ownerOf(path) === own) rmSync(path, { force: true })
-      await socket.close()
+      lease.stop()
+      try {
+        // Another process may own the file by now, if this one has lost the lock or releases it twice.
+        if (readLock(path)?.text === own) rmSync(path, { force: true })
+      } finally {
+        await socket.close()
+      }
     },
   }
 }
 
 /**
- * Creates the lock file. Before it removes the file of a dead owner, it takes a second lock for the removal and reads the file
- * again. Otherwise it could remove the file of the next owner, and two processes would write to one log.
- * @param sockets path of the lock file that the owners' sockets are named after.
+ * The process that holds the lock at `path`, or undefined when none does. Changes nothing on the disk. For an owner on another
+ * machine or mount it waits for the next touch, which takes up to a second if the owner is alive, and ten if it is not.
+ * @param options with `wait: false` it never waits, and reports only an owner that the operating system knows to be alive.
+ * @throws (rejects) {StorageCorruptionError} when the file does not tell its owner.
  */
-async function take(path: string, own: string, sockets: string = path): Promise<void> {
-  while (!tryCreate(path, own)) {
-    const owner = ownerOf(path)
-    if (owner === undefined) continue
-    await checkOwner(path, owner, sockets)
-    const removal = `${path}.removal`
-    await take(removal, own, sockets)
-    try {
-      if (ownerOf(path) === owner) rmSync(path, { force: true })
-    } finally {
-      rmSync(removal, { force: true })
+export async function lockOwner(path: string, { wait = true }: { readonly wait?: boolean } = {}): Promise<LockOwner | undefined> {
+  const contest = new LockContest(path, nodeLockSystem)
+  for (;;) {
+    const seen = look(path)
+    if (seen?.owner === undefined) return undefined
+    const verdict = await (wait ? contest.watch(path, seen) : contest.judge(seen))
+    if (verdict !== 'replaced') return verdict === 'alive' ? contest.describe(seen.owner) : undefined
+  }
+}
+
+/** One process's attempt to find out who holds a lock, and to take it if nobody does. */
+class LockContest {
+  hasReplacedSilentOwner = false
+  /** The main lock file. The owners' sockets are named after it. */
+  private readonly path: string
+  private readonly system: LockSystem
+  /** The file whose owner was found silent, so that the wait is not repeated. */
+  private silent: Sighting | undefined
+
+  constructor(path: string, system: LockSystem) {
+    this.path = path
+    this.system = system
+  }
+
+  /**
+   * Creates the lock file, or replaces that of a dead owner. To replace it, a process first takes a second lock and looks at the
+   * file again. Otherwise it could replace the file of the next owner, and two processes would write to one log.
+   */
+  async take(path: string, own: string): Promise<void> {
+    while (!tryCreate(path, own)) {
+      const dead = await this.refuseLiveOwner(path)
+      if (dead === undefined) continue
+      const takeover = `${path}.takeover`
+      await this.take(takeover, own)
+      try {
+        if (isSame(readLock(path), dead.seen)) {
+          // A rename leaves no moment without a lock file, in which a third process could skip the fencing delay.
+          renameSync(takeover, path)
+          if (dead.isSilent) removeSocket(this.path, dead.seen.owner!.id)
+          this.hasReplacedSilentOwner ||= dead.isSilent
+          return
+        }
+      } finally {
+        if (readLock(takeover)?.text === own) rmSync(takeover, { force: true })
+      }
     }
+  }
+
+  /**
+   * @returns the lock file of a dead or silent owner, or undefined if there is no such file.
+   * @throws (rejects) {StorageLockedError} when the owner is alive. {StorageCorruptionError}
+   */
+  async refuseLiveOwner(path: string): Promise<{ readonly seen: Sighting; readonly isSilent: boolean } | undefined> {
+    for (;;) {
+      const seen = look(path)
+      if (seen === undefined) return undefined
+      const { owner } = seen
+      if (owner === undefined) return { seen, isSilent: false }
+      const verdict = await this.watch(path, seen)
+      if (verdict === 'replaced') continue
+      if (verdict === 'alive') {
+        throw new StorageLockedError(path, owner.pid, this.describe(owner).sharesLoopback ? undefined : owner.host)
+      }
+      if (verdict === 'gone') removeSocket(this.path, owner.id)
+      return { seen, isSilent: verdict === 'silent' }
+    }
+  }
+
+  /**
+   * Watches a lock file until it is clear what has become of its owner. It only asks whether the modification time changes, so
+   * the clocks of the machines need not agree. And it counts its looks instead of the time, so a pause of this process, which the
+   * owner may have shared, does not count against the owner.
+   */
+  async watch(path: string, seen: Sighting): Promise<Verdict> {
+    for (let looks = 0; ; looks++) {
+      const verdict = await this.judge(seen)
+      if (verdict !== 'unknown') return verdict
+      if (looks === missedTouches * looksPerTouch) this.silent = seen
+      if (isSame(this.silent, seen)) return 'silent'
+      await this.system.sleep(touchInterval / looksPerTouch)
+      const now = readLock(path)
+      if (now?.text !== seen.text) return 'replaced'
+      if (now.modified !== seen.modified) return 'alive'
+    }
+  }
+
+  async judge({ owner }: Sighting): ReturnType<typeof judgeOwner> {
+    const { path, system } = this
+    return owner === undefined ? 'gone' : judgeOwner(owner, system.viewpointOf(dirname(path)), () => system.knock(path, owner.id))
+  }
+
+  describe({ id, pid, host, kernel, networkNamespace }: OwnerRecord): LockOwner {
+    const here = this.system.viewpointOf(dirname(this.path))
+    // Outside of Linux, `kernel` changes with the host name, which a laptop may do whenever it joins a network.
+    const sharesLoopback = networkNamespace === here.networkNamespace && (networkNamespace === '' || kernel === here.kernel)
+    return { id, pid, host, sharesLoopback }
   }
 }
 
@@ -76,91 +201,31 @@ function tryCreateEmpty(path: string, text: string): boolean {
     writeFileSync(path, text, { flag: 'wx', mode: 0o600 })
     return true
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false
+    if (codeOf(error) === 'EEXIST') return false
     throw error
   }
-}
-
-/** The content of the lock file, or undefined when there is none. */
-function ownerOf(path: string): string | undefined {
-  try {
-    return readFileSync(path, 'utf8')
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
-    throw error
-  }
-}
-
-/** The process that wrote a lock file. */
-interface Owner {
-  readonly pid: number
-  /** The name of the owner's liveness socket, or undefined if the file system does not support sockets. */
-  readonly socket: string | undefined
-  readonly life: readonly string[]
-}
-
-/**
- * The process that holds the lock at `path`, or undefined when none does. Changes nothing on the disk.
- * @throws (rejects) {StorageCorruptionError} when the file does not tell its owner.
- */
-export async function lockOwner(path: string): Promise<number | undefined> {
-  const owner = parseOwner(path, ownerOf(path))
-  return owner !== undefined && (await isAlive(owner, path)) ? owner.pid : undefined
-}
-
-/**
- * Removes the socket of an owner that has ended.
- * @param text content of the lock file at `path`.
- * @throws (rejects) {StorageLockedError} when the owner is alive. {StorageCorruptionError} when the file does not tell its owner.
- */
-async function checkOwner(path: string, text: string | undefined, sockets: string = path): Promise<void> {
-  const owner = parseOwner(path, text)
-  if (owner === undefined) return
-  if (await isAlive(owner, sockets)) throw new StorageLockedError(path, owner.pid)
-  if (owner.socket !== undefined) removeSocket(sockets, owner.socket)
 }
 
 /** @throws {StorageCorruptionError} */
-function parseOwner(path: string, text: string | undefined): Owner | undefined {
-  // A power cut can leave the lock file empty or zeroed. The process that owned it is then certainly dead.
-  if (text === undefined || /^\0*$/.test(text)) return undefined
-  const fields = text.slice(0, -9)
-  if (text !== `${fields} ${checksumOf(fields)}`) {
-    const advice = 'If no other process uses this directory, remove the file'
-    throw new StorageCorruptionError(path, 0, 0, `it does not name the owner of the lock. ${advice}`)
-  }
-  const [pid, socket, ...life] = fields.split(' ')
-  return { pid: Number(pid), socket: socket === '-' ? undefined : socket, life }
+function look(path: string): Sighting | undefined {
+  const file = readLock(path)
+  return file && { ...file, owner: decodeOwner(path, file.text) }
 }
 
-function isAlive({ pid, socket, life }: Owner, sockets: string): Promise<boolean> {
-  return socket === undefined ? isRunning(pid, life) : isAnswered(sockets, socket)
-}
-
-/** Whether a lock owner without a liveness socket still runs. `life` (boot id and start time) detects a reused process id. */
-async function isRunning(pid: number, life: readonly string[]): Promise<boolean> {
+/** Gets the modification time from the open file, because NFS refreshes its cached attributes when a file is opened. */
+function readLock(path: string): Omit<Sighting, 'owner'> | undefined {
+  let descriptor: number | undefined
   try {
-    process.kill(pid, 0)
+    descriptor = openSync(path, 'r')
+    return { text: readFileSync(descriptor, 'utf8'), modified: fstatSync(descriptor, { bigint: true }).mtimeNs }
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ESRCH') return false
+    if (isMissing(error)) return undefined
+    throw error
+  } finally {
+    if (descriptor !== undefined) closeSync(descriptor)
   }
-  // Only a boot id or start time that is known both from the lock file and from the system, and differs, proves that this is
-  // another process.
-  return (await lifeOf(pid)).every((now, field) => now === '-' || life[field] === '-' || now === life[field])
 }
 
-function checksumOf(text: string): string {
-  return crc32(text).toString(16).padStart(8, '0')
-}
-
-/**
- * The boot id of the machine and the start time of a process. Process ids are used again, but not together with these two. `-`
- * stands for a value that the system does not tell.
- */
-async function lifeOf(pid: number): Promise<readonly [boot: string, start: string]> {
-  const read = (path: string): Promise<string> => readFile(path, 'utf8').catch(() => '')
-  const stat = await read(`/proc/${pid}/stat`)
-  // Field 2, the command, may contain spaces. Field 22, the start time, is the 20th field after its closing bracket.
-  const boot = await read('/proc/sys/kernel/random/boot_id')
-  return [boot === '' ? '-' : boot.trim(), stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19] ?? '-']
+function isSame(one: Omit<Sighting, 'owner'> | undefined, other: Sighting): boolean {
+  return one?.text === other.text && one.modified === other.modified
 }

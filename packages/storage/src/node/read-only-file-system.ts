@@ -88,7 +88,7 @@ export class ReadOnlyFileSystem implements FileSystem {
       this.locks.delete(path)
       return Promise.resolve()
     }
-    const pid = await lockOwner(path)
+    const pid = (await lockOwner(path))?.pid
     if (pid === undefined) return { release }
     await release()
     throw new StorageLockedError(path, pid)

@@ -4,9 +4,9 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { Worker } from 'node:worker_threads'
-import { crc32 } from 'node:zlib'
 import { NodeFileSystem } from '@copycat/storage'
 import { expect, it, onTestFinished } from 'vitest'
+import { decodeOwner, encodeOwner, ownRecord, viewpointOf } from '../../src/node/lock-owner.ts'
 
 async function directory(): Promise<string> {
   const path = await mkdtemp(join(tmpdir(), 'copycat-lock-'))
@@ -14,15 +14,16 @@ async function directory(): Promise<string> {
   return path
 }
 
-/** The content of a lock file, with its checksum. */
-function lockText(fields: string): string {
-  return `${fields} ${crc32(fields).toString(16).padStart(8, '0')}`
+/** The lock file of a process that has exited. */
+function leftIn(folder: string, hasSocket: boolean): string {
+  return encodeOwner({ ...ownRecord(viewpointOf(folder), '0123456789abcdef', hasSocket), pid: 4_194_304 })
 }
 
-it.each(['', '\0\0\0', lockText('4194304 - another-boot 1'), lockText('4194304 0123456789abcdef - -')])(
+it.each(['', '\0\0\0', false, true])(
   'D19: the lock file of a dead owner is taken over by exactly one of many (%j)',
-  async (left) => {
+  async (kind) => {
     const folder = await directory()
+    const left = typeof kind === 'string' ? kind : leftIn(folder, kind)
     for (let round = 0; round < 20; round++) {
       await writeFile(`${folder}/lock`, left)
       const taken = await Promise.allSettled(Array.from({ length: 8 }, () => new NodeFileSystem().lock(`${folder}/lock`)))
@@ -49,7 +50,7 @@ it('a second release does not remove the lock of the next owner', async () => {
 it('D19: a lock is held although no process here has its pid, because the owner may run in another container', async () => {
   const path = `${await directory()}/lock`
   const lock = await new NodeFileSystem().lock(path)
-  await writeFile(path, lockText((await readFile(path, 'utf8')).replace(/^\d+/, '4194304').slice(0, -9)))
+  await writeFile(path, encodeOwner({ ...decodeOwner(path, await readFile(path, 'utf8'))!, pid: 4_194_304 }))
   await expect(new NodeFileSystem().lock(path)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED', pid: 4_194_304 })
   await lock.release()
   await (await new NodeFileSystem().lock(path)).release()
