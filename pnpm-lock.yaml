@@ -645,9 +645,6 @@ importers:
       '@copycat/define-resource':
         specifier: workspace:*
         version: link:../define-resource
-      '@copycat/eslint-plugin':
-        specifier: workspace:*
-        version: link:../eslint-plugin
       '@copycat/executor':
         specifier: workspace:*
         version: link:../executor
@@ -732,9 +729,6 @@ importers:
       bullmq:
         specifier: 6.9.0
         version: 6.9.0(ioredis@6.2.0(supports-color@7.2.0))
-      eslint:
-        specifier: 'catalog:'
-        version: 10.15.0(jiti@2.7.0)(supports-color@7.2.0)
       express:
         specifier: 5.3.0
         version: 5.3.0(supports-color@7.2.0)
@@ -781,30 +775,6 @@ importers:
       zod:
         specifier: 4.6.7
         version: 4.6.7
-
-  packages/eslint-plugin:
-    devDependencies:
-      '@copycat-tooling/tsconfig':
-        specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
-      '@copycat-tooling/vitest-config':
-        specifier: workspace:*
-        version: link:../../tooling/vitest-config
-      eslint:
-        specifier: 'catalog:'
-        version: 10.15.0(jiti@2.7.0)(supports-color@7.2.0)
-      tsup:
-        specifier: 'catalog:'
-        version: 8.5.1(jiti@2.7.0)(postcss@8.5.33)(supports-color@7.2.0)(tsx@4.23.15)(typescript@6.0.3)(yaml@2.9.1)
-      typescript-eslint:
-        specifier: 'catalog:'
-        version: 8.73.0(eslint@10.15.0(jiti@2.7.0)(supports-color@7.2.0))(supports-color@7.2.0)(typescript@6.0.3)
-      vitest:
-        specifier: 'catalog:'
-        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
 
   packages/examples:
     dependencies:

@@ -8,6 +8,19 @@ const chance =
 const later = 'Use c.timers in defineResource, or executor.schedule in a class.'
 const outside = 'Handlers must not do I/O. Let the client do it and send the result in the command.'
 const locale = 'The result depends on the locale. Compare code units, or format on the client.'
+const zone = 'The result depends on the time zone. Use Date.UTC(), toISOString() and methods such as getUTCHours().'
+const collector = 'The garbage collector runs at different times on each server. Keep an ordinary reference.'
+
+/** Methods of `Date` that work in local time. Seconds and milliseconds are the same in every time zone. */
+const localTimeMethods = [
+  ...['Year', 'FullYear', 'Month', 'Date', 'Hours', 'Minutes'].flatMap((unit) => [`get${unit}`, `set${unit}`]),
+  ...['getDay', 'getTimezoneOffset', 'toString', 'toDateString', 'toTimeString'],
+]
+
+const intlClasses = [
+  ...['Collator', 'DateTimeFormat', 'DisplayNames', 'DurationFormat', 'ListFormat', 'NumberFormat', 'PluralRules'],
+  ...['RelativeTimeFormat', 'Segmenter'],
+]
 
 /**
  * Functions whose results differ between machines: the path of the object below `globalThis`, the property, and what to do
@@ -39,7 +52,10 @@ const forbidden: readonly (readonly [object: string, property: string, advice: s
   ['Date.prototype', 'toLocaleString', locale],
   ['Date.prototype', 'toLocaleDateString', locale],
   ['Date.prototype', 'toLocaleTimeString', locale],
-  ['Date.prototype', 'getTimezoneOffset', locale],
+  ...intlClasses.map((name) => ['Intl', name, locale] as const),
+  ...localTimeMethods.map((name) => ['Date.prototype', name, zone] as const),
+  ['', 'WeakRef', collector],
+  ['', 'FinalizationRegistry', collector],
 ]
 
 /** A property whose value is replaced while a handler runs. */
@@ -51,9 +67,9 @@ interface Replacement {
 }
 
 /**
- * Fails handlers that use nondeterministic APIs: clocks, random numbers, timers, I/O, the locale. For development and tests. It
- * replaces these functions only from {@link enter} to {@link leave}. Handlers are synchronous, so no other code sees that. It
- * cannot see what a handler imports from modules of Node.js; `@copycat/eslint-plugin` finds that.
+ * Fails handlers that use nondeterministic APIs: clocks, random numbers, timers, I/O, the locale, the time zone. For development
+ * and tests. It replaces these functions only from {@link enter} to {@link leave}. Handlers are synchronous, so no other code
+ * sees that. It cannot see `process.env`, promises, or what a handler imports from modules of Node.js.
  *
  * Once a handler has used such a function, the server halts, even if the handler caught the error: the other servers would have
  * diverged from it.
@@ -108,7 +124,11 @@ export class DeterminismGuard {
         this.reportViolation(name, advice, apply)
       return Reflect.apply(target, self, values)
     }
-    return new Proxy(original, { apply })
+    const construct = (target: Ambient, values: unknown[], newTarget: Ambient): object => {
+      if (this.running !== undefined) this.reportViolation(`new ${name}`, advice, construct)
+      return Reflect.construct(target, values, newTarget) as object
+    }
+    return new Proxy(original, { apply, construct })
   }
 
   private rethrow(): never {
@@ -147,7 +167,7 @@ export class DeterminismGuard {
     throw error
   }
 
-  /** The `Date` class, without the calls that read the clock. */
+  /** The `Date` class, without the calls that read the clock or depend on the time zone. */
   private dateWithoutClock(): DateConstructor {
     const apply = (target: DateConstructor): string => {
       if (this.running !== undefined) this.reportViolation('Date()', clock, apply)
@@ -155,6 +175,7 @@ export class DeterminismGuard {
     }
     const construct = (target: DateConstructor, values: unknown[], newTarget: Ambient): object => {
       if (values.length === 0 && this.running !== undefined) this.reportViolation('new Date()', clock, construct)
+      if (values.length > 1 && this.running !== undefined) this.reportViolation('new Date(year, month)', zone, construct)
       return Reflect.construct(target, values, newTarget) as object
     }
     return new Proxy<DateConstructor>(Date, { apply, construct })

@@ -22,6 +22,14 @@ const uses: readonly (readonly [name: string, use: () => unknown, advice: string
   ['process.nextTick()', () => process.nextTick(() => {}), 'Use c.timers in defineResource, or executor.schedule'],
   ['fetch()', () => fetch('http://localhost'), 'Handlers must not do I/O'],
   ['String.prototype.localeCompare()', () => 'a'.localeCompare('b'), 'The result depends on the locale'],
+  ['new Intl.Collator()', () => new Intl.Collator(), 'The result depends on the locale'],
+  ['Intl.DateTimeFormat()', () => Intl.DateTimeFormat(), 'The result depends on the locale'],
+  ['Date.prototype.getHours()', () => new Date(0).getHours(), 'The result depends on the time zone'],
+  ['Date.prototype.setDate()', () => new Date(0).setDate(2), 'The result depends on the time zone'],
+  ['Date.prototype.toDateString()', () => new Date(0).toDateString(), 'The result depends on the time zone'],
+  ['Date.prototype.toString()', () => new Date(0).toString(), 'The result depends on the time zone'],
+  ['new Date(year, month)', () => new Date(2020, 1), 'The result depends on the time zone'],
+  ['new WeakRef()', () => new WeakRef({}), 'The garbage collector'],
 ]
 
 describe('DeterminismGuard', () => {
@@ -75,6 +83,8 @@ describe('DeterminismGuard', () => {
     const { machine, submit } = puppet(undefined, { determinismGuard })
     machine.work = ({ time }) => [new Date(time).getTime(), Date.UTC(2020, 1), new Date(0) instanceof Date]
     expect(submit(new Do())).toEqual([1001, Date.UTC(2020, 1), true])
+    machine.work = () => [new Date(0).getUTCHours(), JSON.stringify(new Date(0))]
+    expect(submit(new Do())).toEqual([0, '"1970-01-01T00:00:00.000Z"'])
     expect(Date.now()).toBeGreaterThan(1_600_000_000_000)
     expect(new Date().getTime()).toBeGreaterThan(1_600_000_000_000)
     expect(Date()).toContain('20')

@@ -61,6 +61,8 @@ const properties = [
 
 const methodsWithLocale = ['localeCompare', 'toLocaleString', 'toLocaleLowerCase', 'toLocaleUpperCase']
 
+const methodsInLocalTime = ['getFullYear', 'getMonth', 'getDate', 'getDay', 'getHours', 'getMinutes', 'setHours', 'toDateString']
+
 const modules = [
   'async_hooks',
   'child_process',
@@ -107,6 +109,7 @@ export const determinism: Linter.Config[] = [
           property,
           message: 'The result depends on the locale: compare code units or bytes.',
         })),
+        ...methodsInLocalTime.map((property) => ({ property, message: 'The result depends on the time zone: use UTC.' })),
       ],
       'no-restricted-imports': [
         'error',

@@ -106,12 +106,7 @@ const refused: readonly (readonly [string, string, string, string])[] = [
   ['a folder without a sync', product, `await fileSystem.makeDirectory('a')`, 'no-restricted-syntax'],
   ['a file without a sync', door, `import { writeFile } from 'node:fs/promises'`, 'no-restricted-syntax'],
   ['a suite that imports its own package', `${forBrowsers}/conformance`, `import '@copycat/buffer'`, 'no-restricted-syntax'],
-  [
-    'a clock in a state machine',
-    'packages/resources-collections/src',
-    'export class A extends MapStateMachine { a() { return Date.now() } }',
-    'copycat/deterministic-state-machine',
-  ],
+  ['a date in local time', product, `new Date(0).getHours()`, 'no-restricted-properties'],
   ['any behind a door', door, `export const a: any = 1`, '@typescript-eslint/no-explicit-any'],
   ['a default export behind a door', door, `const a = 1\nexport default a`, 'no-restricted-exports'],
 ]
