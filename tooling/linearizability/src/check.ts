@@ -27,7 +27,7 @@ export interface CheckResult<Input = unknown, Output = unknown> {
    * - `unknown`: `maxSteps` was reached for some keys, and no other key is illegal. Treat this as a failed check.
    */
   readonly verdict: Verdict
-  /** How many parts of the history were checked separately. Mostly, a part is a key. */
+  /** How many keys were checked. */
   readonly partitions: number
   /** How many operations were checked. Failed operations and reads of unknown outcome are left out. */
   readonly operations: number

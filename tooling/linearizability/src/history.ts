@@ -32,12 +32,6 @@ export interface RecordedOperation<Input = unknown, Output = unknown> {
   readonly returnedAt?: number | undefined
 }
 
-/** A history as JSON: what `JSON.stringify(history)` writes. Each model documents its inputs and outputs. */
-export interface HistoryJson<Input = unknown, Output = unknown> {
-  readonly version: 1
-  readonly operations: readonly RecordedOperation<Input, Output>[]
-}
-
 /** What the clients called and what was returned, in the order of the calls. */
 export class History<Input = unknown, Output = unknown> {
   readonly operations: readonly RecordedOperation<Input, Output>[]
@@ -51,48 +45,15 @@ export class History<Input = unknown, Output = unknown> {
       .map((operation, at) => checkedOperation<Input, Output>(operation, at))
       .sort((a, b) => a.call - b.call)
   }
-
-  /**
-   * The history as JSON. Values that JSON does not support (`undefined` inside arrays, dates, `NaN`) are different after reading.
-   */
-  toJSON(): HistoryJson<Input, Output> {
-    return { version: 1, operations: this.operations }
-  }
-
-  /**
-   * Reads a history that was written as JSON, by this package or by any other program.
-   * @param json parsed JSON. Its shape is checked, but inputs and outputs are not.
-   * @throws {TypeError} that names the operation and the broken rule.
-   */
-  static fromJSON<Input = unknown, Output = unknown>(json: unknown): History<Input, Output> {
-    const { version, operations } = (json ?? {}) as { version?: unknown; operations?: unknown }
-    if (version !== 1) throw new TypeError(`the version of a history must be 1, but is ${String(version)}`)
-    if (!Array.isArray(operations)) throw new TypeError('the operations of a history must be an array')
-    return new History(operations as readonly RecordedOperation<Input, Output>[])
-  }
 }
 
-function checkedOperation<Input, Output>(value: unknown, at: number): RecordedOperation<Input, Output> {
-  const rule = (holds: boolean, text: string): void => {
-    if (!holds) throw new TypeError(`operation ${at}: ${text}`)
-  }
-  rule(typeof value === 'object' && value !== null, 'must be an object')
-  const operation = value as Record<keyof RecordedOperation, unknown>
-  rule(typeof operation.client === 'string' || typeof operation.client === 'number', 'client must be a string or a number')
-  rule(typeof operation.key === 'string', 'key must be a string')
-  rule(
-    operation.outcome === 'ok' || operation.outcome === 'failed' || operation.outcome === 'unknown',
-    'outcome must be ok, failed or unknown',
-  )
-  rule(Number.isFinite(operation.call), 'call must be a number')
-  if (operation.outcome === 'unknown') rule(operation.return === undefined, 'return must be absent when the outcome is unknown')
-  else
-    rule(
-      Number.isFinite(operation.return) && (operation.return as number) >= (operation.call as number),
-      'return must be a number that is at least call',
-    )
-  for (const time of [operation.calledAt, operation.returnedAt]) {
-    rule(time === undefined || Number.isFinite(time), 'calledAt and returnedAt must be numbers')
-  }
-  return value as RecordedOperation<Input, Output>
+function checkedOperation<Input, Output>(
+  operation: RecordedOperation<Input, Output>,
+  at: number,
+): RecordedOperation<Input, Output> {
+  if (operation.outcome === 'unknown') {
+    if (operation.return !== undefined) throw new TypeError(`operation ${at}: return must be absent when the outcome is unknown`)
+  } else if (operation.return === undefined || operation.return < operation.call)
+    throw new TypeError(`operation ${at}: return must be a number that is at least call`)
+  return operation
 }

@@ -69,11 +69,6 @@ export interface Model<State, Input, Output> {
    * such an operation.
    */
   isRead(input: Input, output: Output | UnknownOutput): boolean
-  /**
-   * The key that the operation works on, when this is not the recorded key. Several keys are checked together and share one
-   * state.
-   */
-  partition?(input: Input, key: string): string | readonly string[]
   /** The operation as one line for reports, for example `write 3 -> ok`. */
   describe(input: Input, output: Output | UnknownOutput): string
   /**

@@ -3,9 +3,6 @@ import {
   counterModel,
   type CounterInput,
   type CounterOutput,
-  electionModel,
-  type ElectionInput,
-  type ElectionOutput,
   lockModel,
   type LockInput,
   type LockOutput,
@@ -164,33 +161,6 @@ const lock: AtomicObject<LockInput, LockOutput> = {
   },
 }
 
-const election: AtomicObject<ElectionInput, ElectionOutput> = {
-  model: electionModel(),
-  inputs: fc.oneof(
-    fc.constant<ElectionInput>({ type: 'leader' }),
-    fc.record({ type: fc.constant('elect' as const), candidate: name }),
-    fc.record({ type: fc.constantFrom('resign' as const, 'isLeader' as const), candidate: name, epoch: number }),
-  ),
-  outputs: fc.oneof(
-    fc.boolean(),
-    fc.constant(null),
-    fc.record({ candidate: name, epoch: version }).map((output) => given<{ candidate: string; epoch: number }>(output)),
-  ),
-  create() {
-    let [leader, epoch]: [string | undefined, number] = [undefined, 0]
-    return (input) => {
-      if (input.type === 'leader') return leader === undefined ? null : { candidate: leader, epoch }
-      if (input.type === 'elect') {
-        ;[leader, epoch] = [input.candidate, epoch + 1]
-        return epoch % 2 === 0 ? {} : { epoch }
-      }
-      const isLeader = leader === input.candidate && epoch === input.epoch
-      if (isLeader && input.type === 'resign') leader = undefined
-      return isLeader
-    }
-  },
-}
-
 const semaphore: AtomicObject<SemaphoreInput, SemaphoreOutput> = {
   model: semaphoreModel(3),
   inputs: fc.oneof(
@@ -235,6 +205,5 @@ export const atomicObjects: readonly AtomicObject[] = [
   counter,
   queue,
   lock,
-  election,
   semaphore,
 ] as never

@@ -2,10 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   check,
-  counterModel,
   History,
-  HistoryRecorder,
-  type Model,
   type RegisterInput,
   registerModel,
   type RegisterOutput,
@@ -141,29 +138,5 @@ describe('check', () => {
       ])
     expect(check(historyWith(5), registerModel()).verdict).toBe('linearizable')
     expect(check(historyWith(5.5), registerModel()).verdict).toBe('illegal')
-  })
-
-  it('checks each key separately, but checks keys together when one operation works on several', () => {
-    type Transfer = { readonly from?: string; readonly to?: string }
-    // Returns the number of transfers so far, which is only right when both accounts are checked together.
-    const model: Model<number, Transfer, number> = {
-      ...(counterModel() as unknown as Model<number, Transfer, number>),
-      step: (state, _input, output) => (output === unknownOutput || output === state + 1 ? state + 1 : undefined),
-      isRead: () => false,
-      stateAfter: () => undefined,
-      describe: () => 'transfer',
-      partition: ({ from, to }, key) => (from === undefined || to === undefined ? key : [from, to]),
-    }
-    const recorder = new HistoryRecorder<Transfer, number>()
-    const run = (key: string, input: Transfer, output: number): void => recorder.invoke('c', key, input).ok(output)
-    run('a', {}, 1)
-    run('d', {}, 1)
-    expect(check(recorder.history(), model)).toMatchObject({ verdict: 'linearizable', partitions: 2 })
-    run('a', { from: 'a', to: 'b' }, 2)
-    run('b', { from: 'b', to: 'c' }, 3)
-    run('c', {}, 4)
-    expect(check(recorder.history(), model)).toMatchObject({ verdict: 'linearizable', partitions: 2 })
-    run('a', {}, 9)
-    expect(check(recorder.history(), model)).toMatchObject({ verdict: 'illegal', failure: { key: 'a, b, c' } })
   })
 })

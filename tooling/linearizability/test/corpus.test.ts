@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest'
 import {
   check,
   counterModel,
-  electionModel,
   lockModel,
   type Model,
   queueModel,
@@ -15,7 +14,7 @@ import {
 import { historyOf } from './corpus/case.ts'
 import type { Case } from './corpus/case.ts'
 import { counterCases, queueCases, setMemberCases } from './corpus/collections.ts'
-import { electionCases, lockCases, semaphoreCases } from './corpus/coordination.ts'
+import { lockCases, semaphoreCases } from './corpus/coordination.ts'
 import { registerCases } from './corpus/register.ts'
 import { versionedRegisterCases } from './corpus/versioned-register.ts'
 import { isLinearizable } from './brute-force.ts'
@@ -41,6 +40,5 @@ describe('handwritten histories', () => {
   judges(counterModel(), counterCases)
   judges(queueModel(), queueCases)
   judges(lockModel(), lockCases)
-  judges(electionModel(), electionCases)
   judges(semaphoreModel(3), semaphoreCases)
 })

@@ -1,8 +1,5 @@
-import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { check, History, HistoryRecorder, registerModel } from '../src/index.ts'
-import { atomicObjects } from './atomic-objects.ts'
-import { mutatedHistories } from './random-histories.ts'
+import { check, History, HistoryRecorder, type RegisterInput, registerModel, type RegisterOutput } from '../src/index.ts'
 
 describe('HistoryRecorder', () => {
   it('numbers calls and returns in one sequence, independent of the times for reports', () => {
@@ -38,46 +35,12 @@ describe('HistoryRecorder', () => {
 })
 
 describe('History', () => {
-  it('is the same after writing and reading JSON, and has the same verdict', () => {
-    for (const object of atomicObjects) {
-      fc.assert(
-        fc.property(mutatedHistories(object, 7), (history) => {
-          const copy = History.fromJSON(JSON.parse(JSON.stringify(history)))
-          expect(JSON.stringify(copy)).toBe(JSON.stringify(history))
-          expect(check(copy, object.model)).toEqual(check(history, object.model))
-        }),
-      )
-    }
-  })
-
   it('sorts operations by their calls', () => {
-    const read = { client: 'b', key: 'x', input: { type: 'read' }, outcome: 'ok', output: 1, call: 20, return: 21 }
-    const write = { client: 'a', key: 'x', input: { type: 'write', value: 1 }, outcome: 'ok', call: 10, return: 11 }
-    const history = History.fromJSON<never, never>({ version: 1, operations: [read, write] })
+    const read = { client: 'b', key: 'x', input: { type: 'read' }, outcome: 'ok', output: 1, call: 20, return: 21 } as const
+    const write = { client: 'a', key: 'x', input: { type: 'write', value: 1 }, outcome: 'ok', call: 10, return: 11 } as const
+    const history = new History<RegisterInput, RegisterOutput>([read, write])
     expect(history.operations.map(({ client }) => client)).toEqual(['a', 'b'])
     expect(check(history, registerModel()).verdict).toBe('linearizable')
-  })
-
-  it('rejects JSON of the wrong shape with an error that names the wrong field', () => {
-    const operation = { client: 1, key: 'x', input: 1, outcome: 'ok', output: 1, call: 1, return: 2 }
-    const faults: readonly (readonly [object, string])[] = [
-      [{ client: {} }, 'client'],
-      [{ key: 3 }, 'key'],
-      [{ outcome: 'info' }, 'outcome'],
-      [{ call: 'now' }, 'call'],
-      [{ call: null }, 'call'],
-      [{ return: undefined }, 'return'],
-      [{ return: 0 }, 'return'],
-      [{ outcome: 'unknown' }, 'return'],
-      [{ calledAt: 'noon' }, 'calledAt'],
-    ]
-    for (const [fault, word] of faults) {
-      const json = { version: 1, operations: [operation, { ...operation, ...fault }] }
-      expect(() => History.fromJSON(json)).toThrow(new RegExp(`^operation 1: .*${word}`))
-    }
-    for (const json of [null, [], { version: 2, operations: [] }, { version: 1 }, { version: 1, operations: [7] }]) {
-      expect(() => History.fromJSON(json)).toThrow(TypeError)
-    }
   })
 
   it('rejects a successful operation without a return, because a check of it would never end', () => {

@@ -3,7 +3,6 @@ import {
   check,
   type CheckResult,
   HistoryRecorder,
-  htmlReport,
   registerModel,
   report,
   type RegisterInput,
@@ -75,25 +74,5 @@ The longest possible order of operations:
     expect(report(check(historyOf([done('a', write(1))]), registerModel()))).toBe(
       'Linearizable (1 operation on 1 key, 2 steps).\n',
     )
-  })
-})
-
-describe('htmlReport', () => {
-  it('is one HTML page without other files, with a drawing of the failure', () => {
-    const html = htmlReport(staleRead())
-    expect(html).toMatch(/^<!doctype html>/)
-    expect(html.match(/<rect /g)).toHaveLength(7)
-    expect(html.match(/class="blocked"/g)).toHaveLength(1)
-    expect(html.match(/class="open"/g)).toHaveLength(1)
-    expect(html).not.toMatch(/<script|src=|href=|url\(/)
-  })
-
-  it('escapes texts from the history', () => {
-    const html = htmlReport(
-      check(historyOf<RegisterInput, RegisterOutput>([done('<b>', write('<script>&"')), done('a', read, 'x')]), registerModel()),
-    )
-    expect(html).not.toContain('<script>')
-    expect(html).not.toContain('<b>')
-    expect(html).toContain('client &#60;b&#62;')
   })
 })

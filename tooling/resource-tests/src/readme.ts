@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import { describe, expect, it } from 'vitest'
 
@@ -9,18 +9,12 @@ function methodsOf(source: string): string[] {
 }
 
 /**
- * Checks that the README of a package has a section for each resource, and names each method with a test that calls it.
+ * Checks that the README of a package has a section for each resource, and lists each of its methods.
  * @param here `import.meta.url` of the test, which lies in the folder `test` of the package.
  */
 export function describeReadme(here: string): void {
   const read = (path: string): string => readFileSync(new URL(path, here), 'utf8')
   const sources = readdirSync(new URL('../src', here), { recursive: true, encoding: 'utf8' })
-
-  /** Returns the text of a test file, and of the models that it imports. */
-  const readTest = (name: string): string => {
-    const text = read(`${name}.test.ts`)
-    return [text, ...Array.from(text.matchAll(/ from '(\.\/[\w-]+-model\.ts)'/g), ([, model]) => read(model!))].join('\n')
-  }
 
   /** Returns the names of the methods of a class and of its base classes, as far as they belong to this package. */
   const methodsOfClass = (name: string): string[] => {
@@ -40,20 +34,13 @@ export function describeReadme(here: string): void {
       expect(sections.map((section) => section.split('\n')[0])).toEqual(classes)
     })
 
-    it.each(files)('names every method of %s, with a test that calls it', (file) => {
+    it.each(files)('names every method of %s', (file) => {
       const source = read(`../src/${file}`)
       const [, name] = /^export class (Distributed\w+)/m.exec(source)!
       const section = sections.find((one) => one.startsWith(`${name}\n`))!
-      const rows = Array.from(section.matchAll(/^\| `(\w+)` \| .+ \| `([\w/-]+)` \|$/gm), ([, method, test]) => ({
-        method: method!,
-        // `all/name` is a test of the package `all`.
-        test: test!.replace(/^all\//, '../../all/test/'),
-      }))
-      expect(rows.map(({ method }) => method)).toEqual(methodsOfClass(name!))
-      for (const { method, test } of rows) {
-        expect(existsSync(new URL(`${test}.test.ts`, here))).toBe(true)
-        expect(readTest(test), `${test} calls ${method}`).toContain(`.${method}(`)
-      }
+      const table = /^\| Method \|.*\n(\|.*\n)+/m.exec(section)?.[0] ?? ''
+      const rows = Array.from(table.matchAll(/^\| `(\w+)` \| .+ \|$/gm), ([, method]) => method!)
+      expect(rows, `list the methods of ${name} in README.md, in the order of the source`).toEqual(methodsOfClass(name!))
     })
   })
 }

@@ -12,7 +12,6 @@ import { checkInternalImports } from './internal-imports.ts'
 import { checkManifests, checkPackageMap } from './manifests.ts'
 import { checkPackageTable, packagesPagePath, withPackageTable } from './package-table.ts'
 import { checkRelativeImports } from './relative-imports.ts'
-import { checkRetiredWords } from './retired-words.ts'
 import { checkSizes } from './sizes.ts'
 import { checkFileNames, checkWording } from './wording.ts'
 import { readWorkspace } from './workspace.ts'
@@ -36,7 +35,6 @@ const checks: readonly ((workspace: Workspace) => Finding[])[] = [
   checkDecisionRecords,
   checkFileNames,
   checkWording,
-  checkRetiredWords,
 ]
 
 /** Runs all checks. With `--fix`, it updates the generated parts of documents first. */

@@ -1,4 +1,4 @@
-import type { ElectionInput, ElectionOutput, LockInput, LockOutput, SemaphoreInput, SemaphoreOutput } from '../../src/index.ts'
+import type { LockInput, LockOutput, SemaphoreInput, SemaphoreOutput } from '../../src/index.ts'
 import { call, done, ok, unknown } from './case.ts'
 import type { Case } from './case.ts'
 
@@ -98,71 +98,6 @@ export const lockCases: readonly Case<LockInput, LockOutput>[] = [
     claim: 'a client releases a lock that another client holds',
     verdict: 'illegal',
     events: [done('a', acquire('a'), { token: 3 }), done('b', release('b'), true)],
-  },
-]
-
-const elect = (candidate: string): ElectionInput => ({ type: 'elect', candidate })
-const isLeader = (candidate: string, epoch: number): ElectionInput => ({ type: 'isLeader', candidate, epoch })
-const leader: ElectionInput = { type: 'leader' }
-
-export const electionCases: readonly Case<ElectionInput, ElectionOutput>[] = [
-  {
-    claim: 'a new leader replaces the old one',
-    verdict: 'linearizable',
-    events: [
-      done('a', elect('a'), { epoch: 1 }),
-      done('b', elect('b'), { epoch: 4 }),
-      done('a', isLeader('a', 1), false),
-      done('c', leader, { candidate: 'b', epoch: 4 }),
-      done('b', { type: 'resign', candidate: 'b', epoch: 4 }, true),
-      done('c', leader, null),
-    ],
-  },
-  {
-    claim: 'two leaders have the same epoch',
-    verdict: 'illegal',
-    events: [call('a', elect('a')), call('b', elect('b')), ok('a', { epoch: 1 }), ok('b', { epoch: 1 })],
-  },
-  {
-    claim: 'an epoch is less than the previous one',
-    verdict: 'illegal',
-    blocked: 'elect "b" -> epoch 4',
-    events: [done('a', elect('a'), { epoch: 5 }), done('b', elect('b'), { epoch: 4 })],
-  },
-  {
-    claim: 'a replaced leader is still reported as the leader',
-    verdict: 'illegal',
-    blocked: 'isLeader "a" in 1 -> true',
-    events: [done('a', elect('a'), { epoch: 1 }), done('b', elect('b'), { epoch: 2 }), done('a', isLeader('a', 1), true)],
-  },
-  {
-    claim: 'an election of unknown outcome replaces the leader late',
-    verdict: 'linearizable',
-    events: [
-      done('a', elect('a'), { epoch: 1 }),
-      call('b', elect('b')),
-      unknown('b'),
-      done('a', isLeader('a', 1), true),
-      done('a', isLeader('a', 1), false),
-    ],
-  },
-  {
-    claim: 'a leader that was replaced by an election of unknown outcome leads again',
-    verdict: 'illegal',
-    blocked: 'isLeader "a" in 1 -> true',
-    events: [
-      done('a', elect('a'), { epoch: 1 }),
-      call('b', elect('b')),
-      unknown('b'),
-      done('a', isLeader('a', 1), false),
-      done('a', isLeader('a', 1), true),
-    ],
-  },
-  {
-    claim: 'no leader is reported although the leader has not resigned',
-    verdict: 'illegal',
-    blocked: 'leader -> nobody',
-    events: [done('a', elect('a'), { epoch: 1 }), done('b', leader, null)],
   },
 ]
 
