@@ -1,5 +1,6 @@
 // JavaScript, because Node.js 20 loads this file without help.
 import { readFileSync } from 'node:fs'
+import { writeDeclarations } from './declarations.js'
 import { entryPoints } from './exports.js'
 import { withoutInstruments } from './instruments.js'
 
@@ -10,6 +11,7 @@ import { withoutInstruments } from './instruments.js'
  * @returns {import('tsup').Options[]}
  */
 export function tsupConfig({ entry, onSuccess } = {}) {
+  const folder = process.cwd()
   const { exports } = JSON.parse(readFileSync('package.json', 'utf8'))
   const exported = Object.fromEntries(entryPoints(exports).map(({ output, source }) => [output, source]))
   const code = {
@@ -21,14 +23,12 @@ export function tsupConfig({ entry, onSuccess } = {}) {
     splitting: true,
     removeNodeProtocol: false,
     esbuildPlugins: [withoutInstruments()],
+    // esbuild remembers the folder in which it was loaded, but `buildPackages` builds many packages in one process.
+    esbuildOptions: (options) => void (options.absWorkingDir = folder),
   }
-  // `pnpm typecheck` checks the types; a second check would more than double the time of a build. tsup itself sets `baseUrl`,
-  // which is deprecated.
-  const compilerOptions = { noCheck: true, types: [], ignoreDeprecations: '6.0' }
   return [
     { ...code, format: 'esm', sourcemap: true, clean: true, onSuccess },
     // With `treeshake`, Rollup writes the CommonJS. Without it, Sucrase does, and leaves `import.meta` there: a syntax error.
-    { ...code, format: 'cjs', treeshake: true },
-    { entry: exported, external: code.external, format: ['esm', 'cjs'], dts: { only: true, compilerOptions } },
+    { ...code, format: 'cjs', treeshake: true, onSuccess: () => writeDeclarations(folder, exported) },
   ]
 }

@@ -133,7 +133,7 @@ export function installInto(root: string, project: string, wanted: readonly stri
   for (const old of earlier) if (old !== name) rmSync(path.join(vendor, old), { recursive: true })
 }
 
-/** The arguments with which pnpm and turbo choose these packages. */
+/** The arguments with which pnpm chooses these packages. */
 export function filtersOf(folders: readonly string[]): string[] {
   return folders.map((folder) => `--filter=./packages/${folder}`)
 }
