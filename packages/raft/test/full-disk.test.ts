@@ -35,6 +35,27 @@ it('D9: a server votes while its log waits for a full disk, and catches up when 
   expect(await client.submit(new Add(1))).toBe(sum + 1)
 })
 
+it.each([
+  ['nearly full', 100_000],
+  ['full', 0],
+])('D9: callers notice nothing when only the disk of the leader is %s', async (_, freeBytes) => {
+  const faults: MemoryFileSystemFaults[] = [{}, {}, {}]
+  const disks = faults.map((each) => new MemoryFileSystem(each))
+  cluster = new Cluster(disks)
+  await cluster.openAll()
+  const { memberId } = await cluster.leader()
+  // Like the client inside a replica, this one prefers its own member.
+  const members = [...cluster.members].sort((a, b) => Number(b.id === memberId) - Number(a.id === memberId))
+  const client = await cluster.client({ strategy: () => members })
+  faults[memberId - 1]!.capacity = disks[memberId - 1]!.usedBytes + freeBytes
+  for (let round = 1; round <= 100; round++) {
+    const sums = await Promise.all(Array.from({ length: 50 }, () => client.submit(new Add(1))))
+    expect(sums.at(-1)).toBe(50 * round)
+    await cluster.time.sleep(50)
+  }
+  expect((await cluster.leader()).memberId).not.toBe(memberId)
+})
+
 it('D9: a leader hears of a full disk before it accepts what the disk cannot store', async () => {
   const faults: MemoryFileSystemFaults[] = [1, 2, 3, 4, 5].map(() => ({}))
   const disks = faults.map((each) => new MemoryFileSystem(each))

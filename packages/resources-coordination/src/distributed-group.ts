@@ -50,11 +50,15 @@ import {
   type OptionRules,
   type SessionId,
   shareClass,
+  type Timer,
   withoutAsyncContext,
 } from '@copycat/utils'
 import { CoordinationResource, type StrongReadOptions, strongReadRules } from './coordination-resource.ts'
 import { decodeMember, type GroupMember, groupSource, joined, left, LocalGroup, type StoredMember } from './group-members.ts'
 import { limitedList } from './list-limit.ts'
+
+/** Milliseconds before a member that was rejected by a quota tries to rejoin again. */
+const quotaPause = 1_000
 
 export class Join extends Command<LogIndex> {
   static readonly operation = 'join'
@@ -223,8 +227,10 @@ export class DistributedGroup<T> extends CoordinationResource {
     const listeners: Listener[] = []
     let isMember = true
     let [isJoined, isGone] = [false, false]
+    let pause: Timer | undefined
     const end = (): void => {
       isMember = false
+      pause?.cancel()
       for (const listener of listeners) listener.close()
     }
     const deleted = (): void => {
@@ -246,6 +252,7 @@ export class DistributedGroup<T> extends CoordinationResource {
       throw error
     })
     const rejoin = (): void => {
+      pause?.cancel()
       // The request number stays the same: if the session has only missed events, its member still exists and keeps its id.
       // If the command fails because the new session has ended too, `onGap` fires again and calls `rejoin` once more.
       this.submitWithRetry(new Join(request, bytes), () => isMember).then(
@@ -254,6 +261,10 @@ export class DistributedGroup<T> extends CoordinationResource {
         },
         (error: unknown) => {
           if (CopycatError.is(error, 'COPYCAT_RESOURCE_DELETED')) deleted()
+          else if (CopycatError.is(error, 'COPYCAT_QUOTA') && isMember) {
+            pause?.cancel()
+            pause = this['~context'].after(quotaPause, rejoin)
+          }
         },
       )
     }

@@ -1,5 +1,5 @@
 import { ResourceClient } from '@copycat/core'
-import { OverloadedError } from '@copycat/protocol'
+import { OverloadedError, QuotaError } from '@copycat/protocol'
 import { createFixture, type StateMachineClient } from '@copycat/resource-manager/testing'
 import { Serializer } from '@copycat/serializer'
 import { AbortedError, ClosedError, type Listener, silentLogger } from '@copycat/utils'
@@ -181,6 +181,24 @@ describe('DistributedLeaderElection', () => {
     await settled()
     one!.client.failNext(new OverloadedError('on purpose'))
     one!.client.recover()
+    await settled()
+    expect(won).toBe(2)
+  })
+
+  it('keeps its candidates in a new session although the cluster is over quota for a while', async () => {
+    const {
+      cluster,
+      parties: [one],
+    } = await createFixture(DistributedLeaderElection)
+    let won = 0
+    await one!.resource.onElection(() => won++)
+    await settled()
+    one!.client.end('expired')
+    await settled()
+    one!.client.failNext(new QuotaError('on purpose'))
+    one!.client.recover()
+    await settled()
+    cluster.advance(1_000)
     await settled()
     expect(won).toBe(2)
   })

@@ -1,4 +1,4 @@
-import { OverloadedError } from '@copycat/protocol'
+import { OverloadedError, QuotaError } from '@copycat/protocol'
 import { TimeoutError } from '@copycat/utils'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
@@ -264,6 +264,22 @@ describe('DistributedGroup', () => {
     expect(await other!.resource.members()).toEqual([{ id: membership.id, session: one!.client.session, metadata: 'one' }])
     one!.client.end('expired')
     await membership.leave()
+  })
+
+  it('adds a member again in a new session although the cluster is over quota for a while', async () => {
+    const {
+      cluster,
+      parties: [one, other],
+    } = await createFixture(DistributedGroup<string>)
+    await one!.resource.join('one')
+    one!.client.end('expired')
+    one!.client.failNext(new QuotaError('on purpose'))
+    one!.client.recover()
+    await settled()
+    expect(await other!.resource.members()).toEqual([])
+    cluster.advance(1_000)
+    await settled()
+    expect(await other!.resource.members()).toHaveLength(1)
   })
 
   it('does not add a member again that leaves while the cluster is overloaded', async () => {

@@ -78,7 +78,7 @@ export class DiskSpaceReports {
     if (this.core.role === 'leader') this.check()
   }
 
-  /** The disk pressure of a majority of the voters. It is never better than the leader's own, which stores every entry too. */
+  /** The disk pressure that decides which commands this leader accepts: see {@link pressureOfMajority}. */
   get ofMajority(): DiskPressure {
     const own = this.storage.pressure
     if (own === 'none' && this.reports.size === 0) return own
@@ -144,7 +144,8 @@ export class DiskSpaceReports {
   /** What this server reports: on a leader the pressure of a majority, otherwise that of its own disk. */
   private get current(): Disk {
     const { disk } = this.storage
-    return this.core.role === 'leader' && this.reports.size > 0 ? { ...disk, pressure: this.ofMajority } : disk
+    const isAnyShort = this.reports.size > 0 || disk.pressure !== 'none'
+    return this.core.role === 'leader' && isAnyShort ? { ...disk, pressure: this.ofMajority } : disk
   }
 
   /** A leader reports only the pressure level: followers do not use its byte counts. */
@@ -172,7 +173,8 @@ function spareOf({ freeBytes, neededBytes }: Disk): number {
 }
 
 /**
- * The best pressure level that both the leader and a majority of the voters have.
+ * The best pressure level that both the leader and a majority of the voters have. The leader's own disk does not count if the
+ * others form a majority with enough space, because one of them is about to take over, and callers should not notice.
  *
  * Every entry needs the disks of a majority. So growth is accepted only if a majority is reachable *and* has space: an
  * unreachable member stores nothing now, and the remaining ones would fill their disks completely. If no majority is reachable at
@@ -184,6 +186,7 @@ export function pressureOfMajority(own: DiskPressure, others: readonly (DiskPres
   const majority = Math.floor((others.length + 1) / 2) + 1
   const isReachable = 1 + others.filter((pressure) => pressure !== undefined).length >= majority
   if (!isReachable) return own
+  if (others.filter((pressure) => pressure === 'none').length >= majority) return 'none'
   const bestFirst = [own, ...others]
     .map((pressure) => (pressure === undefined ? -1 : pressureLevels.indexOf(pressure)))
     .sort((a, b) => b - a)

@@ -10,6 +10,9 @@ import { describeDisks, SpaceQuota } from './space-quota.ts'
 /** Milliseconds between two attempts to hand leadership to a member with more disk space. Each attempt makes clients wait. */
 const transferInterval = 30_000
 
+/** The same interval once the leader's log has no space left, when clients are waiting anyway. */
+const urgentTransferInterval = 1_000
+
 /** Milliseconds for which the disk must have been low before leadership is transferred. A snapshot often frees space sooner. */
 const transferDelay = 500
 
@@ -45,8 +48,8 @@ export class DiskWatch {
   private readonly options: DiskWatchOptions
   /** The monotonic time since which this leader's disk is low while another voter with enough space could take over. */
   private betterLeaderSince: number | undefined
-  /** Monotonic time before which leadership is not transferred again. */
-  private nextTransferAt = -Infinity
+  /** The monotonic time of the last attempt to transfer leadership. */
+  private lastTransferAt = -Infinity
   /** The most memory that the state has taken since a deletion was last noticed, in bytes. */
   private memoryPeak = 0
   private isStopped = false
@@ -107,8 +110,9 @@ export class DiskWatch {
       return
     }
     this.betterLeaderSince ??= now
-    if (now < this.betterLeaderSince + transferDelay || now < this.nextTransferAt) return
-    this.nextTransferAt = now + transferInterval
+    const interval = this.parts.storage.pressure === 'full' ? urgentTransferInterval : transferInterval
+    if (now < this.betterLeaderSince + transferDelay || now < this.lastTransferAt + interval) return
+    this.lastTransferAt = now
     logger.warn(`the disk of this leader is nearly full: leadership is transferred to member ${betterLeader}`)
     this.parts.transferTo(betterLeader).catch((error: unknown) => logger.info('leadership was not transferred', error))
   }

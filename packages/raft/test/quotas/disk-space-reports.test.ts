@@ -9,9 +9,15 @@ describe('pressureOfMajority', () => {
   it('is what a majority has, the leader included', () => {
     expect(pressureOfMajority('none', ['none', 'full'])).toBe('none')
     expect(pressureOfMajority('none', ['low-space', 'full'])).toBe('low-space')
-    expect(pressureOfMajority('low-space', ['none', 'none'])).toBe('low-space')
-    expect(pressureOfMajority('full', ['none', 'none', 'none', 'none'])).toBe('full')
+    expect(pressureOfMajority('full', ['none', 'low-space'])).toBe('full')
     expect(pressureOfMajority('low-space', [])).toBe('low-space')
+  })
+
+  it('ignores the disk of the leader if a majority of the others can take over', () => {
+    expect(pressureOfMajority('low-space', ['none', 'none'])).toBe('none')
+    expect(pressureOfMajority('full', ['none', 'none', 'none', 'full'])).toBe('none')
+    expect(pressureOfMajority('low-space', ['none', undefined])).toBe('low-space')
+    expect(pressureOfMajority('low-space', ['none'])).toBe('low-space')
   })
 
   it('does not count on members that cannot be reached, so that the others do not fill their disks', () => {

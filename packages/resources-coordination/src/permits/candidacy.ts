@@ -21,6 +21,9 @@ export type ElectionListener = (epoch: LogIndex, signal: AbortSignal) => unknown
 /** Milliseconds between a listener's failure and the next campaign, so that a broken job does not cause a storm of elections. */
 const failurePause = 1_000
 
+/** Milliseconds before a candidate that was rejected by a quota campaigns again. */
+const quotaPause = 1_000
+
 /** What a {@link Candidacy} uses of its election. */
 export interface CandidacyPorts {
   /** Requests the leadership once. */
@@ -60,7 +63,8 @@ export class Candidacy {
 
   /**
    * Requests the leadership. Resolves when the cluster has registered the request.
-   * @param retries whether to retry the request when servers are overloaded. Pass true if no caller would receive the error.
+   * @param retries whether to retry the request when servers are overloaded or over quota.
+   * Pass true if no caller would receive the error.
    */
   campaignOnce(retries: boolean): Promise<void> {
     this.isCampaigning = true
@@ -82,6 +86,10 @@ export class Candidacy {
           // Campaign again if a new session has begun (`isDue`), or if the grant came after the lease ended: the session may be
           // alive.
           if (this.isDue || error instanceof LockLostError) this.campaignAgain()
+          else if (retries && CopycatError.is(error, 'COPYCAT_QUOTA') && !this.withdrawal.signal.aborted) {
+            this.pause?.cancel()
+            this.pause = this.ports.after(quotaPause, () => this.retryAfterQuota())
+          }
         },
       )
     })
@@ -103,6 +111,11 @@ export class Candidacy {
     this.pause?.cancel()
     this.withdrawal.abort(new AbortedError('the candidacy was withdrawn', { outcome: 'not-applied' }))
     this.leadership?.resign().catch(() => undefined)
+  }
+
+  private retryAfterQuota(): void {
+    // A new session may have started another campaign meanwhile.
+    if (!this.isCampaigning && !this.isBusy) this.campaignAgain()
   }
 
   private won(leadership: Leadership): void {
