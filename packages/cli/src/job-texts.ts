@@ -46,14 +46,15 @@ export function jobsText(state: JobState, jobs: readonly ListedJob[]): string {
  * Formats one job in full. Every line of job-supplied text is indented, so that it cannot be mistaken for the CLI's own output.
  */
 export function jobText(job: ListedJob): string {
+  const limit = job.maxAttempts === Infinity ? '' : ` of ${job.maxAttempts}`
+  const interruptions = job.interruptions === 0 ? '' : `, interrupted ${countText(job.interruptions, 'time')} in a row`
   const facts = {
     id: job.id,
     name: job.name,
     state: `${job.state} since ${timeText(job.since)}`,
     added: timeText(job.addedAt),
     due: job.dueAt === undefined ? undefined : timeText(job.dueAt),
-    attempts: job.maxAttempts === Infinity ? job.attempts : `${job.attempts} of ${job.maxAttempts}`,
-    stalled: job.stalledCount === 0 ? undefined : `${countText(job.stalledCount, 'time')} in a row`,
+    attempts: `${job.attempts}${limit}${interruptions}`,
     session: job.session,
     client: job.worker?.name,
     priority: job.priority,

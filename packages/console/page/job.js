@@ -72,7 +72,7 @@ function detailsOf(job, state) {
     Due: time(job.dueAt),
     // JSON has no Infinity.
     Attempts: `${count(job.attempts)}${job.maxAttempts === null ? '' : ` of ${count(job.maxAttempts)}`}`,
-    'Stalled in a row': job.stalledCount > 0 ? count(job.stalledCount) : undefined,
+    'Interrupted in a row': job.interruptions > 0 ? count(job.interruptions) : undefined,
     Worker: job.state === 'active' ? workerOf(job, state) : undefined,
     Priority: String(job.priority),
     Key: job.key,

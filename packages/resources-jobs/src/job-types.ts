@@ -36,8 +36,13 @@ export interface JobRunOptions {
   /** Milliseconds of logged time after which an attempt has failed, and its signal fires. @default none */
   readonly attemptTimeout?: number | undefined
   /**
-   * The job fails when its attempt fails, stalls, or is stopped after the handler has begun. Only `snooze`, `retry` or a restored
-   * backup starts it again. `attempts` must be 1 or absent. @default false
+   * A stall fails the job with a `StalledError` once it has been interrupted this many times in a row, by stalls or drains. The
+   * job is spared if a previously interrupted job started after it on the same worker. `Infinity`: never. @default 10
+   */
+  readonly maxInterruptions?: number | undefined
+  /**
+   * The job fails when its attempt fails, stalls, or is stopped after the handler has begun. Only `snooze`, `sleep`, `retry` or a
+   * restored backup starts it again. `attempts` must be 1 or absent. @default false
    */
   readonly atMostOnce?: boolean | undefined
 }
@@ -116,7 +121,8 @@ export interface Job<T> extends JobMetadata, Guard {
   updateProgress(value: unknown): void
   /**
    * Ends the attempt without counting it. After `delay` milliseconds the job goes to the end of the line. It throws, so that the
-   * handler ends; the job is snoozed even if the handler catches that error.
+   * handler ends; the job is snoozed even if the handler catches that error. Every call snoozes again, also inside a step; to
+   * wait only once, use {@link sleep}.
    */
   snooze(delay: number): never
   /**
@@ -124,11 +130,21 @@ export interface Job<T> extends JobMetadata, Guard {
    * as it is decoded from the stored bytes. `fn` runs at least once: again if the worker stops before the value is stored. If
    * `fn` stops early, it must throw.
    *
-   * A job keeps 100 steps and 64 KiB, until it completes or is cancelled. A value that cannot be stored is logged and returned.
+   * An attempt is over only when all the steps it started have settled and are stored, even if the handler has already thrown. A
+   * job keeps up to 1,000 steps with 1 MiB in total, until it completes or is cancelled. While the cluster has no room for the
+   * value, the call waits.
    * @throws (rejects) what `fn` throws; {ConfigurationError} when this attempt has used the name; the reason of {@link signal}
-   * when it has fired.
+   * when it has fired; {UnrecoverableError} when the value cannot be serialized or a limit is exceeded, in which case the job
+   * fails even if the handler catches the error.
    */
   step<V>(name: string, fn: () => V | PromiseLike<V>): Promise<V>
+  /**
+   * Pauses the job for `delay` milliseconds without occupying a worker. The first call stores the wake-up time as a step called
+   * `name`, and ends the attempt as {@link snooze} does. The handler then runs again from the top, and this time the call
+   * resolves, so put the work that comes before it into steps.
+   * @throws (rejects) like {@link snooze} until the wake-up time, so let that error end the handler; also like {@link step}.
+   */
+  sleep(name: string, delay: number): Promise<void>
 }
 
 /**
@@ -162,7 +178,7 @@ export interface WorkerCloseOptions {
   /**
    * Milliseconds after which the call resolves. The signals of the handlers fire 2 seconds earlier, or after half of the time if
    * that is later. Each of their jobs returns to its old position in the queue when its handler has ended, or after
-   * `lockDuration`, and that counts as no attempt. @default Infinity
+   * `lockDuration`. That counts as an interruption, not as an attempt. @default Infinity
    */
   readonly timeout?: number | undefined
 }
@@ -199,8 +215,8 @@ export interface JobInfo<T, R> extends JobMetadata {
   readonly decodeFailure?: DecodeFailure
   /** Attempts so far, with the active one. */
   readonly attempts: number
-  /** How many attempts in a row have stalled. From 2 on, the job may be crashing workers, so it runs alone in its process. */
-  readonly stalledCount: number
+  /** Attempts that stalled or were stopped by a drain since the job last stored a step, failed, snoozed or was retried. */
+  readonly interruptions: number
   /** When a delayed job may start. */
   readonly dueAt: number | undefined
   /** The session of the worker that has the job. Undefined also while that worker has no session. */

@@ -1,13 +1,9 @@
 import { settled } from '@copycat-tooling/resource-tests/worlds'
 import { describe, expect, it } from 'vitest'
 import type { Schedule } from '../src/index.ts'
-import { openShop, type Shop } from './shop.ts'
+import { openShop, problemsOf } from './shop.ts'
 
 const [minute, hour, day] = [60_000, 3_600_000, 86_400_000]
-
-function problemsOf({ cluster }: Shop): string[] {
-  return cluster.runtime.problems!(cluster.timeOfDay).map(({ message }) => message)
-}
 
 describe('attemptTimeout', () => {
   const options = { attempts: 1, attemptTimeout: 10_000 }
@@ -102,23 +98,6 @@ it.each<[Schedule, number[]]>([
 })
 
 describe('health names a job that waits behind one that hangs,', () => {
-  it('because it needs an idle process', async () => {
-    const { shop, queue } = await openShop()
-    const { id } = await queue.add('suspect')
-    const [first, second, last] = [await shop.party(), await shop.party(), await shop.party()]
-    await first.hand()
-    first.client.end('expired')
-    await shop.pass(30_000)
-    await second.hand()
-    const { started } = await last.hand(10)
-    await queue.add('hangs')
-    second.client.end('expired')
-    await shop.pass(30_000)
-    await queue.add('ordinary')
-    await shop.pass(10 * minute)
-    expect([started(), problemsOf(shop)]).toEqual([['hangs'], [expect.stringContaining(`job ${id} has stalled twice`)]])
-  })
-
   it('because it has taken its key', async () => {
     const { shop, queue, hand } = await openShop()
     await hand(10)

@@ -1,4 +1,3 @@
-import { QuotaError } from '@copycat/protocol'
 import { settled } from '@copycat-tooling/resource-tests/worlds'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
@@ -262,58 +261,6 @@ describe('snooze', () => {
   })
 })
 
-describe('steps', () => {
-  it('Z44: run once across failures, snoozes, snapshots and retry, and go when the job completes', async () => {
-    const { shop, queue } = await openShop()
-    const calls: string[] = []
-    await queue.work(async ({ step, snooze }) => {
-      const charged = await step('charge', () => (calls.push('charge'), { at: new Date(5) }))
-      await step('nothing', () => void calls.push('nothing'))
-      await step('ship', () => {
-        if (calls.push('ship') === 3) snooze(1_000)
-        if (calls.length === 4) throw new UnrecoverableError()
-      })
-      return charged
-    })
-    const { id } = await queue.add('order')
-    await shop.pass(1_000)
-    expect(await queue.get(id)).toMatchObject({ state: 'failed', steps: [{ name: 'charge' }, { name: 'nothing' }] })
-    await queue.retry(id)
-    expect([await queue.result(id), calls.join()]).toEqual([{ at: new Date(5) }, 'charge,nothing,ship,ship,ship'])
-    expect((await queue.get(id))!.steps).toEqual([])
-  })
-
-  it('refuse a name that is used twice, and a step that begins after the signal; one that has begun is stored', async () => {
-    const { queue, hand } = await openShop()
-    const { runs } = await hand()
-    const { id } = await queue.add('job')
-    await settled()
-    const { job } = runs[0]!
-    await job.step('a', () => queue.requeue(id))
-    await expect(job.step('b', expect.unreachable)).rejects.toBe(job.signal.reason)
-    await runs[0]!.fail()
-    expect(await runs[1]!.job.step('a', expect.unreachable)).toBe(true)
-    await expect(runs[1]!.job.step('a', expect.unreachable)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
-  })
-
-  it('that cannot be stored are logged, and the handler goes on', async () => {
-    const { client, queue, hand, warnings } = await openShop()
-    const { runs } = await hand()
-    const { id } = await queue.add('job')
-    await settled()
-    const { step } = runs[0]!.job
-    const values = [new WeakMap(), 'x'.repeat(70_000), 'x'.repeat(40_000), 'y'.repeat(40_000)]
-    for (const [n, value] of values.entries()) expect(await step(`value ${n}`, () => value)).toBe(value)
-    client.failNext(new QuotaError('over quota'))
-    for (let n = 0; n <= 100; n++) expect(await step(String(n), () => n)).toBe(n)
-    expect(warnings.map((line) => /^step '(.*?)'/.exec(line)?.[1])).toEqual(['value 0', 'value 1', 'value 3', '0', '100'])
-    await runs[0]!.fail(new UnrecoverableError())
-    await queue.retry(id)
-    await settled()
-    expect(await runs[1]!.job.step('value 2', expect.unreachable)).toBe(values[2])
-  })
-})
-
 describe('orderedGroups', () => {
   it('Z43: let a job keep its group during its backoff and snoozes, and then choose a due one by priority', async () => {
     const { shop, queue, hand } = await openShop()
@@ -357,7 +304,7 @@ it('a transaction retries and removes jobs', async () => {
   expect(await queue.counts()).toMatchObject({ active: 1, failed: 0 })
 })
 
-it('a queue that is over quota keeps no new steps, stacks or results, and no completed job beyond its retention', async () => {
+it('a queue that is over quota keeps steps, but no stacks or results, and no completed job beyond its retention', async () => {
   const { shop, queue, hand } = await openShop()
   await queue.configure({ retention: { completed: { count: 1 } } })
   const added = await queue.addBulk([...'abc'].map((data) => ({ data })))
@@ -368,7 +315,11 @@ it('a queue that is over quota keeps no new steps, stacks or results, and no com
   await runs[0]!.fail(new RangeError('a long story'))
   for (const n of [1, 2]) await runs[n]!.succeed('result')
   const [failed, dropped, kept] = await Promise.all(added.map(({ id }) => queue.get(id)))
-  expect([failed!.steps, failed!.error, dropped]).toEqual([[], { name: 'RangeError', message: '' }, undefined])
+  expect([failed!.steps, failed!.error, dropped]).toEqual([
+    [{ name: 'charge', value: 7 }],
+    { name: 'RangeError', message: '' },
+    undefined,
+  ])
   expect([await awaited, kept]).toMatchObject([
     'result',
     { state: 'completed', result: undefined, error: { name: 'QuotaError' } },

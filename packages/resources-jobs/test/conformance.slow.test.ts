@@ -57,7 +57,7 @@ testStateMachine({
 })
 
 it('a job queue refuses hostile operations, and ignores those that name nothing', () => {
-  const large = { name: 'n', value: 'v'.repeat(40_000) }
+  const large = { name: 'n', value: 'v'.repeat(600_000) }
   checkMalformedOperations({
     create: () => new JobQueueStateMachine(),
     before: [startWorker(1), new jobs.Add([input(), input()])],
@@ -70,7 +70,7 @@ it('a job queue refuses hostile operations, and ignores those that name nothing'
       'a delay without end': new jobs.Add([input({}, { delay: Number.MAX_SAFE_INTEGER })]),
       'too long a trace context': new jobs.Add([input({ traceContext: 't'.repeat(513) })]),
       'a job with too large steps': new jobs.Add([input({}, { steps: [large, large] })]),
-      'too large a step': new workers.SaveStep({ id: 3, token: 3, step: { name: 'n', value: 'v'.repeat(65_536) } }),
+      'too large a step': new workers.SaveStep({ id: 3, token: 3, step: { name: 'n', value: 'v'.repeat(1_048_576) } }),
       'too large a worker': startWorker(1, 1001),
       'a result in a command that is always allowed': new workers.Finish(report({ id: 3, token: 3, result: 'r' })),
       'too long an error': new workers.Finish(report({ id: 3, token: 3, error: 'e'.repeat(4097) })),

@@ -53,7 +53,7 @@ const operations = {
 const spec = { ...full.spec, schedule: 's', scheduledAt: 9 }
 const job: JobRecord = {
   ...attempt,
-  ...{ spec, addedAt: 1, state: 'active', position: 2, since: 3, place: 4, attempts: 5, stalledCount: 6, worker: 7 },
+  ...{ spec, addedAt: 1, state: 'active', position: 2, since: 3, place: 4, attempts: 5, interruptions: 6, worker: 7 },
   ...{ stop: 'cancel', keepsGroup: true, due: 8, stepBytes: 9, error: 'e', output: 'o' },
 }
 const stored = { job, steps: [step], session: 10 }
@@ -70,7 +70,7 @@ const results: Readonly<Record<string, readonly [operation: Operation<unknown>, 
   list: [operations.list, { jobs: [stored], hasMore: true, timeOfDay: 300 }],
   counts: [operations.counts, { ...byState, dropped: 7, workers: 8, abandoned: 9, oldestWaitingAge: 10, isPaused: true }],
   settings: [operations.settings, { ...defaultSettings, rateLimit }],
-  assignment: [operations.assignment, { attempt: 2, addedAt: 3, spec, steps: [step] }],
+  assignment: [operations.assignment, { attempt: 2, timeOfDay: 4, addedAt: 3, spec, steps: [step] }],
   attempts: [operations.attempts, [{ ...attempt, stop: 'timeout' }]],
   getSchedule: [operations.getSchedule, { spec: schedule('s'), timeOfDay: 300 }],
   schedules: [operations.schedules, [{ spec: schedule('s'), state }]],

@@ -89,50 +89,26 @@ describe('Jitter', () => {
 })
 
 describe('A job that kills its process', () => {
-  it('Z18: jobs that are lost with their worker run again, and only the guilty one uses attempts', async () => {
+  it('Z18: jobs that are lost with their worker run again, and only the guilty one fails', async () => {
     const { shop, queue } = await openShop()
     const names = ['guilty', ...Array.from({ length: 9 }, (_, n) => `innocent ${n}`)]
-    await queue.addBulk(names.map((data) => ({ data, attempts: 3, backoff: { delay: 0 } })))
-    const crashes: number[] = []
-    for (let life = 0; life < 6; life++) {
+    await queue.addBulk(names.map((data) => ({ data, attempts: 1 })))
+    let crashes = 0
+    while ((await queue.counts()).failed === 0 && crashes < 20) {
       const party = await shop.party()
       const { runs } = await party.hand(10)
-      let ended = 0
-      while (ended < runs.length && !runs.some(({ job }) => job.data === 'guilty')) await runs[ended++]!.succeed()
-      if (ended < runs.length) crashes.push(runs.length - ended)
+      const isGuiltyRunning = (): boolean => runs.some(({ job }) => job.data === 'guilty')
+      // Innocent jobs take five seconds, and the guilty one kills its process at once.
+      for (let ended = 0; !isGuiltyRunning(); await shop.pass(5_000)) {
+        while (ended < runs.length) await runs[ended++]!.succeed()
+        if ((await queue.counts()).completed === 9) await shop.pass(3_600_000)
+      }
       party.client.end('expired')
+      crashes += 1
       await shop.pass(30_000)
     }
-    expect(crashes).toEqual([10, 10, 1, 1, 1])
-    expect((await queue.list('failed')).jobs).toMatchObject([{ data: 'guilty', attempts: 3 }])
+    expect([crashes, (await queue.list('failed')).jobs]).toMatchObject([10, [{ data: 'guilty' }]])
     expect((await queue.list('completed')).jobs.map(({ attempts }) => attempts)).toEqual(Array<number>(9).fill(1))
-  })
-
-  it('gets a session of its own although all are busy, while the other sessions go on', async () => {
-    const { shop, queue } = await openShop()
-    await queue.add('suspect')
-    const first = await shop.party()
-    await first.hand()
-    first.client.end('expired')
-    await shop.pass(30_000)
-    const second = await shop.party()
-    await second.hand()
-    await queue.addBulk([{ data: 'a' }, { data: 'b' }])
-    const one = await (await shop.party()).hand(3)
-    const other = await (await shop.party()).hand(3)
-    await queue.add('c')
-    second.client.end('expired')
-    await shop.pass(30_000)
-    await queue.addBulk([{ data: 'd' }, { data: 'e' }, { data: 'f' }])
-    await settled()
-    expect([one.started(), other.started()]).toEqual([
-      ['a', 'b'],
-      ['c', 'd', 'e'],
-    ])
-    for (const run of [...one.runs]) await run.succeed()
-    expect(one.started()).toEqual(['a', 'b', 'suspect'])
-    await one.runs[2]!.succeed()
-    expect(one.started()).toEqual(['a', 'b', 'suspect', 'f'])
   })
 })
 
@@ -251,7 +227,7 @@ describe('The end of a session hands its jobs out', () => {
     client.end('expired')
     await shop.pass(30_000)
     await shop.pass(5)
-    // After a second stall, each job would be a suspect, and only one would run.
+    // After a second stall, the jobs would be delayed.
     expect(started()).toEqual(Array.from({ length: 900 }, (_, n) => String(n)))
     expect(runs.every(({ job }) => job.attempt === 1)).toBe(true)
     expect(await other.queue.counts()).toMatchObject({ active: 900, workers: 1 })

@@ -17,6 +17,7 @@ const spec: JobSpec = {
   backoffFactor: 2000,
   backoffMaxDelay: 300,
   attemptTimeout: 0,
+  maxInterruptions: 10,
   atMostOnce: false,
   traceContext: '',
   schedule: '',

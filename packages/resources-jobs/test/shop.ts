@@ -69,6 +69,10 @@ export async function openShop(): Promise<Party & { shop: Shop }> {
   return { shop, ...(await shop.party()) }
 }
 
+export function problemsOf({ cluster }: Shop): string[] {
+  return cluster.runtime.problems!(cluster.timeOfDay).map(({ message }) => message)
+}
+
 async function handOf(queue: DistributedJobQueue<string>, options: WorkOptions<string>): Promise<Hand> {
   const runs: Run[] = []
   const worker = await queue.work(

@@ -1,4 +1,4 @@
-import { SessionExpiredError } from '@copycat/protocol'
+import { ForbiddenError, SessionExpiredError } from '@copycat/protocol'
 import { settled } from '@copycat-tooling/resource-tests/worlds'
 import { describe, expect, it, vi } from 'vitest'
 import { DistributedJobQueue, type Job, UnrecoverableError } from '../src/index.ts'
@@ -32,7 +32,7 @@ describe('a worker that is stopped', () => {
     await copycat.transaction((t) => [t.require(run.job), t.on(queue).add('checkpoint', { delay: 60_000 })])
     await run.fail(run.job.signal.reason)
     await closing
-    expect([second.started(), await job()]).toMatchObject([['job'], { attempts: 1, stalledCount: 0, error: undefined }])
+    expect([second.started(), await job()]).toMatchObject([['job'], { attempts: 1, interruptions: 1, error: undefined }])
   })
 
   it('loses the job of a handler that ignores its signal after lockDuration, and not before', async () => {
@@ -42,7 +42,7 @@ describe('a worker that is stopped', () => {
     await shop.pass(lockDuration - 1)
     expect(second.started()).toEqual([])
     await shop.pass(1)
-    expect([second.started(), await job()]).toMatchObject([['job'], { attempts: 1, stalledCount: 0 }])
+    expect([second.started(), await job()]).toMatchObject([['job'], { attempts: 1, interruptions: 1 }])
   })
 
   it('Z22: causes no stall if its session ends before the handler that it has stopped', async () => {
@@ -51,7 +51,7 @@ describe('a worker that is stopped', () => {
     await settled()
     client.end('expired')
     await shop.pass(lockDuration)
-    expect([await job(), shop.cluster.warnings]).toMatchObject([{ state: 'active', attempts: 1, stalledCount: 0 }, []])
+    expect([await job(), shop.cluster.warnings]).toMatchObject([{ state: 'active', attempts: 1, interruptions: 1 }, []])
   })
 })
 
@@ -91,7 +91,7 @@ describe('a worker whose session ends', () => {
     await shop.pass(lockDuration - 1)
     expect([second.started(), await job()]).toMatchObject([[], { state: 'active', session: undefined }])
     await shop.pass(1)
-    expect([second.started(), await job()]).toMatchObject([['job'], { attempts: 1, stalledCount: 1 }])
+    expect([second.started(), await job()]).toMatchObject([['job'], { attempts: 1, interruptions: 1 }])
     expect(shop.cluster.warnings).toEqual([expect.stringContaining(`'/jobs': job ${id} (mail) has stalled`)])
   })
 
@@ -101,7 +101,7 @@ describe('a worker whose session ends', () => {
     client.end('expired')
     shop.cluster.setTimeOfDay(shop.cluster.timeOfDay + 3_600_000)
     await shop.pass(1)
-    expect(await job()).toMatchObject({ state: 'active', stalledCount: 0 })
+    expect(await job()).toMatchObject({ state: 'active', interruptions: 0 })
   })
 
   it('Z23: claims its jobs in the next session, and their signals stay quiet', async () => {
@@ -142,7 +142,7 @@ describe('a worker whose session ends', () => {
     expect(run.job.signal.reason).toMatchObject({ code: 'COPYCAT_LOCK_LOST' })
     client.recover()
     await run.fail(run.job.signal.reason)
-    expect(await job()).toMatchObject({ state: 'active', attempts: 1, stalledCount: 1 })
+    expect(await job()).toMatchObject({ state: 'active', attempts: 1, interruptions: 1 })
   })
 
   it('Z26: fires the signal although it has a new session, as long as its claim fails', async () => {
@@ -312,36 +312,6 @@ describe('a handler that hangs', () => {
   })
 })
 
-describe('jobs that have stalled twice', () => {
-  async function withSuspects() {
-    const { shop, queue } = await openShop()
-    await queue.addBulk(Array.from({ length: 4 }, () => ({ data: 'suspect' })))
-    for (let crash = 0; crash < 2; crash++) {
-      const party = await shop.party()
-      await party.hand(4)
-      party.client.end('expired')
-      await shop.pass(lockDuration)
-    }
-    return { shop, queue }
-  }
-
-  it('Z25: run one at a time in the only process', async () => {
-    const { shop } = await withSuspects()
-    expect((await (await shop.party()).hand(5)).started()).toEqual(['suspect'])
-  })
-
-  it('Z25: run in at most half of the processes, and other jobs pass them', async () => {
-    const { shop, queue } = await withSuspects()
-    await queue.pause()
-    await queue.addBulk([{ data: 'a' }, { data: 'b' }])
-    const hands = []
-    for (let process = 0; process < 4; process++) hands.push(await (await shop.party()).hand(5))
-    await queue.resume()
-    await settled()
-    expect(hands.map(({ started }) => started())).toEqual([['suspect'], ['suspect'], ['a'], ['b']])
-  })
-})
-
 describe('requeue', () => {
   it('Z28: stops the attempt, and returns the job to its place when the handler has ended', async () => {
     const { copycat, queue, hand } = await openShop()
@@ -379,6 +349,15 @@ describe('atMostOnce', () => {
     await run.fail()
     await shop.pass(1_000)
     expect(await job()).toMatchObject({ state: 'active', attempts: 1 })
+  })
+
+  it('Z29: does not run the job again when its worker closes after the report was rejected', async () => {
+    const { shop, client, first, second, run, job } = await withActiveJob({ atMostOnce: true })
+    client.failNext(new ForbiddenError('not now'))
+    await run.succeed()
+    await first.worker.close()
+    await shop.pass(lockDuration)
+    expect([await job(), second.started()]).toMatchObject([{ state: 'failed', error: { name: 'StoppedError' } }, []])
   })
 
   it('Z29: returns a job that may run only once if its handler has not begun', async () => {

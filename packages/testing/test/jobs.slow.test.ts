@@ -86,7 +86,7 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
       await cluster.advance(10 * second + 100)
       cluster.resume(client)
       await cluster.advance(minute)
-      expect([mails, await queue.get(id)]).toMatchObject([1, { state: 'completed', stalledCount: 0 }])
+      expect([mails, await queue.get(id)]).toMatchObject([1, { state: 'completed', interruptions: 0 }])
       if (!how.includes('drains')) expect(client.session.id).not.toBe(session)
       if (how.includes('transaction')) expect(await receipts.get(id)).toBe(1)
     },

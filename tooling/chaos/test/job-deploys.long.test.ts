@@ -136,7 +136,7 @@ it('no job fails and short jobs wait at most 5 s, through a rolling update, a ki
   const stopped = services.diary().filter(({ event }) => event === 'stops')
   expect(stopped.length, 'the drains have stopped long jobs').toBeGreaterThan(0)
   const { jobs: active } = await jobs.list('active')
-  expect(active.filter(({ stalledCount, session }) => stalledCount > 0 || session === undefined)).toEqual([])
+  expect(active.filter(({ interruptions, session }) => interruptions > 0 || session === undefined)).toEqual([])
 
   const blocker = await load.add(block)
   const ofBlocked = await jobsOfEnded(jobs)

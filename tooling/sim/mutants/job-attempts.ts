@@ -19,8 +19,8 @@ export const jobAttempts: readonly Mutant[] = [
     edits: [
       {
         file: attempts,
-        replace: 'this.runAgain({ ...job, attempts: job.attempts - 1 }, 0, at)',
-        by: 'this.runAgain(job, 0, at)',
+        replace: 'this.interrupt(job, false, at)',
+        by: 'this.interrupt({ ...job, attempts: job.attempts + 1 }, false, at)',
       },
     ],
   },
@@ -41,8 +41,8 @@ export const jobAttempts: readonly Mutant[] = [
     edits: [
       {
         file: attempts,
-        replace: 'this.runAgain({ ...job, attempts: job.attempts - 1 }, 0, at)',
-        by: 'this.runAgain({ ...job, place: 0, attempts: job.attempts - 1 }, 0, at)',
+        replace: 'this.interrupt(job, false, at)',
+        by: 'this.interrupt({ ...job, place: 0 }, false, at)',
       },
     ],
   },
@@ -133,8 +133,8 @@ export const jobAttempts: readonly Mutant[] = [
     edits: [
       {
         file: attempt,
-        replace: 'if (this.saving !== undefined) await this.saving',
-        by: "await this.saving; return queue.submit(new FinishWithResult(report)).catch(() => 'stale' as const)",
+        replace: 'if (this.steps !== undefined) await this.steps.saving',
+        by: "await this.steps?.saving; return queue.submit(new FinishWithResult(report)).catch(() => 'stale' as const)",
       },
     ],
   },
@@ -192,23 +192,31 @@ export const jobAttempts: readonly Mutant[] = [
     bug: 'Each stall uses an attempt.',
     caughtBy: ['I102'],
     profile: ['jobs'],
-    edits: [{ file: attempts, replace: 'attempts: job.attempts - 1, stalledCount }', by: 'stalledCount }' }],
+    edits: [{ file: attempts, replace: 'attempts: job.attempts - 1, interruptions }', by: 'interruptions }' }],
   },
   {
-    name: 'Z25-alone',
+    name: 'Z25-drain',
     row: 'Z25',
-    bug: 'Other jobs start beside one that has stalled twice.',
-    caughtBy: ['I92'],
+    bug: 'A job that makes its process drain is retried at once, for ever.',
+    caughtBy: ['I102'],
     profile: ['jobs'],
-    edits: [{ file: workers, replace: 'best === undefined || hasSuspect ? 0', by: 'best === undefined ? 0' }],
+    edits: [{ file: attempts, replace: "if (job.stop !== 'requeue') return this.interrupt(job, false, at)", by: '' }],
   },
   {
-    name: 'Z25-half',
+    name: 'Z25-deploy',
     row: 'Z25',
-    bug: 'Jobs that have stalled twice take all processes.',
-    caughtBy: ['I92'],
+    bug: 'Drains fail a job that has reached its maxInterruptions.',
+    caughtBy: ['I102'],
     profile: ['jobs'],
-    edits: [{ file: workers, replace: 'Math.max(1, Math.floor(this.processes.size / 2))', by: 'Infinity' }],
+    edits: [{ file: attempts, replace: 'this.interrupt(job, false, at)', by: 'this.interrupt(job, true, at)' }],
+  },
+  {
+    name: 'Z25-spared',
+    row: 'Z25',
+    bug: 'One crash fails every job that has reached its maxInterruptions.',
+    caughtBy: ['I102'],
+    profile: ['jobs'],
+    edits: [{ file: attempts, replace: 'worker.lastInterruptedToken > job.token', by: 'false' }],
   },
   {
     name: 'Z26',
@@ -336,7 +344,7 @@ export const jobAttempts: readonly Mutant[] = [
     bug: 'A job that is atMostOnce starts again after a stall.',
     caughtBy: ['I102'],
     profile: ['jobs'],
-    edits: [{ file: attempts, replace: '!job.spec.atMostOnce && !isSuspect', by: '!isSuspect' }],
+    edits: [{ file: attempts, replace: "case 'stalled': if (atMostOnce)", by: "case 'stalled': if (false)" }],
   },
   {
     name: 'Z40',
@@ -360,6 +368,28 @@ export const jobAttempts: readonly Mutant[] = [
     profile: ['jobs'],
     edits: [
       { file: attempts, replace: 'this.runAgain(job, backoffAfter(', by: 'this.runAgain({ ...job, place: 0 }, backoffAfter(' },
+    ],
+  },
+  {
+    name: 'Z44-parallel',
+    row: 'Z44',
+    bug: 'An attempt is reported when one step fails, while another one is still running.',
+    caughtBy: ['I104'],
+    profile: ['jobs'],
+    edits: [{ file: attempt, replace: 'if (this.steps?.isBusy === true) await this.steps.whenIdle()', by: '' }],
+  },
+  {
+    name: 'D9-leader',
+    row: 'D9',
+    bug: 'A leader with a full disk rejects commands and drops results, although the other members have space.',
+    caughtBy: ['I41', 'I91'],
+    profile: ['jobs'],
+    edits: [
+      {
+        file: 'raft/src/quotas/disk-space-reports.ts',
+        replace: "if (others.filter((pressure) => pressure === 'none').length >= majority) return 'none'",
+        by: '',
+      },
     ],
   },
 ]

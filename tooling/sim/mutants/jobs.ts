@@ -31,10 +31,10 @@ export const jobs: readonly Mutant[] = [
     edits: [
       {
         file: attempts,
-        replace: 'const stalledCount = job.stalledCount + 1',
+        replace: 'const interruptions = job.interruptions + 1',
         by:
           'this.state.ready.leave(job.spec.group); '
-          + 'this.state.jobs.set({ ...job, due: 0 }); return this.state.jobs.remove(job); const stalledCount = 0',
+          + 'this.state.jobs.set({ ...job, due: 0 }); return this.state.jobs.remove(job); const interruptions = 0',
       },
     ],
   },

@@ -76,7 +76,7 @@ export const testedJobAttempts: readonly Mutant[] = [
     by: 'this.attempts.delete(attempt.token); const answer = attempt.isReleased',
   }),
   tested('Z23-step', 'A step that has failed with its session is not repeated.', 'repeats steps and reports', {
-    file: attempt,
+    file: 'resources-jobs/src/client/attempt-steps.ts',
     replace: 'queue.submitWithRetry(new SaveStep(',
     by: 'queue.submit(new SaveStep(',
   }),
@@ -86,21 +86,14 @@ export const testedJobAttempts: readonly Mutant[] = [
     'has its whole lockDuration',
     { file: machine, replace: 'time: time + lateness,', by: 'time,' },
   ),
-  tested('Z25-stall', 'The jobs of a crashed worker count as stopped, not as stalled.', 'run one at a time', {
-    file: attempts,
-    replace: "worker.stage === 'running' ? stalledEnd : stoppedEnd",
-    by: 'stoppedEnd',
-  }),
-  tested('Z25-twice', 'A job runs alone only after its third stall.', 'run one at a time', {
-    file: 'resources-jobs/src/server/ready-queue.ts',
-    replace: 'stalledCount >= 2',
-    by: 'stalledCount >= 3',
-  }),
-  tested('Z25-only', 'Jobs that have stalled twice never start if there is only one process.', 'run one at a time', {
-    file: 'resources-jobs/src/server/worker-table.ts',
-    replace: 'Math.max(1, Math.floor(this.processes.size / 2))',
-    by: 'Math.floor(this.processes.size / 2)',
-  }),
+  {
+    name: 'Z25-stall',
+    row: 'Z25',
+    bug: 'The jobs of a crashed worker count as stopped, not as stalled.',
+    caughtBy: [],
+    test: { file: 'resources-jobs/test/interruptions.test.ts', title: 'Z25: fail after ten crashes' },
+    edits: [{ file: attempts, replace: "worker.stage === 'running' ? stalledEnd : stoppedEnd", by: 'stoppedEnd' }],
+  },
   tested('Z26-unclaimed', 'A new session counts as a renewal before it has claimed the worker.', 'fires the signal although', {
     file: worker,
     replace: 'context.onGap(() => this.sync())',
@@ -130,7 +123,7 @@ export const testedJobAttempts: readonly Mutant[] = [
   tested('Z29-failed', 'A job that is atMostOnce is retried after its attempt has failed.', 'fails the job', {
     file: attempts,
     replace: 'if (isFinal || spec.atMostOnce || attempts >= spec.maxAttempts)',
-    by: 'if (isFinal || stalledCount > 0 || (!spec.atMostOnce && attempts >= spec.maxAttempts))',
+    by: 'if (isFinal || (!spec.atMostOnce && attempts >= spec.maxAttempts))',
   }),
   tested(
     'Z29-unbegun',
@@ -138,6 +131,11 @@ export const testedJobAttempts: readonly Mutant[] = [
     'returns a job that may run only once',
     { file: attempts, replace: 'this.end(jobs.get(id)!, returned, at)', by: 'this.end(jobs.get(id)!, stoppedEnd, at)' },
   ),
+  tested('Z29-rejected', 'A closing worker gives back a job whose report was rejected.', 'does not run the job again', {
+    file: worker,
+    replace: 'this.unreported.add(attempt.token)',
+    by: '',
+  }),
   tested('Z29-snooze', 'A snooze fails a job that is atMostOnce.', 'starts the job again after a snooze', {
     file: attempts,
     replace: "case 'snoozed':",

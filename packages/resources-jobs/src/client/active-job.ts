@@ -5,7 +5,10 @@ import { publicLimit } from './job-options.ts'
 import { occurrenceOf, optionalText } from './job-values.ts'
 
 /** The part of an attempt that its handler can use. */
-export type JobControls = Pick<Job<unknown>, 'id' | 'token' | 'signal' | 'updateProgress' | 'snooze' | 'step' | 'precondition'>
+export type JobControls = Pick<
+  Job<unknown>,
+  'id' | 'token' | 'signal' | 'updateProgress' | 'snooze' | 'step' | 'sleep' | 'precondition'
+>
 
 /** The argument of a handler. Its methods are bound, so that a handler can destructure it. */
 export class ActiveJob<T> implements Job<T> {
@@ -25,6 +28,7 @@ export class ActiveJob<T> implements Job<T> {
   readonly updateProgress = (value: unknown): void => this.#controls.updateProgress(value)
   readonly snooze = (delay: number): never => this.#controls.snooze(delay)
   readonly step = <V>(name: string, fn: () => V | PromiseLike<V>): Promise<V> => this.#controls.step(name, fn)
+  readonly sleep = (name: string, delay: number): Promise<void> => this.#controls.sleep(name, delay)
   readonly precondition = (): Precondition => this.#controls.precondition()
   /** A `#private` field, so that it does not appear when the application logs the job. */
   readonly #controls: JobControls

@@ -1,8 +1,6 @@
 import { LockLostError, type Precondition } from '@copycat/core'
 import {
   AbortedError,
-  checkCallback,
-  ConfigurationError,
   ContextFreeAbortController,
   CopycatError,
   TimeoutError,
@@ -11,7 +9,7 @@ import {
 } from '@copycat/utils'
 import { UnrecoverableError } from '../errors.ts'
 import { limits } from '../formats/fields.ts'
-import type { Assignment, Step, StopReason } from '../formats/job-records.ts'
+import type { Assignment, StopReason } from '../formats/job-records.ts'
 import {
   type AttemptId,
   type AttemptOutcome,
@@ -20,13 +18,13 @@ import {
   IsActive,
   type Report,
   type ReportAnswer,
-  SaveStep,
   UpdateProgress,
 } from '../formats/worker-operations.ts'
 import type { JobHandler } from '../job-types.ts'
 import type { JobProcessEnd } from '../jobs-channel.ts'
 import { ActiveJob, type JobControls } from './active-job.ts'
-import { checkDelay, checkName } from './job-options.ts'
+import { AttemptSteps, type StepOwner } from './attempt-steps.ts'
+import { checkDelay } from './job-options.ts'
 import { decodeValue, encodeValue } from './job-values.ts'
 import type { QueueConnection } from './queue-connection.ts'
 import { logDetailsOf, storedErrorOf } from './thrown-value.ts'
@@ -51,14 +49,14 @@ export interface JobPrecondition extends Precondition<boolean> {
 }
 
 /** One attempt of a job on a worker, from receiving the job to reporting the outcome to the cluster. */
-export class Attempt implements JobControls {
+export class Attempt implements JobControls, StepOwner {
   readonly id: number
   readonly token: number
   /** The job's data, options and steps. Undefined: the worker must first fetch them with `ReadAssignment`. */
   assignment: Assignment | undefined
   /** Set when the handler begins. */
   job: ActiveJob<unknown> | undefined
-  /** Whether the handler has ended, or will not be called. */
+  /** Whether the handler and all its steps have settled, or the handler will not be called. */
   isOver = false
   /** Whether the cluster has ended the attempt without the worker's report: by a transaction, or after `lockDuration`. */
   isReleased = false
@@ -76,11 +74,11 @@ export class Attempt implements JobControls {
   /** Created lazily when the handler first reads `job.signal`, because many handlers never do. */
   private controller: AbortController | undefined
   private snoozeDelay: number | undefined
-  private stepNames: Set<string> | undefined
-  /** Resolves when every step so far is stored or has failed to be stored. The attempt's report is sent only after that. */
-  private saving: Promise<unknown> | undefined
-  /** One resolver for each `step` call that waits for its value to be stored. `interrupt` calls them to end these waits. */
-  private stepWaits: (() => void)[] | undefined
+  private isHandlerDone = false
+  /** Created by the first step. */
+  private steps: AttemptSteps | undefined
+  /** The monotonic time at which the handler was called. */
+  private startedAt = 0
   private progress = ''
   private progressTimer: Timer | undefined
   private endWork: (() => void) | undefined
@@ -120,26 +118,25 @@ export class Attempt implements JobControls {
   }
 
   async step<V>(name: string, fn: () => V | PromiseLike<V>): Promise<V> {
-    checkName('name', name)
-    checkCallback('fn', fn)
     if (this.interruption !== undefined) throw this.interruption
-    if (this.isOver) throw new LockLostError(`this attempt of ${this.description} is over: is an await missing in the handler?`)
-    const names = (this.stepNames ??= new Set())
-    if (names.has(name)) throw new ConfigurationError('name', name, 'must differ from the other steps of this attempt')
-    names.add(name)
-    const { context } = this.host.queue
-    const stored = this.assignment!.steps.find((step) => step.name === name)
-    if (stored !== undefined) return decodeValue(context, stored.value)
-    const value = await fn()
-    try {
-      const encoded = encodeValue(context, value, 'its value', limits.stepBytes)
-      const decoded = decodeValue<V>(context, encoded)
-      await this.save({ name, value: encoded })
-      return decoded
-    } catch (error) {
-      this.stepLost(name, error)
-      return value
-    }
+    const steps = (this.steps ??= new AttemptSteps(this, this.host.queue, this.host.log, this.assignment!.steps))
+    // A running step may contain further steps, and must be able to finish whatever has happened to the handler.
+    if (!steps.isBusy && this.isHandlerDone)
+      throw new LockLostError(`this attempt of ${this.description} is over: is an await missing in the handler?`)
+    if (!steps.isBusy && this.snoozeDelay !== undefined) this.snooze(this.snoozeDelay)
+    return steps.run(name, fn)
+  }
+
+  async sleep(name: string, delay: number): Promise<void> {
+    checkDelay('delay', delay)
+    const until: unknown = await this.step(name, () => new Date(this.timeOfDay + Math.max(0, delay)))
+    const left = Number(until) - this.timeOfDay
+    if (left > 0) this.snooze(Math.min(left, limits.duration))
+  }
+
+  /** The cluster's time of day. A sleep may end on another machine, so it cannot rely on this one's wall clock. */
+  private get timeOfDay(): number {
+    return this.assignment!.timeOfDay + Math.floor(this.host.queue.client.monotonic() - this.startedAt)
   }
 
   precondition(): JobPrecondition {
@@ -168,7 +165,11 @@ export class Attempt implements JobControls {
     this.interruption = reason
     this.interruptedAs = outcome
     this.controller?.abort(reason)
-    for (const end of this.stepWaits?.splice(0) ?? []) end()
+    this.steps?.interrupted()
+  }
+
+  lost(): void {
+    if (!this.isCompleting) this.interrupt(new LockLostError(`this worker has lost ${this.description}`), 'stalled')
   }
 
   /** The queue has told the worker to stop this attempt. */
@@ -188,11 +189,12 @@ export class Attempt implements JobControls {
     this.endTrace?.({ outcome: 'abandoned', error: this.interruption })
   }
 
-  /** Runs the handler. Never rejects. */
+  /** Runs the handler, and waits for the steps that it has left running. Never rejects. */
   async run<T, R>(handler: JobHandler<T, R>): Promise<Report> {
     const { queue, tracing } = this.host
     const job = (this.job = new ActiveJob<T>(this, this.assignment!))
     this.endWork = queue.client.beginWork(true)
+    this.startedAt = queue.client.monotonic()
     let report: Report
     let thrown: unknown
     try {
@@ -208,6 +210,10 @@ export class Attempt implements JobControls {
       thrown = error
       report = this.reportAfterThrow(error)
     }
+    this.isHandlerDone = true
+    // `Promise.all` rejects as soon as one step fails. Reporting now would lose the others, and the retry would run them again.
+    if (this.steps?.isBusy === true) await this.steps.whenIdle()
+    report = this.reportAfterSteps(report)
     this.isOver = true
     this.progressTimer?.cancel()
     this.endWork()
@@ -224,7 +230,7 @@ export class Attempt implements JobControls {
    */
   async send(report: Report): Promise<ReportAnswer> {
     const { queue } = this.host
-    if (this.saving !== undefined) await this.saving
+    if (this.steps !== undefined) await this.steps.saving
     if (report.result === '') return queue.submitWithRetry(new Finish(report))
     try {
       return await queue.submitWithRetry(new FinishWithResult(report), true)
@@ -256,6 +262,14 @@ export class Attempt implements JobControls {
     return this.reportOf(isUnrecoverable ? 'unrecoverable' : 'failed', storedErrorOf(error))
   }
 
+  /** A step that could not be stored fails the job, whatever the handler has made of the error. */
+  private reportAfterSteps(report: Report): Report {
+    const error = this.steps?.failure
+    if (error === undefined || this.isReleased) return report
+    if (this.failure?.error !== error) this.failed(error)
+    return this.reportOf('unrecoverable', storedErrorOf(error))
+  }
+
   private failed(error: unknown): void {
     this.failure = { error }
     if (this.job === undefined) return
@@ -281,25 +295,6 @@ export class Attempt implements JobControls {
     this.host.log.warn(`${this.description} is completed, but its result is lost`, cause)
     const { name, message } = cause instanceof Error ? cause : new Error(String(cause))
     return this.reportOf('completed', storedErrorOf({ name, message }))
-  }
-
-  /** Stores a step. Resolves when that has succeeded or failed, or as soon as the attempt is interrupted. */
-  private async save(step: Step): Promise<void> {
-    if (this.isReleased) return
-    const saved = this.host.queue.submitWithRetry(new SaveStep({ id: this.id, token: this.token, step }), true).then(
-      (isActive) => {
-        if (!isActive && !this.isCompleting)
-          this.interrupt(new LockLostError(`this worker has lost ${this.description}`), 'stalled')
-      },
-      (error: unknown) => this.stepLost(step.name, error),
-    )
-    this.saving = Promise.all([this.saving, saved])
-    if (this.interruption === undefined)
-      await Promise.race([saved, new Promise<void>((resolve) => (this.stepWaits ??= []).push(resolve))])
-  }
-
-  private stepLost(name: string, error: unknown): void {
-    this.host.log.warn(`step '${name}' of ${this.description} is not stored, so a later attempt would run it again`, error)
   }
 
   private sendProgressSoon(): void {

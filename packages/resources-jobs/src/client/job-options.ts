@@ -113,6 +113,7 @@ export const runRules: OptionRules<JobRunOptions> = {
   attempts: limitFrom(1),
   backoff: nested(backoffRules),
   attemptTimeout: limitFrom(1, limits.duration),
+  maxInterruptions: limitFrom(1),
   atMostOnce: checkBoolean,
 }
 
@@ -182,7 +183,7 @@ export function selectorOf(job: JobReference): JobSelector {
 /** @param options checked by {@link jobRules}. @throws {ConfigurationError} when options contradict each other. */
 export function specOf(data: string, options: JobOptions): JobSpec {
   const { name = '', group = '', key = '', keyTtl = 0, priority = 0, attemptTimeout = Infinity, atMostOnce = false } = options
-  const { attempts = atMostOnce ? 1 : 15, backoff, traceContext = '' } = options
+  const { attempts = atMostOnce ? 1 : 15, maxInterruptions = 10, backoff, traceContext = '' } = options
   const delay = backoff?.delay ?? 1_000
   if (key === '' && keyTtl > 0) throw new ConfigurationError('keyTtl', keyTtl, 'needs the option key')
   if (atMostOnce && attempts !== 1) throw new ConfigurationError('attempts', attempts, 'must be 1 or absent with atMostOnce')
@@ -198,6 +199,7 @@ export function specOf(data: string, options: JobOptions): JobSpec {
     backoffFactor: Math.round((backoff?.factor ?? 2) * 1000),
     backoffMaxDelay: Math.ceil(backoff?.maxDelay ?? Math.max(delay, 3_600_000)),
     attemptTimeout: attemptTimeout === Infinity ? 0 : attemptTimeout,
+    maxInterruptions: Math.min(maxInterruptions, unlimited),
     atMostOnce,
     traceContext,
     schedule: '',

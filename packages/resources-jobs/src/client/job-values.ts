@@ -73,7 +73,7 @@ export function infoOf<T, R>(context: ResourceContext, { job, steps, session }: 
     since: job.since,
     data: decoded<T>(spec.data),
     attempts: job.attempts,
-    stalledCount: job.stalledCount,
+    interruptions: job.interruptions,
     dueAt: state === 'delayed' ? job.due : undefined,
     session: session === 0 ? undefined : session,
     progress: state === 'completed' ? undefined : decoded(output),

@@ -5,6 +5,14 @@ import { CopycatError } from '@copycat/utils'
 
 const unlimited = Object.freeze({ timeout: Infinity, whileDraining: true })
 
+const transientCodes = [
+  'COPYCAT_SESSION_EXPIRED',
+  'COPYCAT_OVERLOADED',
+  'COPYCAT_QUOTA',
+  'COPYCAT_INDETERMINATE',
+  'COPYCAT_RESULT_EXPIRED',
+]
+
 /** How a worker talks to its queue. Its calls have no timeout and no default options, and are sent while the client drains. */
 export class QueueConnection {
   readonly resource: Resource
@@ -53,7 +61,6 @@ export class QueueConnection {
 
   /** Whether a call that has failed with this error may succeed later. */
   isTransient(error: unknown): boolean {
-    const codes = ['COPYCAT_SESSION_EXPIRED', 'COPYCAT_OVERLOADED', 'COPYCAT_QUOTA']
-    return !this.client.isClosed && codes.some((code) => CopycatError.is(error, code))
+    return !this.client.isClosed && transientCodes.some((code) => CopycatError.is(error, code))
   }
 }

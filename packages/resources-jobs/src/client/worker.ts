@@ -67,6 +67,8 @@ export class Worker<T, R> implements JobWorker {
   private readonly waiting = new Set<Attempt>()
   /** Attempts that use a `concurrency` slot. If a transaction may have completed the job, the timer abandons a hung handler. */
   private readonly running = new Map<Attempt, Timer | undefined>()
+  /** Tokens of the attempts whose reports were rejected. Their handlers may have run, so they must not be given back. */
+  private readonly unreported = new Set<number>()
   private abandoned = 0
   /** The value of `abandoned` that was last registered with the cluster. */
   private registeredAbandoned = 0
@@ -150,7 +152,7 @@ export class Worker<T, R> implements JobWorker {
   }
 
   private accept(id: AttemptId, assignment: Assignment | undefined): void {
-    if (this.attempts.has(id.token)) return
+    if (this.attempts.has(id.token) || this.unreported.has(id.token)) return
     // Without a valid lock, the event may be stale. Discard its assignment, so that the worker checks with the cluster first.
     const attempt = new Attempt(this.host, id, this.lock.isHeld ? assignment : undefined)
     this.attempts.set(id.token, attempt)
@@ -212,6 +214,7 @@ export class Worker<T, R> implements JobWorker {
       // For a released attempt, `completed` or `released` has already called `onCompleted` or `onFailed`.
       if (!attempt.isReleased) this.notify(attempt, answer)
     } catch (error) {
+      this.unreported.add(attempt.token)
       this.failed(error)
     }
     this.attempts.delete(attempt.token)
@@ -366,7 +369,9 @@ export class Worker<T, R> implements JobWorker {
         this.stage = 'closed'
         lock.close()
         for (const listener of this.listeners) listener.close()
-        void queue.release(new StopWorker({ ...name, stage: 'closed' })).then(resolve)
+        // `closed` would tell the queue that the worker's remaining jobs never started, and an `atMostOnce` job would run again.
+        const stage = this.unreported.size === 0 ? 'closed' : 'interrupted'
+        void queue.release(new StopWorker({ ...name, stage })).then(resolve)
       }
       this.startWaiting()
       this.checkClosing()

@@ -19,8 +19,8 @@ export const limits = {
   traceContextBytes: 512,
   scheduleDataBytes: 65_536,
   /** Maximum steps of one job, and maximum total bytes of their names and values. */
-  steps: 100,
-  stepBytes: 65_536,
+  steps: 1000,
+  stepBytes: 1_048_576,
   /** Milliseconds of a delay, a timeout or a window: about 35 years. */
   duration: 1_099_511_627_776,
   /** Latest `runAt`, in milliseconds since 1970: the end of the year 9999. */

@@ -41,6 +41,7 @@ export interface JobSpec {
   readonly backoffFactor: number
   readonly backoffMaxDelay: number
   readonly attemptTimeout: number
+  readonly maxInterruptions: number
   readonly atMostOnce: boolean
   readonly traceContext: string
   /** The schedule that has added the job, and the time of that occurrence. */
@@ -58,7 +59,8 @@ export const specField: FieldCodec<JobSpec> = {
     // Zigzag encoding, as in Protocol Buffers: small numbers of either sign take one byte.
     out.writeVarint(spec.priority < 0 ? -2 * spec.priority - 1 : 2 * spec.priority)
     out.writeVarint(spec.maxAttempts).writeVarint(spec.backoffDelay).writeVarint(spec.backoffFactor)
-    out.writeVarint(spec.backoffMaxDelay).writeVarint(spec.attemptTimeout).writeVarint(Number(spec.atMostOnce))
+    out.writeVarint(spec.backoffMaxDelay).writeVarint(spec.attemptTimeout)
+    out.writeVarint(spec.maxInterruptions).writeVarint(Number(spec.atMostOnce))
     out.writeString(spec.traceContext).writeString(spec.schedule).writeVarint(spec.scheduledAt)
   },
   read: (input) => ({
@@ -73,6 +75,7 @@ export const specField: FieldCodec<JobSpec> = {
     backoffFactor: factorField.read(input),
     backoffMaxDelay: readAtMost(input, limits.duration),
     attemptTimeout: readAtMost(input, limits.duration),
+    maxInterruptions: attemptsField.read(input),
     atMostOnce: flagField.read(input),
     traceContext: readText(input, limits.traceContextBytes),
     schedule: readText(input, limits.nameBytes),
@@ -152,8 +155,8 @@ export interface JobRecord {
   readonly place: number
   /** Attempts that count toward `maxAttempts`, including the active one. */
   readonly attempts: number
-  /** How many attempts in a row have stalled. */
-  readonly stalledCount: number
+  /** Attempts that stalled or were stopped by a drain since the job last stored a step, failed, snoozed or was retried. */
+  readonly interruptions: number
   /** The fencing token of the latest attempt. 0: the job has never started. */
   readonly token: number
   /** The id of the worker that has the latest attempt, or has reported it. 0: the attempt has ended without a report. */
@@ -181,7 +184,7 @@ export const jobField: FieldCodec<JobRecord> = {
     out.writeVarint(job.addedAt)
     stateField.write(out, job.state)
     out.writeVarint(job.position).writeVarint(job.since).writeVarint(job.place).writeVarint(job.attempts)
-    out.writeVarint(job.stalledCount).writeVarint(job.token).writeVarint(job.worker)
+    out.writeVarint(job.interruptions).writeVarint(job.token).writeVarint(job.worker)
     stopField.write(out, job.stop)
     out.writeVarint(Number(job.keepsGroup)).writeVarint(job.due).writeVarint(job.stepBytes).writeString(job.error)
     opaqueField.write(out, job.output)
@@ -195,7 +198,7 @@ export const jobField: FieldCodec<JobRecord> = {
     since: input.varint(),
     place: input.varint(),
     attempts: input.varint(),
-    stalledCount: input.varint(),
+    interruptions: input.varint(),
     token: input.varint(),
     worker: input.varint(),
     stop: stopField.read(input),
@@ -209,6 +212,11 @@ export const jobField: FieldCodec<JobRecord> = {
 
 export function hasEnded({ state }: JobRecord): boolean {
   return state === 'completed' || state === 'failed' || state === 'cancelled'
+}
+
+/** Names a job in the messages of servers. */
+export function describeJob({ id, spec: { name } }: JobRecord): string {
+  return name === '' ? `job ${id}` : `job ${id} (${name})`
 }
 
 /** A job as queries return it. */
@@ -228,19 +236,22 @@ export const storedJobField: FieldCodec<StoredJob> = recordField<StoredJob>({
 /** What a worker needs to run an attempt. */
 export interface Assignment {
   readonly attempt: number
+  /** The cluster's time of day when it sent the assignment. */
+  readonly timeOfDay: number
   readonly addedAt: number
   readonly spec: JobSpec
   readonly steps: readonly Step[]
 }
 
 export const assignmentField: FieldCodec<Assignment> = {
-  write(out, { attempt, addedAt, spec, steps }) {
-    out.writeVarint(attempt).writeVarint(addedAt)
+  write(out, { attempt, timeOfDay, addedAt, spec, steps }) {
+    out.writeVarint(attempt).writeVarint(timeOfDay).writeVarint(addedAt)
     specField.write(out, spec)
     stepsField.write(out, steps)
   },
   read: (input) => ({
     attempt: input.varint(),
+    timeOfDay: input.varint(),
     addedAt: input.varint(),
     spec: specField.read(input),
     steps: stepsField.read(input),

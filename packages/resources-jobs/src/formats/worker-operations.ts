@@ -169,6 +169,8 @@ export class UpdateProgress extends CommandOf<AttemptId & { progress: string }> 
 /** Stores a step, unless the job has one with this name. Returns false if the attempt has ended. */
 export class SaveStep extends CommandOf<AttemptId & { step: Step }, boolean> {
   static readonly operation = 'step'
+  /** A job waits until its step is stored, so without the reserve a queue that is over quota could never be worked off. */
+  static readonly allowedOverQuota = 'reserve'
   static readonly codec: OperationCodec<SaveStep, boolean> = codecOf(
     SaveStep,
     recordField<SaveStep['input']>({ ...attemptFields, step: stepField }),

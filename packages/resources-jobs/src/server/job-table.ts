@@ -1,6 +1,15 @@
 import { NumberMap } from '@copycat/core/kit'
 import { hashNumber, hashText, mixHash, type Snapshottable } from '@copycat/state-machine'
-import { jobField, type JobRecord, jobStates, noSteps, sizeOfStep, type Step, stepField } from '../formats/job-records.ts'
+import {
+  hasEnded,
+  jobField,
+  type JobRecord,
+  jobStates,
+  noSteps,
+  sizeOfStep,
+  type Step,
+  stepField,
+} from '../formats/job-records.ts'
 import type { JobState } from '../job-types.ts'
 import { idMap, recordMap } from './tables.ts'
 
@@ -8,6 +17,12 @@ import { idMap, recordMap } from './tables.ts'
 const jobBytes = 440
 /** Estimated bytes that a waiting job of a group takes in the `ReadyQueue`, not counting the name of the group. */
 const groupBytes = 400
+
+/** `health()` reports a job once it has been interrupted this many times in a row. */
+const reportedInterruptions = 10
+
+/** Removing this many steps of a job counts as one step of the command's work budget. */
+const stepsPerUnit = 8
 
 /** The jobs of a queue with their steps, and the indexes by state and by due time. */
 export class JobTable {
@@ -20,11 +35,19 @@ export class JobTable {
   readonly delays: NumberMap<number> = idMap()
   /** The ids of active jobs with a deadline (attempt timeout, or time left to stop), sorted by that logged time, then by id. */
   readonly deadlines: NumberMap<number> = idMap()
+  /** The unfinished jobs that keep being interrupted, by id, each with the time of day since which it has been listed here. */
+  readonly oftenInterrupted: NumberMap<number> = idMap()
   /** The stored steps of all jobs, keyed by job id and step number. */
   private readonly steps = recordMap(stepField)
+  private readonly consumeStep: () => void
+
+  /** @param consumeStep charges the work budget of the current command. */
+  constructor(consumeStep: () => void) {
+    this.consumeStep = consumeStep
+  }
 
   get parts(): Snapshottable[] {
-    return [this.jobs, ...Object.values(this.states), this.delays, this.deadlines, this.steps]
+    return [this.jobs, ...Object.values(this.states), this.delays, this.deadlines, this.oftenInterrupted, this.steps]
   }
 
   get(id: number): JobRecord | undefined {
@@ -58,6 +81,9 @@ export class JobTable {
     }
     if (before !== undefined && before.due !== 0) this.dueIndexOf(before).delete(before.due, id)
     if (due !== 0) this.dueIndexOf(job).set(due, id, id)
+    const [is, was] = [isOftenInterrupted(job), before !== undefined && isOftenInterrupted(before)]
+    if (is && !was) this.oftenInterrupted.set(id, job.since)
+    else if (was && !is) this.oftenInterrupted.delete(id)
   }
 
   /** Removes a job that has ended. */
@@ -82,7 +108,8 @@ export class JobTable {
 
   /** Removes the stored steps of a job. The caller must set the job's `stepBytes` to 0. */
   removeSteps({ id, stepBytes }: JobRecord): void {
-    if (stepBytes !== 0) for (let number = 0; this.steps.delete(id, number) !== undefined;) number += 1
+    if (stepBytes === 0) return
+    for (let number = 0; this.steps.delete(id, number) !== undefined;) if (++number % stepsPerUnit === 0) this.consumeStep()
   }
 
   private dueIndexOf({ state }: JobRecord): NumberMap<number> {
@@ -90,11 +117,15 @@ export class JobTable {
   }
 }
 
+function isOftenInterrupted(job: JobRecord): boolean {
+  return job.interruptions >= reportedInterruptions && !hasEnded(job)
+}
+
 /**
  * Omits state, position and due time, which the indexes hash. Samples only a little data: the id identifies the `Add` command.
  */
-function hashJob({ spec, since, place, attempts, stalledCount, token, stop, error, output }: JobRecord): number {
-  const numbers = mixHash(mixHash(hashNumber(place), hashNumber(token)), mixHash(attempts + 1_024 * stalledCount, since | 0))
+function hashJob({ spec, since, place, attempts, interruptions, token, stop, error, output }: JobRecord): number {
+  const numbers = mixHash(mixHash(hashNumber(place), hashNumber(token)), mixHash(attempts + 1_024 * interruptions, since | 0))
   const texts = mixHash(hashText(spec.data, 4), stop.length + 16 * error.length)
   return mixHash(numbers, output === '' ? texts : mixHash(texts, hashText(output, 4)))
 }

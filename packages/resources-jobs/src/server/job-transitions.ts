@@ -70,7 +70,7 @@ export class JobTransitions {
     if (job?.state !== 'failed' || ![0, job.id].includes(keys.ownerOf(job.spec.key))) return false
     keys.take(job.spec.key, job.id)
     this.countOpen(job.id, job.spec, true)
-    this.toWaiting({ ...job, place: 0, attempts: 0, stalledCount: 0, worker: 0, error: '', output: '' }, at)
+    this.toWaiting({ ...job, place: 0, attempts: 0, interruptions: 0, worker: 0, error: '', output: '' }, at)
     return true
   }
 
@@ -172,7 +172,7 @@ export class JobTransitions {
       since: at.timeOfDay,
       place: 0,
       attempts: 0,
-      stalledCount: 0,
+      interruptions: 0,
       token: 0,
       worker: 0,
       stop: '',

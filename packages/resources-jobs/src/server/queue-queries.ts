@@ -23,9 +23,9 @@ export function registerQueries(state: QueueState, attempts: Attempts): void {
   executor.register(CountJobs, ({ timeOfDay }) => countsOf(state, timeOfDay))
   executor.register(ReadSettings, () => state.settings)
   executor.register(IsActive, ({ operation }) => state.activeJob(operation.input)?.stop === '', cannotFail)
-  executor.register(ReadAssignment, ({ operation }) => {
+  executor.register(ReadAssignment, ({ operation, timeOfDay }) => {
     const job = state.activeJob(operation.input)
-    return job?.stop === '' ? attempts.assignmentOf(job) : undefined
+    return job?.stop === '' ? attempts.assignmentOf(job, timeOfDay) : undefined
   })
   executor.register(ReadAttempts, ({ operation, session }) => {
     const worker = workers.find(operation.input)

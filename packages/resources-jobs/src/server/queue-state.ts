@@ -41,7 +41,7 @@ export class QueueState {
     unadjustedBefore: 0,
   }
   readonly nextNumber = (): number => ++this.counters.lastNumber
-  readonly jobs: JobTable = new JobTable()
+  readonly jobs: JobTable = new JobTable(() => void this.executor.consumeStep())
   readonly keys: JobKeys = new JobKeys()
   readonly ready: ReadyQueue = new ReadyQueue(() => this.settings, this.nextNumber)
   /** Counts job starts for the queue-wide `rateLimit`, under the single name `''`. */

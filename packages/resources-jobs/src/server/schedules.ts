@@ -201,8 +201,8 @@ export class Schedules {
   private skip(name: string, state: ScheduleState, at: DatedPosition): ScheduleState {
     const job = this.queue.jobs.get(this.queue.scheduledJobs.oldestOf(name))
     // End the blocking job's backoff, or an hour's backoff would stop a per-minute schedule. Snoozed jobs (`place` 0) stay
-    // delayed.
-    if (job?.state === 'delayed' && job.place !== 0) this.transitions.enqueue(job, 0, at)
+    // delayed, and so do interrupted ones, which may be taking their process down.
+    if (job?.state === 'delayed' && job.place !== 0 && job.interruptions === 0) this.transitions.enqueue(job, 0, at)
     return { ...state, skipped: state.skipped + 1, skippingSince: state.skippingSince === 0 ? at.timeOfDay : state.skippingSince }
   }
 

@@ -21,6 +21,8 @@ export interface HandlerRun {
   renewedAt: number
   /** Whether it has begun a transaction that completes the job. */
   isCompleting: boolean
+  /** The steps whose functions it has called. */
+  readonly steps: Map<string, 'running' | 'succeeded' | 'failed'>
   /** What its worker may report. Undefined while it runs. */
   outcomes?: readonly Outcome[]
   isNotified?: boolean
@@ -58,7 +60,15 @@ export class HandlerOracle {
     if (holding.length >= worker.concurrency || others.length >= worker.concurrency + maxAbandoned)
       this.fail('I92', `${what} begins beside ${others.length} handlers, with a concurrency of ${worker.concurrency}`)
     const signal = readsSignal ? job.signal : undefined
-    const run = { attempt, worker, signal, lease: raft.lease, renewedAt: -Infinity, isCompleting: false }
+    const run: HandlerRun = {
+      attempt,
+      worker,
+      signal,
+      lease: raft.lease,
+      renewedAt: -Infinity,
+      isCompleting: false,
+      steps: new Map(),
+    }
     signal?.addEventListener('abort', () => this.signalled(run))
     this.runs.set(job.token, run)
     this.running.add(run)
@@ -94,6 +104,10 @@ export class HandlerOracle {
   reported({ token, job }: ModelAttempt, outcome: Outcome): void {
     const run = this.runs.get(token)
     if (run?.isCompleting === true && outcome === 'completed') return
+    for (const [name, state] of run?.steps ?? []) {
+      if (state === 'running' || (state === 'succeeded' && !job.steps.has(name)))
+        this.fail('I104', `${describe(job)} is reported as ${outcome}, but its step ${name} is ${state} and not stored`)
+    }
     const outcomes = run === undefined ? ['returned'] : run.outcomes
     if (outcomes === undefined) this.fail('I100', `${describe(job)} is reported as ${outcome} while its handler runs`)
     else if (!outcomes.includes(outcome)) this.fail('I102', `${describe(job)} is reported as ${outcome}, not as ${outcomes[0]}`)
@@ -123,7 +137,8 @@ export class HandlerOracle {
   }
 
   /** The function of a step is called. */
-  stepRuns({ attempt, signal }: HandlerRun, name: string): void {
+  stepRuns({ attempt, signal, steps }: HandlerRun, name: string): void {
+    steps.set(name, 'running')
     if (attempt.steps.has(name))
       this.fail('I104', `the step ${name} of ${describe(attempt.job)} runs again although it is stored`)
     if (signal?.aborted === true) this.fail('I104', `the step ${name} of ${describe(attempt.job)} begins after the signal`)

@@ -58,6 +58,7 @@ export class JobCalls {
       group: random.pick([...groups, 'a', undefined, undefined]),
       attempts: atMostOnce ? 1 : random.between(2, 3),
       atMostOnce,
+      maxInterruptions: random.pick([1, 2, undefined]),
       backoff: { delay: random.pick([0, 100, 400]) },
       attemptTimeout: random.chance(1, 4) ? random.logBetween(20, 800) : undefined,
       ...random.pick([{}, {}, {}, {}, { delay }, { runAt: this.model.state.timeOfDay + delay }]),
@@ -69,10 +70,10 @@ export class JobCalls {
     })
   }
 
-  /** Adds jobs that stall in each attempt, as long as there are faults. */
-  addPoison(client: JobClient): Promise<void> {
-    const jobs = [0, 1].map(() => this.planned('poison', { priority: -1, attempts: 2, backoff: { delay: 100 } }))
-    return this.addAll(client, jobs, deadline)
+  /** Adds jobs that stall, or make their process drain, in each attempt as long as there are faults. */
+  addPoison(client: JobClient, kind: 'poison' | 'draining'): Promise<void> {
+    const options = { priority: -1, attempts: 2, backoff: { delay: 100 }, maxInterruptions: 2 }
+    return this.addAll(client, [this.planned(kind, options), this.planned(kind, options)], deadline)
   }
 
   /** Adds more jobs that hang than a worker may abandon. */
@@ -92,6 +93,15 @@ export class JobCalls {
     if (this.model.hasSchedule) await this.calls.attempt('unschedule', client, () => queue.unschedule('schedule', limits))
     if (Math.min(globalConcurrency, rateLimit.max, groupRateLimit.max, failedAge, completedAge) < Number.MAX_SAFE_INTEGER)
       await this.calls.attempt('configure', client, () => queue.configure(unlimited, limits))
+  }
+
+  /** Cancels the jobs whose delay after repeated interruptions would outlast the run. */
+  async cancelHeldBack(client: JobClient): Promise<void> {
+    const { state } = this.model
+    for (const { id, interruptions, due } of state.inState('delayed')) {
+      if (interruptions > 1 && due[1] > state.timeOfDay + 2_000)
+        await this.calls.attempt('cancel', client, () => client.queue.cancel(id, limits))
+    }
   }
 
   async audit(client: JobClient): Promise<void> {
@@ -154,7 +164,11 @@ export class JobCalls {
     const added = await this.calls.attempt(
       'add',
       client,
-      () => client.queue.addBulk(bulk, { timeout }),
+      () =>
+        client.queue.addBulk(bulk, { timeout }).catch((error: unknown) => {
+          if (CopycatError.is(error, 'COPYCAT_QUOTA')) this.calls.ports.fail('I41', `a majority has space, but ${String(error)}`)
+          throw error
+        }),
       refused,
       timeout < deadline,
     )

@@ -15,12 +15,20 @@ export class JobHandlers {
   private readonly jobCalls: JobCalls
   private readonly oracle: HandlerOracle
   private readonly callOracle: CallOracle
+  private readonly drain: (client: JobClient) => void
 
-  constructor(calls: Calls, jobCalls: JobCalls, oracle: HandlerOracle, callOracle: CallOracle) {
+  constructor(
+    calls: Calls,
+    jobCalls: JobCalls,
+    oracle: HandlerOracle,
+    callOracle: CallOracle,
+    drain: (client: JobClient) => void,
+  ) {
     this.calls = calls
     this.jobCalls = jobCalls
     this.oracle = oracle
     this.callOracle = callOracle
+    this.drain = drain
   }
 
   async handle(job: Job<Chore>, worker: WorkerRecord): Promise<number> {
@@ -51,11 +59,17 @@ export class JobHandlers {
     if (kind === 'scheduled') return random.chance(1, 2) ? 'failed' : 'completed'
     const hasSteps = job.id % 2 === 0
     if (hasSteps) await this.step(job, run, 'first')
+    if (job.id % 3 === 0 && kind === 'plain') await this.parallelSteps(job, run)
+    if (kind === 'draining' && client.raft.isOpen) this.drain(client)
     const { sessionTimeout } = this.calls.options
     if (kind === 'poison') world.block(sessionTimeout + lockDuration + 300)
     else if (random.chance(1, 60)) world.block(random.between(sessionTimeout / 2, sessionTimeout + lockDuration))
     job.updateProgress(0.5)
-    await this.pause(client, random.chance(1, 4) ? random.between(1_000, 8_000) : random.integer(150), run.signal)
+    await this.pause(
+      client,
+      kind === 'draining' || random.chance(1, 4) ? random.between(1_000, 8_000) : random.integer(150),
+      run.signal,
+    )
     if (run.signal?.aborted === true) await this.linger(run)
     if (hasSteps) await this.step(job, run, 'second')
     const dice = random.integer(20)
@@ -85,11 +99,25 @@ export class JobHandlers {
     await client.world.sleep(client.random.pick([0, 0, 100, lockDuration / 2, 1.5 * lockDuration, longest]))
   }
 
-  private async step(job: Job<Chore>, run: HandlerRun, name: string): Promise<void> {
+  /** One step often fails while the other is still running. */
+  private async parallelSteps(job: Job<Chore>, run: HandlerRun): Promise<void> {
+    const fails = run.worker.client.random.chance(1, 2)
+    await Promise.all([this.step(job, run, 'slow', 600), this.step(job, run, 'unreliable', 50, fails)])
+  }
+
+  private async step(
+    job: Job<Chore>,
+    run: HandlerRun,
+    name: string,
+    maxMillis: number = 50,
+    fails: boolean = false,
+  ): Promise<void> {
     const { world, random } = run.worker.client
     const value = await job.step(name, async () => {
       this.oracle.stepRuns(run, name)
-      await world.sleep(random.integer(50))
+      await world.sleep(random.integer(maxMillis))
+      run.steps.set(name, fails ? 'failed' : 'succeeded')
+      if (fails) throw new Error('the step went wrong')
       return job.token
     })
     this.oracle.stepReturned(run, name, value)

@@ -35,13 +35,14 @@ const longHealing = 40_000
  *
  * - I90: each call has the effect and the answer that the manual says, once or never. No job is lost before its retention ends.
  * - I91: a job ends by its latest attempt, and everybody sees that end. A transaction that completes it outlives its session.
- * - I92: the limits on active jobs hold: of the queue, a group and a worker, and for jobs that have stalled twice.
+ * - I92: the limits on active jobs hold: of the queue, a group and a worker.
  * - I93: jobs start by priority and place, and a job that has started keeps its ordered group.
  * - I100: a job starts again only when its handler has ended, or its worker has had `lockDuration`.
  * - I101: a signal fires for a reason, not early, and before the job can start elsewhere unless the process is blocked.
- * - I102: each end of an attempt gives the job the right state, attempts, stalls and delay. `atMostOnce` holds.
+ * - I102: each end of an attempt gives the job the right state, attempts, interruptions and delay. `atMostOnce` holds.
  * - I103: no window of logged time has more starts than its rate limit.
- * - I104: a step runs again only if it was not stored, and none begins after the signal.
+ * - I104: a step runs again only if it was not stored, and none begins after the signal. An attempt is reported only when
+ *   its steps have settled and are stored.
  * - V7: after healing, each open worker has a session, and the queue runs empty.
  * - V11: delays, timeouts, locks and retention end on time, and no job waits while it could start.
  */
@@ -54,13 +55,13 @@ export class JobWorkload implements Workload {
   private readonly jobCalls: JobCalls
   private readonly handlers: JobHandlers
   private readonly replicas: Replicas<Iterable<StateMachine>>
-  private needsPoison: boolean
+  private poison: 'poison' | 'draining' | undefined
 
   constructor(options: RunOptions, ports: WorkloadPorts) {
     const fail = (invariant: string, text: string): void => ports.fail(invariant, text)
     this.calls = new Calls(options, ports)
     this.counts = this.calls.counts
-    this.needsPoison = options.seed % 4 === 1
+    this.poison = options.seed % 4 === 1 ? 'poison' : options.seed % 8 === 6 ? 'draining' : undefined
     this.model = new QueueModel({
       fail,
       optionsOf: (tag) => this.callOracle.optionsOf(tag),
@@ -72,7 +73,13 @@ export class JobWorkload implements Workload {
     this.callOracle = new CallOracle(this.model.state, fail)
     this.handlerOracle = new HandlerOracle(this.model.state, fail)
     this.jobCalls = new JobCalls(this.calls, this.model, this.callOracle)
-    this.handlers = new JobHandlers(this.calls, this.jobCalls, this.handlerOracle, this.callOracle)
+    this.handlers = new JobHandlers(
+      this.calls,
+      this.jobCalls,
+      this.handlerOracle,
+      this.callOracle,
+      (client) => void this.drain(client, 300),
+    )
     const observer = new QueueObserver((change) => {
       try {
         this.model.follow(change)
@@ -160,14 +167,15 @@ export class JobWorkload implements Workload {
     await world.sleep(random.integer(thinkMillis))
     if (!world.mayStart || !raft.isOpen) return
     if (world.now() > faultMillis) return this.settle(client)
-    if (this.needsPoison) {
-      this.needsPoison = false
-      return this.jobCalls.addPoison(client)
+    const { poison } = this
+    if (poison !== undefined) {
+      this.poison = undefined
+      return this.jobCalls.addPoison(client, poison)
     }
     const dice = random.integer(60)
     const timeout = random.pick([0, 300, 1_500, 4_500])
     if (dice < 3) void this.stop(client, workers.slice(-1), timeout, () => workers.at(-1)!.handle?.close({ timeout }))
-    else if (dice < 5) await this.stop(client, workers, timeout, () => raft.drain({ timeout }))
+    else if (dice < 5) await this.drain(client, timeout)
     else if (dice < 6) await raft.close()
     else await this.jobCalls.act(client)
   }
@@ -188,6 +196,10 @@ export class JobWorkload implements Workload {
     if (handle !== undefined) worker.handle = handle
   }
 
+  private drain(client: JobClient, timeout: number): Promise<void> {
+    return this.stop(client, client.workers, timeout, () => client.raft.drain({ timeout }))
+  }
+
   /** Closes workers within `timeout`. Their signals must fire 2 seconds before its end, but not before half of it. */
   private async stop(client: JobClient, workers: readonly WorkerRecord[], timeout: number, close: () => unknown): Promise<void> {
     const { world, raft } = client
@@ -204,6 +216,7 @@ export class JobWorkload implements Workload {
     const { world, raft } = client
     const { faultMillis, healedMillis, sessionTimeout } = calls.options
     await this.jobCalls.liftLimits(client)
+    await this.jobCalls.cancelHeldBack(client)
     if (!calls.isCalm(world.now())) return world.sleep(500)
     const workers = [...this.model.state.workers.values()]
     if (!workers.some(({ session, stage }) => session === raft.session.id && stage === 'running'))

@@ -19,7 +19,7 @@ export function add(state: ModelState, options: TaggedOptions, id: number, delay
   else if (old !== undefined && isOpen(old)) state.end(old, 'cancelled')
   const job: ModelJob = {
     ...{ id, options, isScheduled, state: 'waiting', since: 0, changes: 0, due: [0, 0], place: undefined, isRepeated: false },
-    ...{ attempts: 0, stalledCount: 0, round: 0, attempt: undefined, keepsGroup: false, isSuperseded: false, steps: new Map() },
+    ...{ attempts: 0, interruptions: 0, round: 0, attempt: undefined, keepsGroup: false, isSuperseded: false, steps: new Map() },
   }
   state.jobs.set(id, job)
   state.takeKey(job)
@@ -43,7 +43,7 @@ export function requeue(state: ModelState, job: ModelJob): boolean {
 
 export function retry(state: ModelState, job: ModelJob): boolean {
   if (job.state !== 'failed' || ![0, job.id].includes(state.ownerOf(job.options.key))) return false
-  Object.assign(job, { attempts: 0, stalledCount: 0, place: undefined, round: job.round + 1 })
+  Object.assign(job, { attempts: 0, interruptions: 0, place: undefined, round: job.round + 1 })
   state.takeKey(job)
   state.enqueue(job)
   return true
@@ -61,7 +61,7 @@ export function stop({ time }: ModelState, attempt: ModelAttempt, reason: 'timeo
 /** Ends an attempt. @param delay milliseconds of a snooze. */
 export function finish(state: ModelState, attempt: ModelAttempt, reported: Outcome, delay: number = 0): void {
   const { job } = attempt
-  const { atMostOnce = false, attempts, backoff } = job.options
+  const { atMostOnce = false, attempts, backoff, maxInterruptions = 10 } = job.options
   const runAgain = (least: number = 0, most: number = least): void => {
     if (job.isSuperseded) return state.end(job, 'cancelled')
     job.keepsGroup = state.settings.orderedGroups && job.options.group !== undefined
@@ -73,18 +73,19 @@ export function finish(state: ModelState, attempt: ModelAttempt, reported: Outco
     else runAgain(pause / 2, pause)
   }
   const outcome = outcomeOf(attempt, reported)
-  const ranAlone = job.stalledCount >= 2
-  if (outcome === 'stalled') job.stalledCount += 1
-  else if (outcome === 'failed' || outcome === 'unrecoverable' || outcome === 'snoozed') job.stalledCount = 0
+  const isInterrupted = (outcome === 'stalled' || outcome === 'stopped') && attempt.stop?.reason !== 'requeue'
+  if (isInterrupted) job.interruptions += 1
+  else if (outcome === 'failed' || outcome === 'unrecoverable' || outcome === 'snoozed') job.interruptions = 0
   attempt.worker.attempts.delete(attempt)
   if (outcome === 'completed' || outcome === 'cancelled') state.end(job, outcome)
   else if (outcome === 'failed' || outcome === 'unrecoverable') failed(outcome === 'unrecoverable')
   else if (atMostOnce && (outcome === 'stalled' || outcome === 'stopped')) failed(true)
-  else if (outcome === 'stalled' && ranAlone) failed(false)
+  else if (isInterrupted && outcome === 'stalled' && job.interruptions >= maxInterruptions && !attempt.isSpared) failed(true)
   else {
     job.attempts -= 1
     if (outcome === 'snoozed') Object.assign(job, { place: undefined, round: job.round + 1 })
-    runAgain(outcome === 'snoozed' ? delay : 0)
+    if (isInterrupted && job.interruptions > 1) runAgain(0, Math.min(3_600_000, 30_000 * 2 ** (job.interruptions - 2)))
+    else runAgain(outcome === 'snoozed' ? delay : 0)
   }
   attempt.end = job.state
 }

@@ -29,6 +29,8 @@ export interface ModelAttempt {
   readonly startedAt: number
   /** The steps that were stored before it. */
   readonly steps: ReadonlyMap<string, number>
+  /** Whether a previously interrupted job has started after it on the same worker. */
+  isSpared?: boolean
   /** {@link ModelJob.round} at its start. */
   readonly round: number
   stop?: { reason: 'timeout' | 'cancel' | 'requeue'; readonly since: number }
@@ -51,7 +53,7 @@ export interface ModelJob {
   /** Whether it has started from that place. */
   isRepeated: boolean
   attempts: number
-  stalledCount: number
+  interruptions: number
   /** Counts snoozes and calls of `retry`. Each allows one more run of a job that is `atMostOnce`. */
   round: number
   /** The latest one. */
@@ -65,10 +67,6 @@ export interface ModelJob {
 
 export function isOpen({ state }: ModelJob): boolean {
   return state === 'waiting' || state === 'delayed' || state === 'active'
-}
-
-export function isSuspect({ stalledCount }: ModelJob): boolean {
-  return stalledCount >= 2
 }
 
 export function describe({ id, options }: ModelJob): string {

@@ -98,7 +98,9 @@ export class QueueModel {
       case 'step': {
         const { token, step } = operation.input
         const { job, end } = state.attempts.get(token)!
-        if (end === undefined && !job.steps.has(step.name)) job.steps.set(step.name, token)
+        if (end !== undefined || job.steps.has(step.name)) return
+        job.steps.set(step.name, token)
+        job.interruptions = 0
         return
       }
       case 'work':
@@ -177,12 +179,9 @@ export class QueueModel {
       this.fail('I100', `the attempt ${token} of ${describe(job)} ends without a report, before its worker has had lockDuration`)
     if (!isTimer) this.fail('I100', `the lock of ${describe(job)} ends in a command, which may be a part of a transaction`)
     this.ports.released(attempt)
-    // If both times are over, either of them may end the attempt.
-    const isLost = isLockOver && (!isAbandoned || seen?.stalledCount !== job.stalledCount)
     // A timeout does not count if the worker had gone before it.
-    if (stop?.reason === 'timeout' && worker.session === 0 && abandonmentOf(attempt) > lockEndOf(attempt))
-      attempt.stop = { ...stop, reason: 'requeue' }
-    calls.finish(state, attempt, isLost && worker.stage === 'running' ? 'stalled' : 'stopped')
+    if (stop?.reason === 'timeout' && worker.session === 0 && abandonmentOf(attempt) > lockEndOf(attempt)) delete attempt.stop
+    calls.finish(state, attempt, isLockOver && worker.stage === 'running' ? 'stalled' : 'stopped')
   }
 
   private followSchedule({ id, spec }: ObservedJob): void {
@@ -207,7 +206,8 @@ export class QueueModel {
         if (seen.due < earliest || seen.due > latest)
           this.fail('I102', `${describe(job)} is due at ${seen.due}, and not between ${earliest} and ${latest}`)
         job.due = [seen.due, seen.due]
-      } else if (earliest <= state.timeOfDay || (job.isScheduled && operation.name === 'timer')) state.enqueue(job)
+      } else if (earliest <= state.timeOfDay || (job.isScheduled && job.interruptions === 0 && operation.name === 'timer'))
+        state.enqueue(job)
       else this.fail('I102', `the delay of ${describe(job)} ends ${earliest - state.timeOfDay} ms early`)
     }
   }
@@ -221,6 +221,7 @@ export class QueueModel {
     if (worker === undefined || token <= this.lastToken) return this.fail('I91', `${describe(job)} has a wrong worker or token`)
     this.rules.started(job, worker)
     this.lastToken = token
+    if (job.interruptions > 0) for (const earlier of worker.attempts) earlier.isSpared = true
     const { round, steps } = job
     job.attempt = { token, job, worker, number: ++job.attempts, startedAt: state.time, steps: new Map(steps), round }
     Object.assign(job, { isRepeated: true, keepsGroup: false })
@@ -239,8 +240,8 @@ export class QueueModel {
     }
     for (const job of state.jobs.values()) {
       const seen = jobs.get(job.id)!
-      const stalls = isOpen(job) ? job.stalledCount : seen.stalledCount
-      if (seen.state !== job.state || seen.attempts !== job.attempts || seen.stalledCount !== stalls)
+      const interruptions = isOpen(job) ? job.interruptions : seen.interruptions
+      if (seen.state !== job.state || seen.attempts !== job.attempts || seen.interruptions !== interruptions)
         this.fail('I102', `${describe(job)} is ${describeCounts(seen)}, but must be ${describeCounts(job)}`)
       if (seen.stepBytes > 0 !== job.steps.size > 0) this.fail('I104', `${describe(job)} must have ${job.steps.size} steps`)
     }
@@ -275,7 +276,8 @@ export class QueueModel {
     }
     // After a `retry`, several jobs may be in the way of the schedule. An occurrence ends the backoff of the oldest one.
     const inTheWay = [...state.jobs.values()].find((job) => job.isScheduled && isOpen(job))
-    if (inTheWay?.state === 'delayed' && Math.max(this.scheduledSince, state.scheduledJobChangedAt) + schedulePeriod <= timeOfDay)
+    const isInBackoff = inTheWay?.state === 'delayed' && inTheWay.interruptions === 0
+    if (isInBackoff && Math.max(this.scheduledSince, state.scheduledJobChangedAt) + schedulePeriod <= timeOfDay)
       late(inTheWay, 'is still in its backoff, although its schedule has skipped an occurrence')
     for (const name of ['failed', 'cancelled'] as const) {
       const [oldest] = state.inState(name).sort((a, b) => a.since - b.since)
@@ -299,6 +301,6 @@ function abandonmentOf({ stop, worker }: ModelAttempt): number {
   return (stop?.since ?? Infinity) + worker.lockDuration
 }
 
-function describeCounts({ state, attempts, stalledCount }: Pick<ObservedJob, 'state' | 'attempts' | 'stalledCount'>): string {
-  return `${state} after ${attempts} attempts and ${stalledCount} stalls`
+function describeCounts({ state, attempts, interruptions }: Pick<ObservedJob, 'state' | 'attempts' | 'interruptions'>): string {
+  return `${state} after ${attempts} attempts and ${interruptions} interruptions`
 }

@@ -65,7 +65,7 @@ export interface ObservedJob {
   readonly state: JobState
   readonly spec: { readonly traceContext: string; readonly schedule: string }
   readonly attempts: number
-  readonly stalledCount: number
+  readonly interruptions: number
   /** Of its latest attempt. */
   readonly token: number
   readonly stop: string

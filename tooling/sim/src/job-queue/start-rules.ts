@@ -1,5 +1,5 @@
 import type { JobRateLimit } from '@copycat/resources-jobs'
-import { describe, type Fail, isSuspect, type ModelJob, type ModelState, type ModelWorker } from './model-state.ts'
+import { describe, type Fail, type ModelJob, type ModelState, type ModelWorker } from './model-state.ts'
 
 /** Milliseconds of the windows that clients configure. */
 export const rateWindows = { rateLimit: 700, groupRateLimit: 1_500 } as const
@@ -31,7 +31,6 @@ export class StartRules {
     if (!hasRoom(worker)) this.fail('I92', `${describe(job)} goes to a worker that is full or closes`)
     if (hasPredecessor(job, active)) this.fail('I100', `${describe(job)} starts while an earlier job with its key is active`)
     this.checkGroup(job)
-    this.checkSuspects(job, worker, active)
     this.checkOrder(job, active)
     for (const setting of ['rateLimit', 'groupRateLimit'] as const) {
       const limit = settings[setting]
@@ -47,17 +46,8 @@ export class StartRules {
     const { settings, workers } = this.state
     const [waiting, active] = [this.state.inState('waiting'), this.state.inState('active')]
     if (settings.isPaused || active.length >= settings.globalConcurrency || this.mayBeLimited(time, 'rateLimit')) return undefined
-    const alone = active.filter(isSuspect).map(({ attempt }) => attempt!.worker.session)
-    const free = [...workers.values()].filter((worker) => hasRoom(worker) && !alone.includes(worker.session))
-    // One process gets no jobs while a suspect waits for it to become idle.
-    const reserved = waiting.some(isSuspect) && alone.length < this.suspectLimit ? 1 : 0
-    if (new Set(free.map(({ session }) => session)).size <= reserved) return undefined
+    if (![...workers.values()].some(hasRoom)) return undefined
     return waiting.find((job) => this.isSurelyReady(job, active, time))
-  }
-
-  private get suspectLimit(): number {
-    const running = [...this.state.workers.values()].filter(({ session, stage }) => session !== 0 && stage === 'running')
-    return Math.max(1, Math.floor(new Set(running.map(({ session }) => session)).size / 2))
   }
 
   private checkGroup(job: ModelJob): void {
@@ -70,24 +60,16 @@ export class StartRules {
       this.fail('I93', `${describe(job)} starts before ${describe(keeper)} of its ordered group has ended`)
   }
 
-  private checkSuspects(job: ModelJob, { session }: ModelWorker, active: readonly ModelJob[]): void {
-    const beside = active.filter(({ attempt }) => attempt!.worker.session === session)
-    if (beside.length > 0 && [job, ...beside].some(isSuspect))
-      this.fail('I92', `${describe(job)} runs beside ${describe(beside[0]!)}, although one of them has stalled twice`)
-    if (isSuspect(job) && active.filter(isSuspect).length >= this.suspectLimit)
-      this.fail('I92', `with ${describe(job)}, jobs that have stalled twice take more than half of the processes`)
-  }
-
   /** Between groups only the priority is promised, because groups take turns. */
   private checkOrder(job: ModelJob, active: readonly ModelJob[]): void {
     const { group, priority = 0 } = job.options
-    if (job.keepsGroup || isSuspect(job)) return
+    if (job.keepsGroup) return
     for (const other of this.state.inState('waiting')) {
       const difference = (other.options.priority ?? 0) - priority
       const isEarlier = difference === 0 ? other.place! < job.place! : difference < 0
       const isAhead =
         other.options.group === group
-          ? isEarlier && !isSuspect(other) && !hasPredecessor(other, active)
+          ? isEarlier && !hasPredecessor(other, active)
           : difference < 0 && this.isSurelyReady(other, active, this.state.time)
       if (isAhead) this.fail('I93', `${describe(job)} starts before ${describe(other)}`)
     }
@@ -97,10 +79,9 @@ export class StartRules {
   private isSurelyReady(job: ModelJob, active: readonly ModelJob[], time: number): boolean {
     const { orderedGroups, groupConcurrency } = this.state.settings
     const { group } = job.options
-    if (isSuspect(job) || hasPredecessor(job, active)) return false
+    if (hasPredecessor(job, active)) return false
     if (group === undefined) return true
     const others = this.othersInGroup(job)
-    if (others.some((other) => other.state === 'waiting' && isSuspect(other))) return false
     const taken = others.filter(({ state, keepsGroup }) => state === 'active' || keepsGroup).length
     const isPassed = others.some(({ state, keepsGroup }) => state === 'waiting' && keepsGroup)
     return !isPassed && taken < (orderedGroups ? 1 : groupConcurrency) && !this.mayBeLimited(time, 'groupRateLimit', group)

@@ -31,3 +31,19 @@ const { id } = await orders.add({ id: 'order 17' })
 await cluster.advance(45_000)
 const job = await orders.get(id)
 assert.deepEqual([job?.state, job?.attempts, charges, statuses], ['completed', 2, 1, []])
+
+const signups = await copycat.create('/signups', DistributedJobQueue<string>)
+const subjects: string[] = []
+const sendMail = (_to: string, subject: string): void => void subjects.push(subject)
+
+// #region sleep
+await signups.work(async (job) => {
+  await job.step('welcome', () => sendMail(job.data, 'Welcome'))
+  await job.sleep('first day', 86_400_000)
+  await job.step('tips', () => sendMail(job.data, 'Three tips'))
+})
+// #endregion sleep
+
+const signup = await signups.add('ada@example.org')
+await cluster.advance(1_000)
+assert.deepEqual([subjects, (await signups.get(signup.id))?.state], [['Welcome'], 'delayed'])

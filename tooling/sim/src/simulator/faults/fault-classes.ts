@@ -71,6 +71,7 @@ export const faultClasses = [
  * - `backup`, `restore`: an operator makes a backup; all machines are lost, and new ones begin a cluster with a backup.
  * - `lateReads`: a follower waits for a read of its log while it gets a snapshot, and the same entries from another leader.
  * - `fullDisks`: the disks of several servers fill up at once, and one of these servers starts again.
+ * - `fullLeaderDisk`: the disk of the leader fills up while all other disks have space.
  * - `release`: the next server is restarted with the second release, or one goes back to the first.
  * - `transfer`, `leaseSwitch`, `endSession`, `memberChange`: an operator transfers the leadership, switches leader leases on or
  *   off, ends a session, or removes, demotes or promotes a member.
@@ -90,6 +91,7 @@ export const stagedFaultClasses = [
   'corruptSnapshot',
   'lateReads',
   'fullDisks',
+  'fullLeaderDisk',
   'backup',
   'restore',
   'transfer',

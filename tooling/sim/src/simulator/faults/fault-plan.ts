@@ -25,6 +25,7 @@ const longest: Readonly<Partial<Record<FaultClass, number>>> = {
   crashAtSnapshot: 1_000,
   lateReads: 9_000,
   fullDisks: 8_000,
+  fullLeaderDisk: 6_000,
 }
 
 /** Shortest duration in milliseconds, for classes that need time to have an effect, for example until an election. */
@@ -42,6 +43,7 @@ const shortest: Readonly<Partial<Record<FaultClass, number>>> = {
   laggard: 3_000,
   lateReads: 5_000,
   fullDisks: 1_500,
+  fullLeaderDisk: 1_500,
 }
 
 const usualLongest = 4_000

@@ -82,6 +82,8 @@ export class StagedFaults {
         return this.lateReads.begin(planned)
       case 'fullDisks':
         return this.fullDisks.fill(planned)
+      case 'fullLeaderDisk':
+        return this.fullDisks.fillLeader(planned)
       case 'transfer':
         return this.transferLeadership(fault, planned)
       case 'backup':

@@ -28,8 +28,9 @@ export function workerOptions(resources: RunOptions, random: SeededRandom): RunO
  */
 export function jobsOptions(resources: RunOptions, random: SeededRandom): RunOptions {
   const { seed } = resources
+  const options = workerOptions(resources, random)
   return {
-    ...workerOptions(resources, random),
+    ...(seed % 5 === 2 ? withFullLeaderDisk(options) : options),
     profile: 'jobs',
     clients: random.pick([2, 3, 3, 4]),
     thinkMillis: 500,
@@ -39,4 +40,13 @@ export function jobsOptions(resources: RunOptions, random: SeededRandom): RunOpt
     // Some runs are long enough for a worker to abandon more than 100 handlers.
     healedMillis: seed % 8 === 3 ? 40_000 : 28_000,
   }
+}
+
+/**
+ * Replaces the faults of the servers and of the network with a full disk on the leader. The other members then always form a
+ * healthy majority, so no call may be rejected, and no step or result may be lost.
+ */
+function withFullLeaderDisk(options: RunOptions): RunOptions {
+  const kept = options.faults.filter((fault) => fault.startsWith('client') || fault === 'endSession')
+  return { ...options, faults: [...kept, 'fullLeaderDisk'], rates: { ...options.rates, fullLeaderDisk: 24 } }
 }

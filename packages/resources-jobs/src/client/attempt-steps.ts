@@ -1,0 +1,143 @@
+import { checkCallback, ConfigurationError, CopycatError } from '@copycat/utils'
+import { cover } from '@copycat/utils/instruments'
+import { UnrecoverableError } from '../errors.ts'
+import { limits } from '../formats/fields.ts'
+import type { Step } from '../formats/job-records.ts'
+import { type AttemptId, SaveStep } from '../formats/worker-operations.ts'
+import { checkName } from './job-options.ts'
+import { decodeValue, encodeValue } from './job-values.ts'
+import type { QueueConnection } from './queue-connection.ts'
+import type { WorkerLog } from './worker-log.ts'
+
+/** Milliseconds between two tries to store a step while the queue is over quota. */
+const quotaRetryDelay = 1_000
+
+/** What the steps use of their attempt. */
+export interface StepOwner extends AttemptId {
+  readonly description: string
+  readonly interruption: Error | undefined
+  readonly isReleased: boolean
+  /** Called when the cluster answers that the attempt is no longer active. */
+  lost(): void
+}
+
+/** Runs and stores the steps of one attempt. */
+export class AttemptSteps {
+  /** Set once a step could not be stored. The job then fails with this error, even if the handler catches it. */
+  failure: UnrecoverableError | undefined
+  /** Resolves when no step is waiting to be stored any more. The attempt's report is sent only after that. */
+  saving: Promise<unknown> | undefined
+  private readonly owner: StepOwner
+  private readonly queue: QueueConnection
+  private readonly log: WorkerLog
+  private readonly stored: ReadonlyMap<string, string>
+  private readonly names = new Set<string>()
+  /** The steps that the job will have once the running ones have succeeded. */
+  private count: number
+  private running = 0
+  private onIdle: (() => void) | undefined
+  /** One resolver for each call that is waiting for its value to be stored. */
+  private readonly waits = new Set<() => void>()
+
+  constructor(owner: StepOwner, queue: QueueConnection, log: WorkerLog, stored: readonly Step[]) {
+    this.owner = owner
+    this.queue = queue
+    this.log = log
+    this.stored = new Map(stored.map(({ name, value }) => [name, value]))
+    this.count = stored.length
+  }
+
+  /** Whether any step has started and not yet settled. */
+  get isBusy(): boolean {
+    return this.running > 0
+  }
+
+  /** Resolves when the last running step has settled. Call it once, and only while {@link isBusy} is true. */
+  whenIdle(): Promise<void> {
+    cover('attempt-steps.outlive-handler')
+    return new Promise((resolve) => (this.onIdle = resolve))
+  }
+
+  /** Lets the calls return that are waiting for the cluster, so that an interrupted handler can finish. Storing continues. */
+  interrupted(): void {
+    for (const end of this.waits) end()
+  }
+
+  /** Implements `Job.step`. */
+  async run<V>(name: string, fn: () => V | PromiseLike<V>): Promise<V> {
+    checkName('name', name)
+    checkCallback('fn', fn)
+    if (this.failure !== undefined) throw this.failure
+    if (this.names.has(name)) throw new ConfigurationError('name', name, 'must differ from the other steps of this attempt')
+    this.names.add(name)
+    const stored = this.stored.get(name)
+    if (stored !== undefined) return decodeValue(this.queue.context, stored)
+    if (this.count >= limits.steps)
+      throw this.fail(name, `was not run, because a job can have at most ${limits.steps} steps. Split the work into several jobs`)
+    this.count += 1
+    this.running += 1
+    try {
+      return await this.keep(name, await fn())
+    } catch (error) {
+      this.count -= 1
+      throw error
+    } finally {
+      if (--this.running === 0) this.onIdle?.()
+    }
+  }
+
+  /** Stores a step's value, and returns it as later attempts will see it. */
+  private async keep<V>(name: string, value: V): Promise<V> {
+    const { context } = this.queue
+    if (this.owner.isReleased) return value
+    let encoded: string
+    let decoded: V
+    try {
+      encoded = encodeValue(context, value, 'its value', limits.stepBytes)
+      decoded = decodeValue<V>(context, encoded)
+    } catch (error) {
+      throw this.notStorable(name, error)
+    }
+    const saved = this.save({ name, value: encoded })
+    this.saving = Promise.all([this.saving, saved])
+    if (this.owner.interruption === undefined) await this.untilInterrupted(saved)
+    if (this.failure !== undefined) throw this.failure
+    return decoded
+  }
+
+  private untilInterrupted(saved: Promise<void>): Promise<void> {
+    return new Promise((resolve) => {
+      this.waits.add(resolve)
+      void saved.then(() => this.waits.delete(resolve)).then(() => resolve())
+    })
+  }
+
+  /** Sends a step until it is stored. A quota is waited out, because giving up would run the step again. Never rejects. */
+  private async save(step: Step): Promise<void> {
+    const { owner, queue, log } = this
+    const subject = `step '${step.name}' of ${owner.description}`
+    for (let tries = 1; ; tries++) {
+      try {
+        if (!(await queue.submitWithRetry(new SaveStep({ id: owner.id, token: owner.token, step }), true))) owner.lost()
+        return
+      } catch (error) {
+        if (owner.interruption !== undefined || owner.isReleased)
+          return log.warn(`${subject} was not stored before the attempt was interrupted, so it may run again`, error)
+        if (!CopycatError.is(error, 'COPYCAT_QUOTA')) return void this.notStorable(step.name, error)
+        if (tries === 1) log.warn(`${subject} cannot be stored yet, so the job waits: ${(error as Error).message}`)
+        await new Promise<void>((resolve) => queue.context.after(quotaRetryDelay, resolve))
+      }
+    }
+  }
+
+  private notStorable(name: string, cause: unknown): UnrecoverableError {
+    const reason = cause instanceof Error ? cause.message : String(cause)
+    return this.fail(name, `has run but could not be stored (${reason}). Return only the plain data that the job needs`, {
+      cause,
+    })
+  }
+
+  private fail(name: string, problem: string, options?: ErrorOptions): UnrecoverableError {
+    return (this.failure ??= new UnrecoverableError(`step '${name}' of ${this.owner.description} ${problem}`, options))
+  }
+}

@@ -1,0 +1,114 @@
+import { describe, expect, it } from 'vitest'
+import type { JobInfo } from '../src/index.ts'
+import { openShop, problemsOf, type Run, type Shop } from './shop.ts'
+
+const lockDuration = 30_000
+
+describe('interrupted jobs', () => {
+  const hour = 3_600_000
+
+  /** Starts a process when all delays are over, and lets it crash. @param before runs while its handlers do. */
+  async function crash(shop: Shop, concurrency: number = 1, before?: (runs: Run[]) => unknown): Promise<void> {
+    await shop.pass(hour)
+    const party = await shop.party()
+    const { runs } = await party.hand(concurrency)
+    await before?.(runs)
+    party.client.end('expired')
+    await shop.pass(lockDuration)
+  }
+
+  async function drain(shop: Shop): Promise<void> {
+    await shop.pass(hour)
+    const { worker, runs } = await (await shop.party()).hand()
+    void worker.close({ timeout: 0 })
+    await shop.pass(0)
+    await runs[0]!.fail()
+  }
+
+  it('Z25: fail after ten crashes, which use no attempt, and can be retried', async () => {
+    const { shop, queue } = await openShop()
+    const { id } = await queue.add('poison', { attempts: 1 })
+    for (let n = 0; n < 9; n++) await crash(shop)
+    expect(await queue.get(id)).toMatchObject({ state: 'delayed', attempts: 0, interruptions: 9 })
+    await crash(shop)
+    expect(await queue.get(id)).toMatchObject({ state: 'failed', interruptions: 10, error: { name: 'StalledError' } })
+    await queue.retry(id)
+    expect(await queue.get(id)).toMatchObject({ state: 'waiting', interruptions: 0 })
+  })
+
+  it('Z25: wait a random time from the second interruption on, whose bound doubles up to an hour', async () => {
+    const { shop, queue } = await openShop()
+    await queue.addBulk(Array.from({ length: 100 }, () => ({ data: 'job', backoff: { delay: 0 }, maxInterruptions: Infinity })))
+    await crash(shop, 100)
+    expect(await queue.counts()).toMatchObject({ waiting: 100 })
+    for (const bound of [30, 60, 120, 240, 480, 960, 1_920, 3_600, 3_600]) {
+      await crash(shop, 100)
+      const parts = (await queue.list('delayed')).jobs.map(({ dueAt, since }) => (dueAt! - since) / bound / 1_000)
+      expect([Math.floor(10 * Math.min(...parts)), Math.ceil(10 * Math.max(...parts))]).toEqual([0, 10])
+    }
+  })
+
+  it('Z25: run side by side again after two outages', async () => {
+    const { shop, queue, hand } = await openShop()
+    await queue.addBulk(Array.from({ length: 20 }, () => ({ data: 'job' })))
+    for (let n = 0; n < 2; n++) await crash(shop, 20)
+    const { runs } = await hand(20)
+    await shop.pass(30_000)
+    expect(runs).toHaveLength(20)
+  })
+
+  it('Z25: lose only the one that started last to a crash, in whichever order they are reported', async () => {
+    const { shop, client, queue, hand } = await openShop()
+    await queue.addBulk([...'abc'].map((data) => ({ data, maxInterruptions: 2 })))
+    await crash(shop, 3)
+    const { runs } = await hand(4)
+    await queue.add('never interrupted')
+    await queue.pause()
+    client.end('expired', true)
+    await shop.pass(0.75 * lockDuration)
+    client.recover()
+    for (const run of [...runs].reverse()) await run.fail()
+    expect((await queue.list('failed')).jobs).toMatchObject([{ data: 'c' }])
+  })
+
+  it.each<[string, (run: Run) => unknown]>([
+    ['stores a step', ({ job }) => job.step('first half', () => {})],
+    ['fails', (run) => run.fail()],
+    ['snoozes', (run) => [expect(() => run.job.snooze(0)).toThrow(), run.fail()][1]],
+  ])('start counting anew when one %s', async (_, progress) => {
+    const { shop, queue } = await openShop()
+    const { id } = await queue.add('job', { maxInterruptions: 2, backoff: { delay: 0 } })
+    await crash(shop)
+    await crash(shop, 1, (runs) => progress(runs[0]!))
+    expect(await queue.get(id)).toMatchObject({ state: 'waiting', interruptions: 1 })
+  })
+
+  it('do not include one that an operator has requeued, even if its worker has crashed', async () => {
+    const { shop, queue } = await openShop()
+    const { id } = await queue.add('job', { maxInterruptions: 1 })
+    await crash(shop, 1, () => queue.requeue(id))
+    expect(await queue.get(id)).toMatchObject({ state: 'waiting', interruptions: 0 })
+  })
+
+  it('Z22: never fail by drains, let other jobs pass, and are reported from the tenth time on', async () => {
+    const { shop, queue, hand } = await openShop()
+    const { id } = await queue.add('poison', { name: 'import', maxInterruptions: 1 })
+    for (let n = 0; n < 9; n++) await drain(shop)
+    expect(problemsOf(shop)).toEqual([])
+    await drain(shop)
+    await queue.add('harmless')
+    expect((await hand()).started()).toEqual(['harmless'])
+    expect(problemsOf(shop)).toEqual([expect.stringMatching(`job ${id} .import. has been interrupted 10 times.*into steps`)])
+    await queue.cancel(id)
+    expect(problemsOf(shop)).toEqual([])
+  })
+
+  it('keep their delay when their schedule skips an occurrence', async () => {
+    const { shop, queue } = await openShop()
+    await queue.schedule('often', { every: 1_000 }, 'poison')
+    for (let n = 0; n < 9; n++) await drain(shop)
+    const [{ id, dueAt }] = (await queue.list('delayed')).jobs as [JobInfo<string, unknown>]
+    await shop.pass(dueAt! - shop.cluster.timeOfDay - 1)
+    expect(await queue.get(id)).toMatchObject({ state: 'delayed' })
+  })
+})
