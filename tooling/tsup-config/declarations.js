@@ -40,7 +40,8 @@ function isolatedDeclarations() {
       const file = id.replace(/\.d\.ts$/, '.ts')
       const { code, errors } = isolatedDeclarationSync(file, readFileSync(file, 'utf8'))
       if (errors.length > 0) this.error(errors.map(({ codeframe, message }) => codeframe ?? message).join('\n'))
-      return code
+      // oxc repeats a private method for each of its overloads, which TypeScript rejects.
+      return code.replace(/^(\s*private [\w ]+;\n)\1+/gm, '$1')
     },
   }
 }
