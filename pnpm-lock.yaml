@@ -40,12 +40,12 @@ importers:
       '@changesets/cli':
         specifier: 2.31.1
         version: 2.31.1(@types/node@20.19.43)
+      '@copycat-tooling/build-config':
+        specifier: workspace:*
+        version: link:tooling/build-config
       '@copycat-tooling/lint':
         specifier: workspace:*
         version: link:tooling/lint
-      '@copycat-tooling/tsconfig':
-        specifier: workspace:*
-        version: link:tooling/tsconfig
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:tooling/vitest-config
@@ -146,12 +146,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -177,12 +174,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -211,12 +205,9 @@ importers:
         specifier: 3.3.4
         version: 3.3.4
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -245,15 +236,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/resource-tests':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/resource-tests
-      '@copycat-tooling/tsconfig':
-        specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -333,15 +318,9 @@ importers:
         specifier: 15.1.3
         version: 15.1.3
     devDependencies:
-      '@copycat-tooling/certificates':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/certificates
-      '@copycat-tooling/tsconfig':
-        specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -373,12 +352,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -413,12 +389,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -435,12 +408,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -472,12 +442,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -533,12 +500,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -570,15 +534,12 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
+      '@copycat-tooling/build-config':
+        specifier: workspace:*
+        version: link:../../tooling/build-config
       '@copycat-tooling/sim':
         specifier: workspace:*
         version: link:../../tooling/sim
-      '@copycat-tooling/tsconfig':
-        specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -609,9 +570,9 @@ importers:
 
   packages/docs:
     dependencies:
-      '@copycat-tooling/tsup-config':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat/all':
         specifier: workspace:*
         version: link:../all
@@ -760,9 +721,6 @@ importers:
         specifier: 1.6.4
         version: 1.6.4(@algolia/client-search@5.67.0)(@types/node@20.19.43)(lightningcss@1.33.0)(postcss@8.5.33)(search-insights@2.17.3)(typescript@6.0.3)
     devDependencies:
-      '@copycat-tooling/tsconfig':
-        specifier: workspace:*
-        version: link:../../tooling/tsconfig
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -848,9 +806,9 @@ importers:
         specifier: 4.6.7
         version: 4.6.7
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -885,12 +843,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -913,12 +868,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -953,12 +905,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -993,12 +942,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -1072,12 +1018,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -1127,15 +1070,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/certificates':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/certificates
-      '@copycat-tooling/tsconfig':
-        specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/virtual-time':
         specifier: workspace:*
         version: link:../../tooling/virtual-time
@@ -1206,12 +1143,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/virtual-time':
         specifier: workspace:*
         version: link:../../tooling/virtual-time
@@ -1261,12 +1195,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -1313,12 +1244,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -1347,15 +1275,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/resource-tests':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/resource-tests
-      '@copycat-tooling/tsconfig':
-        specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -1399,15 +1321,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/resource-tests':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/resource-tests
-      '@copycat-tooling/tsconfig':
-        specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -1442,15 +1358,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/resource-tests':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/resource-tests
-      '@copycat-tooling/tsconfig':
-        specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -1494,15 +1404,9 @@ importers:
         specifier: ^11.2.0
         version: 11.2.0
     devDependencies:
-      '@copycat-tooling/resource-tests':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/resource-tests
-      '@copycat-tooling/tsconfig':
-        specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -1534,12 +1438,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -1571,12 +1472,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -1614,12 +1512,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -1642,12 +1537,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -1682,12 +1574,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -1725,12 +1614,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -1753,12 +1639,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -1778,12 +1661,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -1809,15 +1689,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      '@copycat-tooling/certificates':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/certificates
-      '@copycat-tooling/tsconfig':
-        specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -1846,15 +1720,9 @@ importers:
         specifier: 8.23.0
         version: 8.23.0
     devDependencies:
-      '@copycat-tooling/certificates':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/certificates
-      '@copycat-tooling/tsconfig':
-        specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -1873,12 +1741,9 @@ importers:
 
   packages/utils:
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../../tooling/tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../../tooling/tsup-config
+        version: link:../../tooling/build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -1934,9 +1799,9 @@ importers:
         specifier: 'catalog:'
         version: 4.23.15
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../tsconfig
+        version: link:../build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../vitest-config
@@ -1946,6 +1811,24 @@ importers:
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
+
+  tooling/build-config:
+    dependencies:
+      oxc-transform:
+        specifier: 0.158.0
+        version: 0.158.0
+      rollup:
+        specifier: 4.68.7
+        version: 4.68.7
+      rollup-plugin-dts:
+        specifier: 6.5.1
+        version: 6.5.1(rollup@4.68.7)(typescript@6.0.3)
+      tsup:
+        specifier: 'catalog:'
+        version: 8.5.1(jiti@2.7.0)(postcss@8.5.33)(supports-color@7.2.0)(tsx@4.23.15)(typescript@6.0.3)(yaml@2.9.1)
+      typescript:
+        specifier: 'catalog:'
+        version: 6.0.3
 
   tooling/bullmq-suite:
     dependencies:
@@ -1971,15 +1854,9 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../tsconfig
-
-  tooling/certificates:
-    devDependencies:
-      '@copycat-tooling/tsconfig':
-        specifier: workspace:*
-        version: link:../tsconfig
+        version: link:../build-config
 
   tooling/chaos:
     dependencies:
@@ -2061,25 +1938,19 @@ importers:
       tsx:
         specifier: 'catalog:'
         version: 4.23.15
-      ws:
-        specifier: 8.23.0
-        version: 8.23.0
     devDependencies:
-      '@copycat-tooling/certificates':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../certificates
-      '@copycat-tooling/tsconfig':
-        specifier: workspace:*
-        version: link:../tsconfig
+        version: link:../build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../vitest-config
       '@copycat/docs':
         specifier: workspace:*
         version: link:../../packages/docs
-      '@types/ws':
-        specifier: 8.18.1
-        version: 8.18.1
+      playwright-core:
+        specifier: 1.66.1
+        version: 1.66.1
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
@@ -2096,12 +1967,9 @@ importers:
         specifier: 0.3.25
         version: 0.3.25
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../tsconfig
-      '@copycat-tooling/tsup-config':
-        specifier: workspace:*
-        version: link:../tsup-config
+        version: link:../build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../vitest-config
@@ -2121,9 +1989,9 @@ importers:
         specifier: workspace:*
         version: link:../../packages/all
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../tsconfig
+        version: link:../build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../vitest-config
@@ -2143,9 +2011,9 @@ importers:
         specifier: workspace:*
         version: link:../../packages/utils
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../tsconfig
+        version: link:../build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../vitest-config
@@ -2180,9 +2048,9 @@ importers:
         specifier: 'catalog:'
         version: 4.23.15
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../tsconfig
+        version: link:../build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../vitest-config
@@ -2192,9 +2060,9 @@ importers:
 
   tooling/linearizability:
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../tsconfig
+        version: link:../build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../vitest-config
@@ -2223,9 +2091,9 @@ importers:
         specifier: 'catalog:'
         version: 8.73.0(eslint@10.15.0(jiti@2.7.0)(supports-color@7.2.0))(supports-color@7.2.0)(typescript@6.0.3)
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../tsconfig
+        version: link:../build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../vitest-config
@@ -2239,34 +2107,15 @@ importers:
         specifier: 'catalog:'
         version: 8.5.1(jiti@2.7.0)(postcss@8.5.33)(supports-color@7.2.0)(tsx@4.23.15)(typescript@6.0.3)(yaml@2.9.1)
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../tsconfig
+        version: link:../build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../vitest-config
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
-
-  tooling/resource-tests:
-    dependencies:
-      '@copycat/core':
-        specifier: workspace:*
-        version: link:../../packages/core
-      '@copycat/resource-manager':
-        specifier: workspace:*
-        version: link:../../packages/resource-manager
-      '@copycat/utils':
-        specifier: workspace:*
-        version: link:../../packages/utils
-      vitest:
-        specifier: 'catalog:'
-        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
-    devDependencies:
-      '@copycat-tooling/tsconfig':
-        specifier: workspace:*
-        version: link:../tsconfig
 
   tooling/sim:
     dependencies:
@@ -2340,9 +2189,9 @@ importers:
         specifier: 0.28.2
         version: 0.28.2
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../tsconfig
+        version: link:../build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../vitest-config
@@ -2355,42 +2204,19 @@ importers:
 
   tooling/tidy:
     dependencies:
-      '@copycat-tooling/tsup-config':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../tsup-config
+        version: link:../build-config
       typescript:
         specifier: 'catalog:'
         version: 6.0.3
     devDependencies:
-      '@copycat-tooling/tsconfig':
-        specifier: workspace:*
-        version: link:../tsconfig
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../vitest-config
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
-
-  tooling/tsconfig: {}
-
-  tooling/tsup-config:
-    dependencies:
-      oxc-transform:
-        specifier: 0.158.0
-        version: 0.158.0
-      rollup:
-        specifier: 4.68.7
-        version: 4.68.7
-      rollup-plugin-dts:
-        specifier: 6.5.1
-        version: 6.5.1(rollup@4.68.7)(typescript@6.0.3)
-      tsup:
-        specifier: 'catalog:'
-        version: 8.5.1(jiti@2.7.0)(postcss@8.5.33)(supports-color@7.2.0)(tsx@4.23.15)(typescript@6.0.3)(yaml@2.9.1)
-      typescript:
-        specifier: 'catalog:'
-        version: 6.0.3
 
   tooling/virtual-time:
     dependencies:
@@ -2401,9 +2227,9 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
     devDependencies:
-      '@copycat-tooling/tsconfig':
+      '@copycat-tooling/build-config':
         specifier: workspace:*
-        version: link:../tsconfig
+        version: link:../build-config
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../vitest-config
@@ -2413,6 +2239,12 @@ importers:
 
   tooling/vitest-config:
     dependencies:
+      '@peculiar/asn1-schema':
+        specifier: 3.1.1
+        version: 3.1.1(asn1js@4.1.0)
+      '@peculiar/asn1-x509':
+        specifier: 3.1.1
+        version: 3.1.1(@peculiar/asn1-schema@3.1.1(asn1js@4.1.0))(asn1js@4.1.0)
       vite:
         specifier: 'catalog:'
         version: 8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1)
@@ -4169,6 +4001,23 @@ packages:
     cpu: [x64]
     os: [win32]
 
+  '@peculiar/asn1-schema@3.1.1':
+    resolution: {integrity: sha512-VNGkl1UooawbnXXjz73CdQ0r33IjPibjEGMzBaY21iHx9k7QDqg8tsRFUs05iyKDtrlll+/wYlr3e54Iqs1dNA==}
+    engines: {node: ^20.19.0 || >=22.12.0}
+    peerDependencies:
+      asn1js: ^4.0.0
+
+  '@peculiar/asn1-x509@3.1.1':
+    resolution: {integrity: sha512-aYlvNB0598KpFqMmlW/KfAMf7dk5kDvNMoJ3WUkX7xN62v5Zb95r3fduckNqOrtcNqdhir5fbdSYuTt0Q2DuaQ==}
+    engines: {node: ^20.19.0 || >=22.12.0}
+    peerDependencies:
+      '@peculiar/asn1-schema': ^3.1.1
+      asn1js: ^4.0.0
+
+  '@peculiar/utils@4.1.1':
+    resolution: {integrity: sha512-Iw+pcp/fKEmKFhM3GCBXWBnfI/KvgZiAnquogvkQf+ExvrVSaj6H0Exa3nU0LgyNRpgnOFyFFpm4T2jAcvbJ0Q==}
+    engines: {node: ^20.19.0 || >=22.12.0}
+
   '@prometheus-io/lezer-promql@0.315.0':
     resolution: {integrity: sha512-aqLlU1aaoR7OA6ZXM0B6rC+IN6sVTiiWTxMYMmR1xANAF2UJ4aA5XYoveocsdZRMeWDZssPIkmohP0TStV2RVQ==}
     peerDependencies:
@@ -5055,6 +4904,10 @@ packages:
   array-union@2.1.0:
     resolution: {integrity: sha512-HGyxoOTYUyCM6stUe6EJgnd4EoewAI7zMdfqO+kGjnlZmBDz/cR5pf8r/cR4Wq60sL/p0IkcjUEEPwS3GFrIyw==}
     engines: {node: '>=8'}
+
+  asn1js@4.1.0:
+    resolution: {integrity: sha512-kcL7adqQpfp+n+18Hh43X5bmN97JSULs26OpJSycfQA6pWXxxPUgMZc+SqfmB3im32zno+u2qxCd7fTJxVai+A==}
+    engines: {node: ^20.19.0 || >=22.12.0}
 
   assertion-error@2.0.1:
     resolution: {integrity: sha512-Izi8RQcffqCeNVgFigKli1ssklIbpHnCYc6AknXGYoB6grJqyeby7jv12JUQgmTAnIDnbck1uxksT4dzN3PWBA==}
@@ -8689,6 +8542,19 @@ snapshots:
   '@oxlint/binding-win32-x64-msvc@1.98.0':
     optional: true
 
+  '@peculiar/asn1-schema@3.1.1(asn1js@4.1.0)':
+    dependencies:
+      '@peculiar/utils': 4.1.1
+      asn1js: 4.1.0
+
+  '@peculiar/asn1-x509@3.1.1(@peculiar/asn1-schema@3.1.1(asn1js@4.1.0))(asn1js@4.1.0)':
+    dependencies:
+      '@peculiar/asn1-schema': 3.1.1(asn1js@4.1.0)
+      '@peculiar/utils': 4.1.1
+      asn1js: 4.1.0
+
+  '@peculiar/utils@4.1.1': {}
+
   '@prometheus-io/lezer-promql@0.315.0(@lezer/highlight@1.2.5)(@lezer/lr@1.4.14)':
     dependencies:
       '@lezer/highlight': 1.2.5
@@ -9515,6 +9381,10 @@ snapshots:
   argparse@2.0.1: {}
 
   array-union@2.1.0: {}
+
+  asn1js@4.1.0:
+    dependencies:
+      '@peculiar/utils': 4.1.1
 
   assertion-error@2.0.1: {}
 

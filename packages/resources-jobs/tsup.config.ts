@@ -1,4 +1,4 @@
-import { tsupConfig } from '@copycat-tooling/tsup-config'
+import { tsupConfig } from '@copycat-tooling/build-config'
 import type { Options } from 'tsup'
 
 const config: Options[] = tsupConfig()

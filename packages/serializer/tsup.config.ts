@@ -1,5 +1,5 @@
 import { copyFile } from 'node:fs/promises'
-import { tsupConfig } from '@copycat-tooling/tsup-config'
+import { tsupConfig } from '@copycat-tooling/build-config'
 import type { Options } from 'tsup'
 
 const config: Options[] = tsupConfig({

@@ -1,4 +1,4 @@
-import { describeFormats } from '@copycat-tooling/resource-tests/format'
+import { describeFormats } from '@copycat/resource-manager/test/format'
 import type { FilledMachine } from '@copycat/resource-manager/conformance'
 import { EndSubscriptions, Resume, Subscribe, Unsubscribe } from '@copycat/resource-manager/testing'
 import * as commands from '../src/formats/commands.ts'

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { TestAuthority } from '@copycat-tooling/certificates'
+import { TestAuthority } from '@copycat-tooling/vitest-config/certificates'
 import { openCopycat, type OpenCopycatOptions, TcpTransport, type TcpTransportOptions } from '@copycat/all'
 import { AdminClient } from '@copycat/client'
 import type { Address } from '@copycat/transport'

@@ -54,7 +54,7 @@ export function typeCheck(root: string, files: readonly string[]): Map<string, s
 
 /** The options of all packages, for files that are read and not published. */
 export function compilerOptions(root: string): ts.CompilerOptions {
-  const base = path.join(root, 'tooling/tsconfig/base.json')
+  const base = path.join(root, 'tooling/build-config/tsconfig.base.json')
   const { config } = ts.readConfigFile(base, (file) => ts.sys.readFile(file)) as { config: { compilerOptions: object } }
   const { options } = ts.convertCompilerOptionsFromJson(config.compilerOptions, root)
   const typeRoots = [path.join(root, 'node_modules/@types')]

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { DistributedAtomicLong } from '../src/index.ts'
 import { SetLong } from '../src/long-operations.ts'
 import { LongStateMachine } from '../src/long-state-machine.ts'
-import { numRuns } from '@copycat-tooling/resource-tests/worlds'
+import { numRuns } from '@copycat/resource-manager/test/worlds'
 import { createFixture } from '@copycat/resource-manager/testing'
 
 const most = 2n ** 63n - 1n

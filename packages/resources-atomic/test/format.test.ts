@@ -1,7 +1,7 @@
 import type { Retention } from '@copycat/core/kit'
 import { EndSubscriptions, Expire, Resume, Subscribe, Unsubscribe } from '@copycat/resource-manager/testing'
 import type { Operation } from '@copycat/protocol'
-import { describeFormats } from '@copycat-tooling/resource-tests/format'
+import { describeFormats } from '@copycat/resource-manager/test/format'
 import type { FilledMachine } from '@copycat/resource-manager/conformance'
 import { IdStateMachine, TakeBlock } from '../src/distributed-id-generator.ts'
 import { Add, CompareAndSetLong, GetLong, SetLong } from '../src/long-operations.ts'

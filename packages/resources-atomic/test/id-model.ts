@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect } from 'vitest'
 import { DistributedIdGenerator } from '../src/index.ts'
-import { numRuns } from '@copycat-tooling/resource-tests/worlds'
+import { numRuns } from '@copycat/resource-manager/test/worlds'
 import { createFixture } from '@copycat/resource-manager/testing'
 
 /**

@@ -1,3 +1,3 @@
-import { describeReadme } from '@copycat-tooling/resource-tests/readme'
+import { describeReadme } from '@copycat/resource-manager/test/readme'
 
 describeReadme(import.meta.url)

@@ -2,7 +2,7 @@ import type { WriteOptions } from '@copycat/core'
 import fc from 'fast-check'
 import { expect } from 'vitest'
 import { DistributedAtomicValue, type ValueChange } from '../src/index.ts'
-import { numRuns, settled } from '@copycat-tooling/resource-tests/worlds'
+import { numRuns, settled } from '@copycat/resource-manager/test/worlds'
 import { createFixture, type ResourceFixture } from '@copycat/resource-manager/testing'
 
 type Stored = number | undefined

@@ -5,7 +5,7 @@ import { Serializer } from '@copycat/serializer'
 import fc from 'fast-check'
 import { describe, expect, expectTypeOf, it } from 'vitest'
 import { DistributedMap } from '../src/index.ts'
-import { numRuns } from '@copycat-tooling/resource-tests/worlds'
+import { numRuns } from '@copycat/resource-manager/test/worlds'
 
 /** A client on a cluster of one state machine; everything settles within microtasks. */
 function resources(): ResourceClient {

@@ -9,7 +9,7 @@ import { DistributedMultiMap, type MultiMapChange } from '../src/index.ts'
 import * as operations from '../src/map/map-operations.ts'
 import { CountOf, PairsOf, RemoveAllOf, ReplaceAllOf } from '../src/multi-map/multi-map-operations.ts'
 import { MultiMapStateMachine } from '../src/multi-map/multi-map-state-machine.ts'
-import { numRuns, settled } from '@copycat-tooling/resource-tests/worlds'
+import { numRuns, settled } from '@copycat/resource-manager/test/worlds'
 
 interface Pair {
   readonly key: string

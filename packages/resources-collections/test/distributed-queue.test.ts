@@ -20,7 +20,7 @@ import {
 } from '../src/queue/queue-operations.ts'
 import { QueueStateMachine } from '../src/queue/queue-state-machine.ts'
 import { behavesAsAList, HangingQueue } from './queue-model.ts'
-import { settled } from '@copycat-tooling/resource-tests/worlds'
+import { settled } from '@copycat/resource-manager/test/worlds'
 
 describe('DistributedQueue', () => {
   it('behaves like a list, and serves waiting clients in the order of their calls', () => behavesAsAList())

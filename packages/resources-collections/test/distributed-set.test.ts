@@ -2,7 +2,7 @@ import type { WriteOptions } from '@copycat/core'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { DistributedSet } from '../src/index.ts'
-import { numRuns, settled } from '@copycat-tooling/resource-tests/worlds'
+import { numRuns, settled } from '@copycat/resource-manager/test/worlds'
 import { createFixture } from '@copycat/resource-manager/testing'
 
 interface Entry {

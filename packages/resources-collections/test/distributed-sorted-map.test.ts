@@ -1,4 +1,4 @@
-import { numRuns, settled } from '@copycat-tooling/resource-tests/worlds'
+import { numRuns, settled } from '@copycat/resource-manager/test/worlds'
 import { createFixture } from '@copycat/resource-manager/testing'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'

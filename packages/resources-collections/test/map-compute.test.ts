@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { DistributedMap } from '../src/index.ts'
-import { settled } from '@copycat-tooling/resource-tests/worlds'
+import { settled } from '@copycat/resource-manager/test/worlds'
 import { createFixture } from '@copycat/resource-manager/testing'
 
 describe('DistributedMap, computed', () => {

@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import { expect } from 'vitest'
 import { DistributedMap } from '../src/index.ts'
 import { type Change, Reader } from './watch-reader.ts'
-import { numRuns, settled } from '@copycat-tooling/resource-tests/worlds'
+import { numRuns, settled } from '@copycat/resource-manager/test/worlds'
 import { createFixture, type ResourceFixture } from '@copycat/resource-manager/testing'
 
 type PlainChange = Omit<Change, 'version' | 'ordinal' | 'isPreviousMissing'>

@@ -7,7 +7,7 @@ import { ClosedError } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { DistributedMap } from '../src/index.ts'
 import { type Change, Reader } from './watch-reader.ts'
-import { settled } from '@copycat-tooling/resource-tests/worlds'
+import { settled } from '@copycat/resource-manager/test/worlds'
 
 describe('DistributedMap, watched', () => {
   it('ends after the last change when the map is deleted, like its listeners', async () => {

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect } from 'vitest'
 import { DistributedQueue } from '../src/index.ts'
 import { AwaitItem } from '../src/queue/queue-operations.ts'
-import { numRuns, settled } from '@copycat-tooling/resource-tests/worlds'
+import { numRuns, settled } from '@copycat/resource-manager/test/worlds'
 import { createFixture } from '@copycat/resource-manager/testing'
 
 export class HangingQueue extends DistributedQueue<number> {

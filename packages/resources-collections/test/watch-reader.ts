@@ -1,6 +1,6 @@
 import { CopycatError } from '@copycat/utils'
 import type { DistributedMap, MapChange, MapGap } from '../src/index.ts'
-import { settled } from '@copycat-tooling/resource-tests/worlds'
+import { settled } from '@copycat/resource-manager/test/worlds'
 
 export type Change = MapChange<string, number>
 

@@ -6,7 +6,7 @@ import { AbortedError, ClosedError, type Listener, silentLogger } from '@copycat
 import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
 import { DistributedLeaderElection } from '../src/index.ts'
-import { drain, settled } from '@copycat-tooling/resource-tests/worlds'
+import { drain, settled } from '@copycat/resource-manager/test/worlds'
 
 /** An election of this client, and the errors that it logs. */
 async function withLog(

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { DistributedLock } from '../src/index.ts'
-import { drain, settled } from '@copycat-tooling/resource-tests/worlds'
+import { drain, settled } from '@copycat/resource-manager/test/worlds'
 import { createFixture } from '@copycat/resource-manager/testing'
 
 const notHeld = { code: 'COPYCAT_NOT_HELD', message: expect.stringContaining('release() on the handle') as string }

@@ -1,4 +1,4 @@
-import { settled } from '@copycat-tooling/resource-tests/worlds'
+import { settled } from '@copycat/resource-manager/test/worlds'
 import { createFixture } from '@copycat/resource-manager/testing'
 import { takeWarnings } from '@copycat-tooling/vitest-config/warnings'
 import { OverloadedError } from '@copycat/protocol'

@@ -2,7 +2,7 @@ import type { Listener } from '@copycat/utils'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { DistributedTopic } from '../src/index.ts'
-import { numRuns, settled } from '@copycat-tooling/resource-tests/worlds'
+import { numRuns, settled } from '@copycat/resource-manager/test/worlds'
 import { createFixture } from '@copycat/resource-manager/testing'
 
 describe('DistributedTopic', () => {

@@ -2,7 +2,7 @@ import type { Listener } from '@copycat/utils'
 import fc from 'fast-check'
 import { expect } from 'vitest'
 import { DistributedLeaderElection, type Leadership } from '../src/index.ts'
-import { numRuns, settled } from '@copycat-tooling/resource-tests/worlds'
+import { numRuns, settled } from '@copycat/resource-manager/test/worlds'
 import { createFixture, type Party } from '@copycat/resource-manager/testing'
 
 /** A candidate in the model. */

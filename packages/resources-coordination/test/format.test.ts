@@ -1,6 +1,6 @@
 import { EndSubscriptions, Resume, Subscribe, Unsubscribe } from '@copycat/resource-manager/testing'
 import type { Operation } from '@copycat/protocol'
-import { describeFormats } from '@copycat-tooling/resource-tests/format'
+import { describeFormats } from '@copycat/resource-manager/test/format'
 import type { FilledMachine } from '@copycat/resource-manager/conformance'
 import { Arrive, BarrierState, BarrierStateMachine, HasArrived, LeaveBarrier, SetParties } from '../src/distributed-barrier.ts'
 import {

@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { takeWarnings } from '@copycat-tooling/vitest-config/warnings'
 import { DistributedBarrier, DistributedCountDownLatch, DistributedGroup, type GroupMembership } from '../src/index.ts'
-import { numRuns, settled } from '@copycat-tooling/resource-tests/worlds'
+import { numRuns, settled } from '@copycat/resource-manager/test/worlds'
 import { createFixture } from '@copycat/resource-manager/testing'
 
 type Outcome = 'waiting' | 'through' | 'broken' | 'failed'

@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import { expect } from 'vitest'
 import type { PermitResource } from '../src/permits/permit-resource.ts'
 import { DistributedLock, DistributedReadWriteLock, DistributedSemaphore, type LockHandle } from '../src/index.ts'
-import { numRuns, settled } from '@copycat-tooling/resource-tests/worlds'
+import { numRuns, settled } from '@copycat/resource-manager/test/worlds'
 import { createFixture, type ResourceFixture } from '@copycat/resource-manager/testing'
 
 type State = 'waiting' | 'held' | 'denied' | 'aborted' | 'failed' | 'over'

@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest'
 import { takeWarnings } from '@copycat-tooling/vitest-config/warnings'
 import { DistributedLock, DistributedSemaphore } from '../src/index.ts'
 import { behavesAsAList, lockBehavesAsAList, readWriteLock, semaphore } from './permit-model.ts'
-import { settled } from '@copycat-tooling/resource-tests/worlds'
+import { settled } from '@copycat/resource-manager/test/worlds'
 
 describe('permits', () => {
   it('of a lock are granted in the order of the requests, with aborted calls and lost sessions', () => lockBehavesAsAList())

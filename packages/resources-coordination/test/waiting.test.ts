@@ -3,7 +3,7 @@ import { OverloadedError } from '@copycat/protocol'
 import { createFixture, type StateMachineClient } from '@copycat/resource-manager/testing'
 import { describe, expect, it } from 'vitest'
 import { DistributedBarrier, DistributedCountDownLatch, DistributedLeaderElection, DistributedLock } from '../src/index.ts'
-import { settled } from '@copycat-tooling/resource-tests/worlds'
+import { settled } from '@copycat/resource-manager/test/worlds'
 
 const timeout = 1_000
 

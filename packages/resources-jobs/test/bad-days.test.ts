@@ -1,4 +1,4 @@
-import { settled } from '@copycat-tooling/resource-tests/worlds'
+import { settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it } from 'vitest'
 import type { Schedule } from '../src/index.ts'
 import { openShop, problemsOf } from './shop.ts'

@@ -1,4 +1,4 @@
-import { settled } from '@copycat-tooling/resource-tests/worlds'
+import { settled } from '@copycat/resource-manager/test/worlds'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type JobQueueSettingsChange, UnrecoverableError } from '../src/index.ts'

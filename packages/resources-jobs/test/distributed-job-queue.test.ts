@@ -1,5 +1,5 @@
 import { Serializer } from '@copycat/serializer'
-import { settled } from '@copycat-tooling/resource-tests/worlds'
+import { settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it } from 'vitest'
 import { UnrecoverableError, JobFailedError, type JobOptions, JobNotFoundError } from '../src/index.ts'
 import { openShop } from './shop.ts'

@@ -1,6 +1,6 @@
 import type { Operation } from '@copycat/protocol'
 import type { FilledMachine } from '@copycat/resource-manager/conformance'
-import { describeFormats } from '@copycat-tooling/resource-tests/format'
+import { describeFormats } from '@copycat/resource-manager/test/format'
 import type { JobRecord } from '../src/formats/job-records.ts'
 import * as jobs from '../src/formats/operations.ts'
 import { ListSchedules, ReadSchedule, RunSchedules, SetSchedule, Unschedule } from '../src/formats/schedule-operations.ts'

@@ -1,6 +1,6 @@
 import { QuotaError, SessionExpiredError } from '@copycat/protocol'
 import { TimeoutError } from '@copycat/utils'
-import { settled } from '@copycat-tooling/resource-tests/worlds'
+import { settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it } from 'vitest'
 import { DistributedJobQueue } from '../src/index.ts'
 import { openShop } from './shop.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { settled } from '@copycat-tooling/resource-tests/worlds'
+import { settled } from '@copycat/resource-manager/test/worlds'
 import { DistributedJobQueue } from '../src/index.ts'
 import { openShop } from './shop.ts'
 

@@ -1,4 +1,4 @@
-import { settled } from '@copycat-tooling/resource-tests/worlds'
+import { settled } from '@copycat/resource-manager/test/worlds'
 import fc from 'fast-check'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { DistributedJobQueue, type Schedule } from '../src/index.ts'

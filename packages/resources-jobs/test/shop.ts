@@ -3,7 +3,7 @@ import { ResourceManager } from '@copycat/resource-manager'
 import { StateMachineClient, StateMachineCluster } from '@copycat/resource-manager/testing'
 import { Serializer } from '@copycat/serializer'
 import { silentLogger } from '@copycat/utils'
-import { settled } from '@copycat-tooling/resource-tests/worlds'
+import { settled } from '@copycat/resource-manager/test/worlds'
 import { DistributedJobQueue, type Job, type JobWorker, type WorkOptions } from '../src/index.ts'
 
 /** A call of a handler, which the test ends. */

@@ -1,5 +1,5 @@
 import { QuotaError } from '@copycat/protocol'
-import { settled } from '@copycat-tooling/resource-tests/worlds'
+import { settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it } from 'vitest'
 import { type JobHandler, type JobOptions, UnrecoverableError } from '../src/index.ts'
 import { openShop } from './shop.ts'

@@ -1,5 +1,5 @@
 import { ForbiddenError, SessionExpiredError } from '@copycat/protocol'
-import { settled } from '@copycat-tooling/resource-tests/worlds'
+import { settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it, vi } from 'vitest'
 import { DistributedJobQueue, type Job, UnrecoverableError } from '../src/index.ts'
 import { openShop } from './shop.ts'

@@ -1,4 +1,4 @@
-import { TestAuthority } from '@copycat-tooling/certificates'
+import { TestAuthority } from '@copycat-tooling/vitest-config/certificates'
 import { afterEach, describe, expect, it } from 'vitest'
 import type { TransportServer } from '@copycat/transport'
 import { TcpTransport } from '../src/index.ts'

@@ -1,6 +1,6 @@
 import { createServer } from 'node:net'
 import type { AddressInfo } from 'node:net'
-import { TestAuthority } from '@copycat-tooling/certificates'
+import { TestAuthority } from '@copycat-tooling/vitest-config/certificates'
 import { describe, it } from 'vitest'
 import { silentLogger } from '@copycat/utils'
 import { testTransport } from '@copycat/transport/conformance'

@@ -1,5 +1,5 @@
 import { connect } from 'node:net'
-import { TestAuthority } from '@copycat-tooling/certificates'
+import { TestAuthority } from '@copycat-tooling/vitest-config/certificates'
 import type { CloseReason } from '@copycat/transport'
 import { silentLogger } from '@copycat/utils'
 import { describe, expect, it, onTestFinished } from 'vitest'

@@ -1,5 +1,5 @@
 import { networkInterfaces } from 'node:os'
-import { TestAuthority } from '@copycat-tooling/certificates'
+import { TestAuthority } from '@copycat-tooling/vitest-config/certificates'
 import type { PeerIdentity } from '@copycat/transport'
 import { afterEach, describe, expect, it } from 'vitest'
 import { TcpTransport, type TcpTransportOptions } from '../src/index.ts'

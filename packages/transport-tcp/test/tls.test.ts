@@ -1,5 +1,5 @@
 import { connect as connectTls } from 'node:tls'
-import { TestAuthority } from '@copycat-tooling/certificates'
+import { TestAuthority } from '@copycat-tooling/vitest-config/certificates'
 import { afterEach, describe, expect, it } from 'vitest'
 import type { CloseReason, TransportServer } from '@copycat/transport'
 import { TcpTransport } from '../src/index.ts'

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { TestAuthority } from '@copycat-tooling/certificates'
+import { TestAuthority } from '@copycat-tooling/vitest-config/certificates'
 import { CopycatClient } from '@copycat/core'
 import { DistributedMap, DistributedQueue } from '@copycat/resources-collections'
 import { DistributedJobQueue } from '@copycat/resources-jobs'

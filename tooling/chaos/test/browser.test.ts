@@ -1,6 +1,8 @@
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { existsSync } from 'node:fs'
+import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
+import { chromium } from 'playwright-core'
 import { afterEach, describe, expect, it } from 'vitest'
 import { CopycatClient } from '@copycat/core'
 import { CopycatReplica } from '@copycat/replica'
@@ -8,11 +10,12 @@ import { DistributedMap } from '@copycat/resources-collections'
 import { Storage } from '@copycat/storage'
 import { TcpTransport } from '@copycat/transport-tcp'
 import { WebSocketTransport } from '@copycat/transport-ws'
-import { Chromium, findChromium } from '../src/browser/chromium.ts'
 import { servePage } from '../src/browser/page-server.ts'
 import { freePorts } from '../src/free-ports.ts'
 
-const browser = findChromium(process.env['PATH'] ?? '')
+const names = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable']
+const folders = (process.env['PATH'] ?? '').split(path.delimiter)
+const executablePath = folders.flatMap((folder) => names.map((name) => path.join(folder, name))).find(existsSync)
 const screenshotFile = path.resolve(import.meta.dirname, '../../../.reports/browser.png')
 const cleanups: (() => Promise<unknown>)[] = []
 
@@ -20,9 +23,9 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup()
 })
 
-if (browser === undefined) console.log('no browser on the PATH (chromium, google-chrome): the test with one is left out')
+if (executablePath === undefined) console.log('no browser on the PATH (chromium, google-chrome): the test with one is left out')
 
-describe.skipIf(browser === undefined)('a page in a real browser', () => {
+describe.skipIf(executablePath === undefined)('a page in a real browser', () => {
   it('connects over WebSocket to three replicas, writes and reads a map, and sees what another client writes', async () => {
     const page = await servePage()
     cleanups.push(() => page.close())
@@ -31,15 +34,15 @@ describe.skipIf(browser === undefined)('a page in a real browser', () => {
     cleanups.push(() => client.close())
     const map = await client.create('/shared', DistributedMap<string, string>)
 
-    const chromium = await Chromium.start(browser!)
-    cleanups.push(() => chromium.close())
-    const opened = await chromium.open(`${page.origin}/?members=${webSocket.join(',')}`)
+    const browser = await chromium.launch({ executablePath: executablePath! })
+    cleanups.push(() => browser.close())
+    const opened = await browser.newPage()
+    await opened.goto(`${page.origin}/?members=${webSocket.join(',')}`)
     await until(async () => (await map.get('page')) !== undefined)
     await map.put('other', 'greetings from Node.js')
     await until(async () => (await opened.evaluate('typeof finished')) === 'object')
     const story = await opened.evaluate('finished')
-    await mkdir(path.dirname(screenshotFile), { recursive: true })
-    await writeFile(screenshotFile, await opened.screenshot())
+    await opened.screenshot({ path: screenshotFile })
     console.log(`screenshot of the page: ${screenshotFile}`)
 
     expect(await map.get('page')).toBe('written by the page')

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { text } from 'node:stream/consumers'
 import { connect as connectSecurely } from 'node:tls'
-import { TestAuthority } from '@copycat-tooling/certificates'
+import { TestAuthority } from '@copycat-tooling/vitest-config/certificates'
 import { build } from 'esbuild'
 import { afterAll, expect, it, onTestFinished } from 'vitest'
 

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises'
 import path from 'node:path'
 import { ExitCode } from '@copycat/cli'
-import { TestAuthority } from '@copycat-tooling/certificates'
+import { TestAuthority } from '@copycat-tooling/vitest-config/certificates'
 import { expect, it, vi } from 'vitest'
 import { CommandCluster } from '../src/command-cluster.ts'
 

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import path from 'node:path'
-import { removeInstruments } from '@copycat-tooling/tsup-config/instruments'
+import { removeInstruments } from '@copycat-tooling/build-config/instruments'
 import { describe, expect, it } from 'vitest'
 
 const header = "import { buggify, cover } from '@copycat/utils/instruments'\n"

@@ -136,7 +136,7 @@ describe('the lint rules', () => {
     copyFileSync(path.join(root, '.oxlintrc.json'), path.join(directory, '.oxlintrc.json'))
     symlinkSync(path.join(root, 'node_modules'), path.join(directory, 'node_modules'))
     write('package.json', JSON.stringify({ type: 'module' }))
-    const base = path.join(root, 'tooling/tsconfig/base.json')
+    const base = path.join(root, 'tooling/build-config/tsconfig.base.json')
     write(
       'tsconfig.json',
       JSON.stringify({ extends: base, compilerOptions: { isolatedDeclarations: false }, include: ['packages'] }),

@@ -1,4 +1,4 @@
-import { entryPointFields } from '@copycat-tooling/tsup-config/exports'
+import { entryPointFields } from '@copycat-tooling/build-config/exports'
 import { fault } from './finding.ts'
 import type { Finding } from './finding.ts'
 import type { Manifest, Workspace } from './workspace.ts'

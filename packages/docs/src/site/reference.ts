@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
-import { entryPoints } from '@copycat-tooling/tsup-config/exports'
+import { entryPoints } from '@copycat-tooling/build-config/exports'
 import { Application, Converter, ReflectionKind } from 'typedoc'
 import type { Context, DocumentationEntryPoint, TypeDocOptions } from 'typedoc'
 import type { PluginOptions } from 'typedoc-plugin-markdown'

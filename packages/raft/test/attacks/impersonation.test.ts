@@ -1,4 +1,4 @@
-import { TestAuthority } from '@copycat-tooling/certificates'
+import { TestAuthority } from '@copycat-tooling/vitest-config/certificates'
 import { RaftClient } from '@copycat/client'
 import { decodeResponse } from '@copycat/protocol/internal'
 import { Storage } from '@copycat/storage'

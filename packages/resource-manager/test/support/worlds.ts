@@ -1,5 +1,5 @@
 import type { OperationOptions } from '@copycat/core'
-import type { StateMachineClient } from '@copycat/resource-manager/testing'
+import type { StateMachineClient } from '../../src/testing/index.ts'
 import { ClosedError } from '@copycat/utils'
 
 /** Number of runs of a property. */

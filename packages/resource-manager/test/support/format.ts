@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { type Formats, type GoldenFormats, testFormats } from '@copycat/resource-manager/conformance'
+import { type Formats, type GoldenFormats, testFormats } from '../../src/conformance/index.ts'
 import { describe, it } from 'vitest'
 
 /** Compares formats with `golden/formats.json` beside the test. @param test `import.meta.url` of the test. */

@@ -1,7 +1,0 @@
-/**
- * Certificates for tests.
- *
- * @packageDocumentation
- */
-export { TestAuthority } from './test-authority.ts'
-export type { TestCertificate } from './test-authority.ts'
