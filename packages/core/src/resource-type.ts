@@ -31,6 +31,12 @@ export interface ResourceType<R extends Resource = Resource> {
    */
   readonly hasMetrics?: boolean
   /**
+   * Whether the state machine evicts old entries while `executor.isOverQuota`, like a cache, because strangers choose its keys.
+   * Such resources share a tenth of the memory quota, and are over quota beyond that even while plenty of memory is free.
+   * @default false
+   */
+  readonly evictsOverQuota?: boolean
+  /**
    * Constructs an empty state machine. Every replica calls it for each resource that is created, and again when it takes the
    * state of a resource from a snapshot.
    */

@@ -47,6 +47,7 @@ export class DistributedRateLimiter extends Resource {
 
   static readonly type = 'rate-limiter'
   static readonly version = 1
+  static readonly evictsOverQuota = true
 
   static stateMachine(): StateMachine {
     return new TokenStateMachine()

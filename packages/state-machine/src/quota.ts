@@ -15,6 +15,8 @@ export interface MemoryAccount {
   readonly id: number
   /** Path of the resource; `''`: the table of resources, including the states of passivated (unloaded) resources. */
   readonly path: string
+  /** Whether the resource evicts old entries while it is over quota, and so only gets a small share of the quota. */
+  readonly evictsOverQuota?: boolean
   /** Bytes of memory that the resource took at the last measurement. */
   sizeBytes: number
   /** The resource's `sizeBytes` before memory pressure began. Its growth is measured from this baseline. */

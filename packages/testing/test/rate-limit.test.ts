@@ -51,6 +51,30 @@ it.each([
   },
 )
 
+it.each([
+  [1, 12_000, 10, 0.15],
+  [4, 4_000, 1_000, 0.22],
+])(
+  'Z32: floods of %d limiters, with %d keys of %d characters each, take only a small share of the quota',
+  { timeout: 120_000 },
+  async (count, keys, length, maxShare) => {
+    await using cluster = await TestCluster.open({ size: 1, resources, maxMemoryBytes: 24 * 2 ** 20, logger: {} })
+    const replica = cluster.replica(1)
+    for (let limiter = 0; limiter < count; limiter++) {
+      const limits = await cluster.until(replica.create(`/limits/${limiter}`, DistributedRateLimiter))
+      const logins = limits.of('logins', { ...loginRule, onUnreachable: 'deny' })
+      for (let first = 0; first < keys; first += 100) {
+        const results = await cluster.until(times(100, (call) => logins.take(`${first + call}`.padEnd(length, 'x'))))
+        expect(tally(results)).toEqual({ allowed: 100, unreachable: 0 })
+      }
+    }
+    await cluster.advance(3_000)
+    const { usedBytes, quotaBytes } = replica.server.status.memory!
+    expect(usedBytes / quotaBytes).toSatisfy((share: number) => share > 0.1 && share < maxShare)
+    expect(await replica.health()).toMatchObject({ isReady: true, canWrite: true })
+  },
+)
+
 // The long pause ends the session. The token that was on its way to that session counts as used.
 it.each([
   [1_200, 5],

@@ -124,7 +124,11 @@ export class LoggedAlarms {
     return [...this.current.resources].flatMap((id) => this.state.memory.account(id) ?? [])
   }
 
-  private describeResource({ path, sizeBytes }: MemoryAccount): string {
+  private describeResource({ path, sizeBytes, evictsOverQuota }: MemoryAccount): string {
+    if (evictsOverQuota === true) {
+      const share = `rate limiters share a tenth of the quota of ${bytesText(this.memory.quotaBytes)}`
+      return `'${path}' has stopped growing at ${bytesText(sizeBytes)}, because ${share}; for more keys, ${this.describeRaise()}`
+    }
     const [subject, remedy] =
       path === '' ? ['the table of resources', 'delete resources'] : [`'${path}'`, 'delete something from it']
     return (

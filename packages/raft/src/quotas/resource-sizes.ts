@@ -1,4 +1,4 @@
-import { noAlarms, type QuotaAlarms } from '@copycat/replicated-state/entries'
+import type { QuotaAlarms } from '@copycat/replicated-state/entries'
 import type { AccountVisitor, QuotaTarget, MemoryAccount } from '@copycat/state-machine'
 
 /** Thresholds of the memory alarms, as fractions of the memory quota. */
@@ -15,7 +15,14 @@ export const thresholds = {
   minGrowth: 0.01,
   /** How much the state may still grow during an alarm, through commands that may use the reserve (`mayUseReserve`). */
   reserve: 0.02,
+  /** What all evicting resources (rate limiters) may take together before the ones above an equal part of it get an alarm. */
+  evictingShare: 0.1,
+  /** Beyond this total, every evicting resource gets an alarm, however small it is. */
+  maxEvictingShare: 0.15,
 } as const
+
+/** An evicting resource keeps its alarm down to this fraction of the thresholds, so that the alarm doesn't flap. */
+const evictingHysteresis = 0.8
 
 /** The memory of the whole state, in bytes. */
 export interface MemoryUsage {
@@ -43,11 +50,16 @@ export interface SizeCount {
  *
  * An alarm's *level* is the size at the first measurement after the alarm's entry is applied. By then, all commands that were
  * admitted before the alarm are applied too.
+ *
+ * Resources that evict over quota are the exception: strangers choose their keys, so they get an alarm for their size, long before
+ * memory is low. Until it is low, that alarm only makes them evict, and none of their commands is refused.
  */
 export class ResourceSizes {
   /** The resources that were large enough for an alarm at the last memory measurement: about a hundred at most. */
   large: readonly MemoryAccount[] = []
   private readonly accountOf: (id: number) => MemoryAccount | undefined
+  /** The resources that evict over quota, as of the last memory measurement. */
+  private evicting: readonly MemoryAccount[] = []
   private levels = new Map<number, number>()
   /** Bytes of the whole state at the first measurement after the cluster-wide alarm was applied. The reserve starts there. */
   private totalLevel: number | undefined
@@ -70,6 +82,7 @@ export class ResourceSizes {
   /** Forgets all measured sizes, because a snapshot replaces the state. */
   reset(): void {
     this.large = []
+    this.evicting = []
     this.levels = new Map()
     this.totalLevel = undefined
     this.last = { wasShort: false, wasLeader: false }
@@ -82,6 +95,7 @@ export class ResourceSizes {
   beginCount(quotaBytes: number, applied: QuotaAlarms, isLeader: boolean): SizeCount {
     const { wasShort, wasLeader } = this.last
     const large: MemoryAccount[] = []
+    const evicting: MemoryAccount[] = []
     const levels = new Map<number, number>()
     return {
       visit: (account, bytes) => {
@@ -89,10 +103,12 @@ export class ResourceSizes {
         if (!wasShort) account.markBytes = wasLeader ? account.sizeBytes : bytes
         account.sizeBytes = bytes
         if (bytes >= thresholds.minGrowth * quotaBytes) large.push(account)
-        if (applied.resources.has(account.id)) levels.set(account.id, this.levels.get(account.id) ?? bytes)
+        if (account.evictsOverQuota === true) evicting.push(account)
+        if (applied.resources.has(account.id)) levels.set(account.id, (wasShort ? this.levels.get(account.id) : undefined) ?? bytes)
       },
       finish: (usedBytes) => {
         this.large = large
+        this.evicting = evicting
         this.levels = levels
         this.totalLevel = applied.isMemoryFull || applied.isDiskFull ? (this.totalLevel ?? usedBytes) : undefined
         this.last = { wasShort: usedBytes >= thresholds.short * quotaBytes, wasLeader: isLeader }
@@ -105,8 +121,8 @@ export class ResourceSizes {
    * @param before the leader's previous alarms.
    */
   evaluate(before: QuotaAlarms, { usedBytes, quotaBytes }: MemoryUsage, isDiskFull: boolean): QuotaAlarms {
-    if (usedBytes < thresholds.short * quotaBytes) return isDiskFull ? { ...noAlarms, isDiskFull } : noAlarms
-    const resources = new Set<number>()
+    const resources = this.beyondEvictingShare(before, quotaBytes)
+    if (usedBytes < thresholds.short * quotaBytes) return { isMemoryFull: false, isDiskFull, resources }
     for (const id of before.resources) {
       const account = this.accountOf(id)
       if (account !== undefined && account.sizeBytes >= (this.levels.get(id) ?? 0) / 2) resources.add(id)
@@ -119,8 +135,9 @@ export class ResourceSizes {
   }
 
   /** Whether a command may grow a resource that is over quota, by using the small reserve (`thresholds.reserve`). */
-  hasOwnReserve({ resource, mayUseReserve }: Required<QuotaTarget>, { quotaBytes }: MemoryUsage): boolean {
-    const sizeBytes = this.accountOf(resource)?.sizeBytes ?? 0
+  hasOwnReserve({ resource, mayUseReserve }: Required<QuotaTarget>, { usedBytes, quotaBytes }: MemoryUsage): boolean {
+    const { sizeBytes = 0, evictsOverQuota = false } = this.accountOf(resource) ?? {}
+    if (evictsOverQuota && usedBytes < thresholds.short * quotaBytes) return mayUseReserve
     return mayUseReserve && sizeBytes <= (this.levels.get(resource) ?? Infinity) + thresholds.reserve * quotaBytes
   }
 
@@ -134,5 +151,17 @@ export class ResourceSizes {
     const account = resource === undefined ? undefined : this.accountOf(resource)
     const grownBytes = account === undefined ? 0 : account.sizeBytes - account.markBytes
     return mayUseReserve && usedBytes < thresholds.tight * quotaBytes && grownBytes < thresholds.reserve * quotaBytes
+  }
+
+  /** The evicting resources that must stop growing. Each keeps an equal part, so that a flood of one spares the others. */
+  private beyondEvictingShare(before: QuotaAlarms, quotaBytes: number): Set<number> {
+    const accounts = this.evicting.filter(({ id }) => this.accountOf(id) !== undefined)
+    const totalBytes = accounts.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
+    const beyond = accounts.filter(({ id, sizeBytes }) => {
+      const scale = before.resources.has(id) ? evictingHysteresis * quotaBytes : quotaBytes
+      const shareBytes = thresholds.evictingShare * scale
+      return totalBytes > thresholds.maxEvictingShare * scale || (totalBytes > shareBytes && sizeBytes > shareBytes / accounts.length)
+    })
+    return new Set(beyond.map(({ id }) => id))
   }
 }

@@ -24,6 +24,37 @@ class Member {
 
 const reserveOf = (resource: number) => ({ resource, mayUseReserve: true })
 
+describe('the alarm of resources that evict', () => {
+  /** Resource 0 is an ordinary one, and the next three evict. */
+  function withLimiters(): Member {
+    const member = new Member()
+    for (const id of [1, 2, 3]) member.accounts[id] = { id, path: `/${id}`, sizeBytes: 0, markBytes: 0, evictsOverQuota: true }
+    return member
+  }
+
+  it.each([
+    ['not up to a tenth of the quota', [500, 90, 5, 5], []],
+    ['beyond that, for those above an equal part', [500, 91, 5, 5], [1]],
+    ['for several at once', [0, 60, 40, 30], [1, 2]],
+    ['beyond 15 %, for all of them', [0, 140, 10, 1], [1, 2, 3]],
+  ])('begins %s', (_, bytes, alarmed) => expect(withLimiters().count(...bytes)).toEqual(alarmed))
+
+  it('ends only well below the share', () => {
+    const member = withLimiters()
+    expect([member.count(0, 101), member.count(0, 81), member.count(0, 80), member.count(0, 99)]).toEqual([[1], [1], [], []])
+  })
+
+  it('refuses nothing until memory is low, and then leaves the usual reserve', () => {
+    const member = withLimiters()
+    const hasReserve = (...bytes: number[]): boolean => {
+      member.count(...bytes)
+      return member.sizes.hasOwnReserve(reserveOf(1), member.use)
+    }
+    expect([hasReserve(0, 101), hasReserve(0, 101), hasReserve(0, 140)]).toEqual([true, true, true])
+    expect([hasReserve(700, 140), hasReserve(700, 160), hasReserve(700, 161)]).toEqual([true, true, false])
+  })
+})
+
 describe('the alarm of a resource', () => {
   it('begins when it has grown by more than is left, and spares a larger one that has not grown', () => {
     const member = new Member()

@@ -16,6 +16,9 @@ export interface Account {
 /** Keys are never evicted from a limit with at most this many keys. So flooding one limit cannot reset another, small one. */
 export const minKeptKeys = 1_000
 
+/** A long key counts as one more key for each this many bytes, so that the keys a limit always keeps take about a megabyte. */
+const bytesPerExtraKey = 256
+
 /**
  * Estimated bytes of memory for each kind of object. The estimates decide which keys are evicted, so they must be the same on
  * every server: changing them needs a new code revision.
@@ -46,7 +49,7 @@ export class AccountTable implements MemoryUser {
   private readonly accounts = new VersionedMap<Account>()
   /** Maps each `Account.position` to the id of its account. */
   private readonly order = new VersionedMap<string>()
-  /** The number of keys of each limit. */
+  /** The number of keys of each limit, in which long keys count several times. */
   private readonly limits = new VersionedMap<number>()
   /** The limits with more than {@link minKeptKeys} keys, sorted by that number. */
   private readonly largeLimits = new VersionedMap<string>()
@@ -101,8 +104,8 @@ export class AccountTable implements MemoryUser {
     this.order.set(account.position, id)
     if (previous !== undefined) this.order.delete(previous.position)
     if (previous !== undefined && limitOf(previous) === limitOf(account)) return
-    this.countKeys(limitOf(account), 1)
-    if (previous !== undefined) this.countKeys(limitOf(previous), -1)
+    this.countKeys(limitOf(account), weightOf(id))
+    if (previous !== undefined) this.countKeys(limitOf(previous), -weightOf(id))
   }
 
   /** Removes an account, which must exist. */
@@ -110,7 +113,7 @@ export class AccountTable implements MemoryUser {
     const account = this.accounts.get(id)!
     this.accounts.delete(id)
     this.order.delete(account.position)
-    this.countKeys(limitOf(account), -1)
+    this.countKeys(limitOf(account), -weightOf(id))
     this.addTo('bytes', -bytesOfAccount(id, account))
   }
 
@@ -160,6 +163,10 @@ function bytesOfAccount(id: string, { slots, refused, position }: Account): numb
 /** Estimated memory of a limit. Its id is stored four times: in `limits`, twice in `largeLimits`, and in its expiry timer. */
 function bytesOfLimit(limit: string): number {
   return sizes.limit + 4 * bytesOfText(limit)
+}
+
+function weightOf(id: string): number {
+  return 1 + Math.floor(bytesOfText(id) / bytesPerExtraKey)
 }
 
 function bytesOfText(text: string): number {

@@ -49,7 +49,8 @@ interface Eviction {
  * expires, and the token becomes available again one window after that. So two uses of a token are always a window apart.
  *
  * Keys can come from untrusted input, so the state can fill up. Refusing new keys then would lock honest users out. Instead the
- * limiter evicts as many bytes of old keys as each request adds, while it is over quota.
+ * limiter evicts as many bytes of old keys as each request adds, while it is over quota. All limiters together are
+ * over quota from a tenth of the memory quota on (`evictsOverQuota`), so a flood leaves the rest to other resources.
  */
 export class TokenStateMachine extends StateMachine implements Snapshottable {
   static override readonly deterministic = true
