@@ -1,13 +1,14 @@
-const start = 'Start it, or take it out of the cluster with `copycat members remove`.'
+const start = 'Check that it is running, and that this machine can reach it.'
 const network = 'Check that the members reach each other over the network.'
 const secret = 'Set COPYCAT_SECRET or --secret-file to the secret of the members, or with --client to that of an admin client.'
 const log =
-  'Read its log, and start it again. If it fails again, remove its directory, and add it to the cluster as a new member.'
+  'Read its log, and start it again. If it fails again, see "Lost disk" in the manual. '
+  + 'Keep its directory until the other members are ready, because it may hold the only copy of your data.'
 
 /** Suggested remedies, by error or problem code. */
 const advice: Readonly<Record<string, string>> = Object.freeze({
   COPYCAT_CERTIFICATE: 'Renew its certificate. `copycat server` reloads the files automatically.',
-  COPYCAT_CLOSED: start,
+  COPYCAT_CLOSED: 'Start it again.',
   COPYCAT_DISK_STALLED: 'Check the disk of this member.',
   COPYCAT_DIVERGED: 'Restart no other member. The manual says what to do, under "A member has diverged".',
   COPYCAT_FAILED: log,
@@ -21,7 +22,7 @@ const advice: Readonly<Record<string, string>> = Object.freeze({
   COPYCAT_LEADER_SILENT: network,
   COPYCAT_LEADER_UNREACHABLE: network,
   COPYCAT_MEMBER_BEHIND: 'It catches up by itself. Do not restart another member before that.',
-  COPYCAT_MEMBER_MISSING: network,
+  COPYCAT_MEMBER_MISSING: 'Check that it is running, and that the other members can reach it.',
   COPYCAT_NO_LEADER: 'An election takes about a second. After that, check that the members reach each other over the network.',
   COPYCAT_NO_SNAPSHOT: 'Free space on the disk of this member, and check that it can write there.',
   COPYCAT_NOT_DURABLE: 'Give its storage a directory and the level DISK.',

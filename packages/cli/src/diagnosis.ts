@@ -19,8 +19,11 @@ export interface MemberStatus {
   readonly lag?: number
   readonly bytesOnDisk?: number
   readonly sessions?: number
-  /** `unreachable`: the member does not respond. `unready`: it responds, but its health reports that it is not ready. */
-  readonly health: 'ready' | 'unready' | 'failed' | 'unreachable'
+  /**
+   * `unready`: it responds, but is not ready. `unknown`: this command cannot reach it, but the cluster can, as through a port
+   * forward. `unreachable`: neither this command nor the members that answered can reach it.
+   */
+  readonly health: 'ready' | 'unready' | 'failed' | 'unknown' | 'unreachable'
 }
 
 /** Something that an operator should know. */
@@ -62,9 +65,11 @@ export function diagnose(asked: readonly MemberReportResult[]): ClusterStatus {
     .filter(({ member }) => member === undefined || !reports.has(member.id))
   // Unreachable addresses that belong to no current member: `--members` may still list a member that was removed.
   const outdated = unreached.filter(({ member }) => member === undefined && members.length > 0)
-  const silent = unreached.filter((one) => !outdated.includes(one))
   const leadership = leadershipOf(newest)
-  const votes = votesOf(members, reports)
+  const silent = unreached
+    .filter((one) => !outdated.includes(one))
+    .map((one) => ({ ...one, ...clusterViewOf(one.member, newest, leadership) }))
+  const votes = votesOf(members, reports, silent)
   const commitIndex = Math.max(0, ...newest.map((report) => report.commitIndex))
   const told = newest.flatMap(({ health }) => health.revisions ?? []).sort((a, b) => b.oldest - a.oldest)
   const revisions = [...new Map(told.map((status) => [status.type, status])).values()]
@@ -77,7 +82,7 @@ export function diagnose(asked: readonly MemberReportResult[]): ClusterStatus {
       ...asked
         .filter(({ report }) => report !== undefined && reports.get(report.memberId) === report)
         .map(({ address, report }) => answered(report!, address, members, commitIndex)),
-      ...silent.map(({ address, member }) => unanswered(address, member)),
+      ...silent.map(({ address, member, isReached }) => unanswered(address, member, isReached)),
     ].sort((a, b) => (a.memberId ?? Infinity) - (b.memberId ?? Infinity)),
     problems: [
       ...severalClusters(asked),
@@ -98,7 +103,7 @@ function noCluster(asked: readonly MemberReportResult[]): ClusterStatus {
     canWrite: false,
     term: 0,
     summary: `Nothing answers at ${asked.map(({ address }) => formatAddress(address)).join(', ')}.`,
-    members: asked.map(({ address }) => unanswered(address, undefined)),
+    members: asked.map(({ address }) => unanswered(address, undefined, false)),
     problems: asked.map(({ error }, at) => ({
       code: 'COPYCAT_TRANSPORT_CONNECT_FAILED',
       message: error!.message,
@@ -119,7 +124,7 @@ function leadershipOf(newest: readonly MemberReport[]): Leadership {
   return { canWrite, ...(leader === undefined ? {} : { leader }), term }
 }
 
-/** How many voters the cluster has, how many responded, and how many it needs. */
+/** How many voters the cluster has, how many answer this command or the cluster, and how many it needs. */
 interface Votes {
   readonly all: number
   readonly answering: number
@@ -127,9 +132,15 @@ interface Votes {
   readonly needed: number
 }
 
-function votesOf(members: readonly ClusterMember[], reports: ReadonlyMap<number, MemberReport>): Votes {
+function votesOf(
+  members: readonly ClusterMember[],
+  reports: ReadonlyMap<number, MemberReport>,
+  silent: readonly Silent[],
+): Votes {
   const voters = members.filter(({ type }) => type === 'voter')
-  const answering = voters.filter(({ id }) => reports.has(id)).length
+  const answering = voters.filter(
+    ({ id }) => reports.has(id) || silent.some((one) => one.member?.id === id && one.isReached),
+  ).length
   return { all: voters.length, answering, needed: Math.floor(voters.length / 2) + 1 }
 }
 
@@ -169,11 +180,11 @@ function answered(report: MemberReport, address: Address, members: readonly Clus
   }
 }
 
-function unanswered(address: Address, member: ClusterMember | undefined): MemberStatus {
+function unanswered(address: Address, member: ClusterMember | undefined, isReached: boolean | undefined): MemberStatus {
   return {
     ...(member === undefined ? {} : { memberId: member.id, type: member.type }),
     address: formatAddress(address),
-    health: 'unreachable',
+    health: isReached === true ? 'unknown' : 'unreachable',
   }
 }
 
@@ -182,6 +193,25 @@ interface Silent {
   readonly address: Address
   readonly error: Error | undefined
   readonly member: ClusterMember | undefined
+  /** Whether the cluster is connected to this member. Absent: no member that answered can tell. */
+  readonly isReached?: boolean
+}
+
+/** Whether the cluster reaches a member that this command doesn't. The leader's word counts most, since it does the replicating. */
+function clusterViewOf(
+  member: ClusterMember | undefined,
+  reports: readonly MemberReport[],
+  { leader }: Leadership,
+): Pick<Silent, 'isReached'> {
+  const running = reports.filter(({ health, members }) => health.isLive && members.some(({ id }) => id === member?.id))
+  const leading = running.filter(({ memberId }) => memberId === leader)
+  const witnesses = leading.length > 0 ? leading : running
+  if (witnesses.length === 0) return {}
+  return { isReached: witnesses.some(({ health }) => !health.problems.some((problem) => isAboutMissing(problem, member))) }
+}
+
+function isAboutMissing({ code, message }: HealthProblem, member: ClusterMember | undefined): boolean {
+  return code === 'COPYCAT_MEMBER_MISSING' && message.startsWith(`member ${member?.id} `)
 }
 
 /**
@@ -194,14 +224,23 @@ function severalClusters(asked: readonly MemberReportResult[]): ClusterProblem[]
     if (clusterId !== undefined) clusters.set(clusterId, [...(clusters.get(clusterId) ?? []), formatAddress(address)])
   if (clusters.size < 2) return []
   const places = Array.from(clusters, ([id, addresses]) => `${id} at ${addresses.join(' and ')}`)
-  const advice = 'Stop the members of the wrong one, and empty their directories.'
+  const advice =
+    'First check that all these addresses are meant to be one cluster. If they are, stop your applications and take a backup '
+    + 'of each cluster before you change anything, because each may hold writes that the other lacks.'
   return [{ code: 'COPYCAT_SPLIT_BRAIN', message: `there are ${clusters.size} clusters: ${places.join(', ')}`, advice }]
 }
 
-function silence({ address, error, member }: Silent): ClusterProblem {
+function silence({ address, error, member, isReached }: Silent): ClusterProblem {
   const code = CopycatError.is(error) ? error.code : 'COPYCAT_NO_RESPONSE'
   const who = member === undefined ? formatAddress(address) : `member ${member.id}`
-  return withAdvice({ code, message: `${who} does not answer: ${error?.message ?? 'no reason is known'}` })
+  const reason = error?.message ?? 'no reason is known'
+  if (isReached === undefined) return withAdvice({ code, message: `${who} does not answer: ${reason}` })
+  if (!isReached) {
+    const message = `neither this command nor the cluster can reach ${who}: ${reason}`
+    return { ...withAdvice({ code: 'COPYCAT_MEMBER_MISSING', message }), code }
+  }
+  const advice = 'This is normal through a port forward. To see its health too, run the command on one of the members.'
+  return { code, message: `this command cannot reach ${who}, but the cluster can: ${reason}`, advice }
 }
 
 function noMember({ address }: Silent): ClusterProblem {
@@ -219,7 +258,7 @@ function reportedProblems(reports: readonly MemberReport[], silent: readonly Sil
     for (const problem of health.problems) {
       const { code, message } = problem
       if (code === 'COPYCAT_NO_LEADER' && votes.answering < votes.needed) continue
-      if (code === 'COPYCAT_MEMBER_MISSING' && silent.some(({ member }) => message.startsWith(`member ${member?.id} `))) continue
+      if (silent.some(({ member, isReached }) => isReached !== true && isAboutMissing(problem, member))) continue
       const known = said.get(message)
       if (known === undefined) said.set(message, { problem, by: [memberId] })
       else known.by.push(memberId)

@@ -43,6 +43,11 @@ function silent(memberId: number): MemberReportResult {
   return { address: { host, port }, error: new TransportError('COPYCAT_TRANSPORT_CONNECT_FAILED', 'connection refused') }
 }
 
+/** The problems of a member that has no connection to these members. */
+function missing(...ids: readonly number[]): HealthProblem[] {
+  return ids.map((id) => ({ code: 'COPYCAT_MEMBER_MISSING', message: `member ${id} cannot be reached: refused`, since: 0 }))
+}
+
 describe('diagnose', () => {
   it('shows a healthy cluster in a table of at most 80 columns', () => {
     const text = statusText(diagnose([report(1), report(2, { lastApplied: 100 }), report(3)]), 0, 80)
@@ -74,7 +79,7 @@ MEMBER  ADDRESS        STATE     TERM  LAG     DISK  SESSIONS  HEALTH
     const since = 1_000_000
     const problems = [
       { code: 'COPYCAT_NO_LEADER', message: 'no leader is known', since },
-      { code: 'COPYCAT_MEMBER_MISSING', message: 'member 1 cannot be reached: connection refused', since },
+      ...missing(1, 3),
       { code: 'COPYCAT_NOT_DURABLE', message: 'storage level MEMORY does not sync', since },
     ]
     const last = { ...report(2, { state: 'candidate', term: 7, canWrite: false, problems }) }
@@ -90,10 +95,10 @@ MEMBER  ADDRESS        STATE      TERM  LAG     DISK  SESSIONS  HEALTH
      2  10.0.0.2:5001  candidate     7    0  1.5 MiB         4  unready
      3  10.0.0.3:5001                                           unreachable
 
-- member 1 does not answer: connection refused
-  Start it, or take it out of the cluster with \`copycat members remove\`.
-- member 3 does not answer: connection refused
-  Start it, or take it out of the cluster with \`copycat members remove\`.
+- neither this command nor the cluster can reach member 1: connection refused
+  Check that it is running, and that the other members can reach it.
+- neither this command nor the cluster can reach member 3: connection refused
+  Check that it is running, and that the other members can reach it.
 - member 2 says: storage level MEMORY does not sync (for 3 min)
   Give its storage a directory and the level DISK.
 `)
@@ -102,7 +107,7 @@ MEMBER  ADDRESS        STATE      TERM  LAG     DISK  SESSIONS  HEALTH
   it('reports what still works when the disks are full, and lists once what several members say', () => {
     const full = {
       canWrite: false,
-      problems: [{ code: 'COPYCAT_QUOTA', message: 'the disk of member 2 is nearly full', since: 0 }],
+      problems: [{ code: 'COPYCAT_QUOTA', message: 'the disk of member 2 is nearly full', since: 0 }, ...missing(3)],
     }
     const asked = [report(1, full), report(2, full), silent(3)].map(({ report: one, ...rest }) =>
       one === undefined ? rest : { ...rest, report: { ...one, health: { ...one.health, isReady: true } } },
@@ -111,14 +116,28 @@ MEMBER  ADDRESS        STATE      TERM  LAG     DISK  SESSIONS  HEALTH
       canWrite: false,
       summary: 'The cluster refuses what needs more space. It can still read and delete.',
       problems: [
-        { message: 'member 3 does not answer: connection refused' },
+        { message: 'neither this command nor the cluster can reach member 3: connection refused' },
         { message: 'members 1 and 2 say: the disk of member 2 is nearly full' },
       ],
     })
   })
 
   it('warns when no further member may fail', () => {
-    expect(diagnose([report(1), report(2), silent(3)]).summary).toMatch('leads in term 5. One more failure stops it.')
+    expect(diagnose([report(1, { problems: missing(3) }), report(2), silent(3)]).summary).toMatch('One more failure stops it.')
+  })
+
+  it.each([1, 2])('does not call members unreachable that only it cannot reach, through a port forward to member %d', (id) => {
+    const status = diagnose([1, 2, 3].map((each) => (each === id ? report(each) : silent(each))))
+    expect(status.summary).toBe('The cluster can write. Member 1 leads in term 5.')
+    expect(status.members.map(({ health }) => health).sort()).toEqual(['ready', 'unknown', 'unknown'])
+    expect(status.problems[1]!.message).toBe('this command cannot reach member 3, but the cluster can: connection refused')
+    expect(statusText(status, 0)).not.toMatch(/remove|unreachable/)
+  })
+
+  it("takes the leader's word over a follower's, and still says what the follower misses", () => {
+    const status = diagnose([report(1), report(2, { problems: missing(3) }), silent(3)])
+    expect(status.members[2]!.health).toBe('unknown')
+    expect(status.problems[1]!.message).toBe('member 2 says: member 3 cannot be reached: refused')
   })
 
   it('believes the newest term, not a leader that has been replaced', () => {

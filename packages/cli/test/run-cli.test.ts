@@ -51,6 +51,6 @@ describe('runCli', () => {
     expect(person.errors).toContain('Nothing was changed.')
     // Nobody was reached, so it is certain that nothing has changed.
     expect(await runCli(force, sure)).toBe(ExitCode.failed)
-    expect(sure.errors).toContain('no member completed the request')
+    expect(sure.errors).toContain('No member answers')
   })
 })

@@ -69,6 +69,9 @@ const askAgainMillis = 100
 /** Extra milliseconds, on top of the timeout of a membership change, for its response to arrive. */
 const answerMillis = 2_000
 
+/** Milliseconds to connect for a call that any member can serve, so that a dead one doesn't use up the call's timeout. */
+const quickDialMillis = 1_000
+
 /** Maximum attempts of a backup. It restarts when a newer snapshot replaces the one being read. */
 const maxBackups = 5
 
@@ -111,14 +114,8 @@ export class AdminClient extends ClusterAdmin implements AsyncDisposable {
    * Fetches the status report of every member, including members discovered from other reports. Never rejects for a member that
    * does not answer.
    */
-  async reports(): Promise<MemberReportResult[]> {
-    const asked = new Map<string, Promise<MemberReportResult>>()
-    for (;;) {
-      const next = this.addresses.filter((address) => !asked.has(formatAddress(address)))
-      if (next.length === 0) return Promise.all(asked.values())
-      for (const address of next) asked.set(formatAddress(address), this.reportOf(address))
-      await Promise.all(asked.values())
-    }
+  reports(): Promise<MemberReportResult[]> {
+    return this.collectReports(this.timeout)
   }
 
   /**
@@ -162,8 +159,19 @@ export class AdminClient extends ClusterAdmin implements AsyncDisposable {
     return [...this.configured, ...discovered.map(({ host, port }) => ({ host, port }))]
   }
 
-  private async reportOf(address: Address): Promise<MemberReportResult> {
+  private async collectReports(dialTimeout?: number): Promise<MemberReportResult[]> {
+    const asked = new Map<string, Promise<MemberReportResult>>()
+    for (;;) {
+      const next = this.addresses.filter((address) => !asked.has(formatAddress(address)))
+      if (next.length === 0) return Promise.all(asked.values())
+      for (const address of next) asked.set(formatAddress(address), this.reportOf(address, dialTimeout))
+      await Promise.all(asked.values())
+    }
+  }
+
+  private async reportOf(address: Address, dialTimeout?: number): Promise<MemberReportResult> {
     try {
+      await this.connect(address, dialTimeout)
       const report = (await this.request(address, 'report', [], this.timeout)) as MemberReport
       this.learn(report)
       return { address, report }
@@ -202,7 +210,7 @@ export class AdminClient extends ClusterAdmin implements AsyncDisposable {
     const reasons = new Map<string, CopycatError>()
     let outcome: Outcome = 'not-applied'
     for (;;) {
-      if (this.members.length === 0 || reasons.size > 0) await this.reports()
+      if (this.members.length === 0 || reasons.size > 0) await this.collectReports()
       const leader = this.members.find(({ id }) => id === this.leader)
       const ordered = [...this.addresses].sort((a, b) => Number(isSameAddress(b, leader)) - Number(isSameAddress(a, leader)))
       for (const address of ordered) {
@@ -241,23 +249,22 @@ export class AdminClient extends ClusterAdmin implements AsyncDisposable {
     return decodeResponse(await connection.request(MessageType.readSnapshot, [asked], { timeout: this.timeout }))
   }
 
-  private async connect(address: Address): Promise<Connection> {
+  private async connect(address: Address, timeout: number = Math.min(this.timeout, quickDialMillis)): Promise<Connection> {
     if (this.isClosed) throw new ClosedError('the admin client was closed', { outcome: 'not-applied' })
     const key = formatAddress(address)
     const connected = this.connections.get(key)
     const known = await connected
     if (known?.isOpen === true) return known
     // Another call may have begun to connect meanwhile.
-    if (this.connections.get(key) !== connected) return this.connect(address)
-    const connecting = withoutAsyncContext(() => this.dial(address))
+    if (this.connections.get(key) !== connected) return this.connect(address, timeout)
+    const connecting = withoutAsyncContext(() => this.dial(address, timeout))
     this.connections.set(key, connecting)
     connecting.catch(() => this.connections.delete(key))
     return connecting
   }
 
   /** Connects and checks the cluster id. A server without a cluster is accepted, because its report says what it waits for. */
-  private async dial(address: Address): Promise<Connection> {
-    const timeout = Math.min(this.timeout, 1_000)
+  private async dial(address: Address, timeout: number): Promise<Connection> {
     const connection = await this.transport.connect(address, { timeout })
     try {
       if (this.clusterId !== undefined) await checkCluster(connection, this.clusterId, timeout)

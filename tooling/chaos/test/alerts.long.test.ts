@@ -135,7 +135,7 @@ describe('The example alerts in a real Prometheus', { timeout: 600_000 }, () => 
     serve(4, ['--join'], `${cluster.members},${cluster.entryOf(4)}`)
     serve(5, ['--join'], `1=127.0.0.1:1,${cluster.entryOf(5)}`)
     await ready(4)
-    for (const id of ['4', '3']) await cluster.done('members', 'remove', id)
+    for (const id of ['4', '3']) await cluster.done('members', 'remove', id, '--yes')
     await ready(2)
     // Longer than any of the hurried rules waits.
     await delay(15_000)

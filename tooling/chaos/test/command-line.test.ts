@@ -25,7 +25,7 @@ it('the command copycat runs a cluster, looks after it, and says what is wrong w
   cluster.start(4, ['--join'], `${cluster.entryOf(1)},${cluster.entryOf(4)}`)
   await cluster.done('members', 'add', '4', cluster.entryOf(4).slice(2))
   expect(await cluster.done('members')).toMatch(/^ +4 .*(voter|leader)/m)
-  await cluster.done('members', 'remove', '4')
+  await cluster.done('members', 'remove', '4', '--yes')
   expect(await cluster.done('members', 'transfer', '1')).toBe('Member 1 leads.\n')
 
   servers.get(2)!.kill('SIGTERM')
@@ -33,7 +33,7 @@ it('the command copycat runs a cluster, looks after it, and says what is wrong w
   servers.get(3)!.kill('SIGSTOP')
   await vi.waitFor(async () => {
     const begun = performance.now()
-    const { code, output } = await cluster.run('status')
+    const { code, output } = await cluster.run('status', '--timeout', '700')
     expect(code).toBe(ExitCode.failed)
     expect(output).toMatch(/^The cluster cannot write: 2 of its 3 voters must answer/)
     expect(performance.now() - begun).toBeLessThan(2_000)

@@ -3,7 +3,7 @@ import { parseAddress } from '@copycat/protocol/internal'
 import { type Command, Option } from 'commander'
 import { parseCount, parseId } from '../arguments.ts'
 import type { Cli } from '../cli.ts'
-import { diagnose } from '../diagnosis.ts'
+import { type ClusterStatus, diagnose } from '../diagnosis.ts'
 import { CommandFailure } from '../failure.ts'
 import { table } from '../table.ts'
 
@@ -31,11 +31,13 @@ export function addMembers(program: Command, cli: Cli): void {
     .description('Lists the members.')
     .action(() => list(cli))
   addJoinCommands(members, cli)
-  changing(members, 'remove', 'Removes a member, whether it runs or not.')
+  changing(members, 'remove', 'Removes a member. Asks first if it is a voter that may still be running.')
     .option('--force', 'let one of two voters continue alone; only if the other is permanently lost')
     .option('--yes', 'do not ask')
     .action(async (id: number, { force = false, yes, timeout }: ChangeOptions & { force?: boolean; yes?: boolean }) => {
       if (force) await cli.confirm(forceWarning, yes)
+      const warning = removalWarning(id, await statusOf(cli))
+      if (!force && warning !== undefined) await cli.confirm(warning, yes)
       await change(cli, `Member ${id} is removed.`, (admin) => admin.remove(id, { force, timeout }))
     })
   changing(members, 'promote', 'Promotes a learner to a voter.').action((id: number, { timeout }: ChangeOptions) =>
@@ -84,10 +86,39 @@ async function change(cli: Cli, done: string, make: (admin: AdminClient) => Prom
   cli.print({ done: true }, `${done}\n`)
 }
 
+/** The status, with only those members that the cluster lists. @throws (rejects) {CommandFailure} if no member answers. */
+async function statusOf(cli: Cli): Promise<ClusterStatus> {
+  const status = diagnose(await cli.useAdmin((admin) => cli.wait('the members', admin.reports())))
+  const members = status.members.filter(({ type }) => type !== undefined)
+  if (members.length > 0) return { ...status, members }
+  cli.nameCluster()
+  throw new CommandFailure('No member answers. Run `copycat status` to see why.')
+}
+
+/**
+ * @returns what to confirm before the removal, or undefined for a learner and for a voter that the leader knows to be down.
+ * @throws {CommandFailure} if there is no such member.
+ */
+function removalWarning(id: number, { members, leader }: ClusterStatus): string | undefined {
+  const member = members.find(({ memberId }) => memberId === id)
+  if (member === undefined) {
+    const ids = members.map(({ memberId }) => memberId).join(', ')
+    throw new CommandFailure(`The cluster has no member ${id}, so nothing was changed. Its members are ${ids}.`)
+  }
+  const hasLeaderAnswered = members.some(({ memberId, state }) => memberId === leader && state === 'leader')
+  if (member.type !== 'voter' || member.health === 'failed' || (member.health === 'unreachable' && hasLeaderAnswered))
+    return undefined
+  const left = members.filter(({ type }) => type === 'voter').length - 1
+  const state = member.health === 'unreachable' ? 'may still be running' : 'is running'
+  const tolerated = Math.max(0, Math.floor((left - 1) / 2))
+  return (
+    `Member ${id} is a voter, and ${state}. Removing it stops it for good, and leaves ${left} of ${left + 1} voters, `
+    + `of which ${tolerated === 0 ? 'none' : tolerated} may fail.`
+  )
+}
+
 async function list(cli: Cli): Promise<void> {
-  const { members, leader } = diagnose(await cli.useAdmin((admin) => cli.wait('the members', admin.reports())))
-  const known = members.filter(({ type }) => type !== undefined)
-  if (known.length === 0) throw new CommandFailure('No member answers. Run `copycat status` to see why.')
+  const { members: known, leader } = await statusOf(cli)
   const listed = known.map(({ memberId, address, type, health }) => ({
     memberId,
     address,

@@ -6,8 +6,8 @@ import { ExitCode } from '../exit-code.ts'
 import { bytesText, durationText } from '../quantities.ts'
 import { paragraph, table } from '../table.ts'
 
-/** Milliseconds that a member has to respond. `status` asks in at most two rounds, so it finishes within two seconds. */
-const defaultTimeout = 700
+/** Milliseconds that a member has to respond. A busy machine can take seconds, and must not be mistaken for a dead one. */
+const defaultTimeout = 5_000
 
 const examples = `
 Examples:
@@ -23,7 +23,7 @@ export function addStatus(program: Command, cli: Cli): void {
     .option('--timeout <milliseconds>', 'how long a member may take to answer', parseCount, defaultTimeout)
     .addHelpText('after', examples)
     .action(async ({ timeout }: { timeout: number }) => {
-      const status = diagnose(await cli.useAdmin((admin) => admin.reports(), timeout))
+      const status = diagnose(await cli.useAdmin((admin) => cli.wait('the members', admin.reports()), timeout))
       if (status.members.every(({ state }) => state === undefined)) cli.nameCluster()
       cli.print(status, statusText(status, Date.now(), cli.terminal.columns))
       if (!status.canWrite) cli.exitCode = ExitCode.failed

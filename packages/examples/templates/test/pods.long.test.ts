@@ -81,7 +81,7 @@ describe('The pods of cluster/kubernetes.yaml as processes, under writes,', { ti
     await expect.poll(voters, patiently).toBe(5)
     for (const pod of pods) expect(await pod.metrics()).toContain('copycat_member_state{')
     expect(await copycat(pods[0]!, 'members remove 5', 'app')).toContain('may not administer')
-    for (const id of [5, 4]) expect(await copycat(pods[0]!, `members remove ${id}`)).toContain('is removed')
+    for (const id of [5, 4]) expect(await copycat(pods[0]!, `members remove ${id} --yes`)).toContain('is removed')
     for (const pod of added) {
       await expect.poll(() => pod.log, patiently).toContain('was removed from its cluster')
       await pod.stop()

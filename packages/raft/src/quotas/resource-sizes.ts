@@ -104,7 +104,8 @@ export class ResourceSizes {
         account.sizeBytes = bytes
         if (bytes >= thresholds.minGrowth * quotaBytes) large.push(account)
         if (account.evictsOverQuota === true) evicting.push(account)
-        if (applied.resources.has(account.id)) levels.set(account.id, (wasShort ? this.levels.get(account.id) : undefined) ?? bytes)
+        if (applied.resources.has(account.id))
+          levels.set(account.id, (wasShort ? this.levels.get(account.id) : undefined) ?? bytes)
       },
       finish: (usedBytes) => {
         this.large = large
@@ -160,7 +161,9 @@ export class ResourceSizes {
     const beyond = accounts.filter(({ id, sizeBytes }) => {
       const scale = before.resources.has(id) ? evictingHysteresis * quotaBytes : quotaBytes
       const shareBytes = thresholds.evictingShare * scale
-      return totalBytes > thresholds.maxEvictingShare * scale || (totalBytes > shareBytes && sizeBytes > shareBytes / accounts.length)
+      return (
+        totalBytes > thresholds.maxEvictingShare * scale || (totalBytes > shareBytes && sizeBytes > shareBytes / accounts.length)
+      )
     })
     return new Set(beyond.map(({ id }) => id))
   }
