@@ -197,7 +197,7 @@ interface Silent {
   readonly isReached?: boolean
 }
 
-/** Whether the cluster reaches a member that this command doesn't. The leader's word counts most, since it does the replicating. */
+/** Whether the cluster reaches a member that this command doesn't. The leader's word counts most, since it replicates. */
 function clusterViewOf(
   member: ClusterMember | undefined,
   reports: readonly MemberReport[],

@@ -119,15 +119,26 @@ describe('the field `state`', () => {
     expect(() => session.submit(new Look())).toThrow('has changed the state of Holder, but queries must change nothing')
   })
 
-  it('is reported if its copy makes the server wait', () => {
-    const [warnings, times] = [[] as string[], [0, 20, 100, 121]]
+  it('is reported if its copy makes the server wait twice in a row', () => {
+    const [warnings, times] = [[] as string[], [0, 900, 0, 100, 0, 101, 0, 101]]
     const executor = new StateMachineExecutor(new Holder({}), {
-      host: { publish: () => {}, monotonic: () => times.shift()!, warn: (message) => warnings.push(message) },
+      host: { publish: () => {}, cpuTime: () => times.shift()!, warn: (message) => warnings.push(message) },
     })
-    executor.snapshot()
+    for (let capture = 0; capture < 3; capture++) executor.snapshot()
     expect(warnings).toEqual([])
     executor.snapshot()
-    expect(warnings).toEqual([expect.stringMatching(/Holder .* took 21 ms.* VersionedMap/)])
+    expect(warnings).toEqual([expect.stringMatching(/Holder .* for 101 ms.* VersionedMap/)])
+  })
+
+  it('is not reported for a built-in class, which the reader cannot change', () => {
+    class BuiltIn extends Holder<object> {
+      static override readonly deterministic = true
+    }
+    const [warnings, times] = [[] as string[], [0, 1_000, 0, 1_000]]
+    const host = { publish: () => {}, cpuTime: () => times.shift()!, warn: (message: string) => warnings.push(message) }
+    const executor = new StateMachineExecutor(new BuiltIn({}), { host })
+    for (let capture = 0; capture < 2; capture++) executor.snapshot()
+    expect(warnings).toEqual([])
   })
 })
 

@@ -39,3 +39,14 @@ it('a server that applies its log for longer than openTimeout still opens, and s
   expect(server.status.lastApplied).toBeGreaterThan(600)
   expect(lines.join('\n')).toMatch(/still opening; it applies its log: \d+ of 6\d\d entries are done/)
 })
+
+it('a member that the others cannot reach at its address says that it waits for them to connect', async () => {
+  const lines: string[] = []
+  cluster = new Cluster([1, 2, 3].map(() => new MemoryFileSystem()))
+  await cluster.openAll()
+  await cluster.servers.get(3)!.close()
+  // It listens elsewhere, as a replaced pod does while the others still have its old address in their DNS cache.
+  const moved = { listen: { host: 'elsewhere' }, logger: { info: (line: string) => void lines.push(line) } }
+  await expect(cluster.open(3, 6_000, moved)).rejects.toThrow('to connect back to host3:5001')
+  expect(lines.join('\n')).toMatch(/still opening; it waits for members 1 and 2 to connect back to host3:5001.*DNS/)
+})

@@ -4,6 +4,7 @@ import type { ClockOffset, StateMachineRuntime } from '@copycat/state-machine'
 import { type Channel, type Context, type Logger, type LogIndex, type MemberId, raftChannel } from '@copycat/utils'
 import type { SliceMeasurement } from '@copycat/utils/flow'
 import { type BlockCursor, viewOf } from './block-cursor.ts'
+import { CpuMeter } from './cpu-meter.ts'
 import type { ReplicatedStateEvent } from './diagnostics.ts'
 import type { SessionRegistry } from './sessions/session-registry.ts'
 import { maxTurnMillis } from './turn-limit.ts'
@@ -12,20 +13,21 @@ import { maxTurnMillis } from './turn-limit.ts'
 const maxKept = 20
 
 /**
- * Milliseconds from which a single slow run is worth a warning. A shorter one must repeat: the measurement includes the time in
- * which the process had no processor, collected garbage, or compiled the handler at its first use.
+ * Milliseconds from which a single slow run is worth a warning. A shorter one must repeat, because it may have collected the
+ * application's garbage, or compiled the handler at its first use.
  */
 const verySlow = 500
 
-/**
- * For this many milliseconds after the start, handlers are not yet JIT-compiled, so a warning needs five times `maxTurnMillis`.
- */
-const warmUp = 10_000
+/** Milliseconds from which repeated slow runs are worth a warning. Shorter ones only show in diagnostics and in the console. */
+const repeatedlySlow = 100
+
+/** Milliseconds within which two slow runs count as a repetition. */
+const repeatWindow = 60_000
 
 /** What the parts of the replicated state need of their server, for logs and diagnostics. */
 export interface ReportingOptions {
   readonly memberId: MemberId
-  readonly context: Pick<Context, 'monotonic' | 'channel'>
+  readonly context: Pick<Context, 'monotonic' | 'channel' | 'cpuTime'>
   readonly logger: Pick<Logger, 'warn' | 'error'> & Partial<Pick<Logger, 'info'>>
 }
 
@@ -35,27 +37,45 @@ export class SlowCommands {
   latest: readonly SlowCommand[] = []
   private readonly options: ReportingOptions
   private readonly channel: Channel
-  /** Monotonic time at which the {@link warmUp} ends. */
-  private readonly warmAt: number
-  private wereTimersSlow = false
+  private readonly cpu: CpuMeter
+  private readonly replayedThrough: LogIndex
+  /** The last run of {@link repeatedlySlow} or more of each operation, as monotonic time. Timers have the key `''`. */
+  private readonly slowAt = new Map<string, number>()
 
-  constructor(options: ReportingOptions) {
+  /** @param replayedThrough the last entry that the server replays after its start. Those are never reported. */
+  constructor(options: ReportingOptions, replayedThrough: LogIndex) {
+    this.cpu = new CpuMeter(options.context)
+    this.replayedThrough = replayedThrough
     this.options = options
     this.channel = options.context.channel(raftChannel)
-    this.warmAt = options.context.monotonic() + warmUp
+  }
+
+  /** Call it before each stretch of work. @param now the monotonic time. */
+  begin(now: number): void {
+    this.cpu.begin(now)
+  }
+
+  /**
+   * The processor time of the work that has just ended, if that is worth a report, and otherwise 0.
+   * @param millis how long it took by the wall clock.
+   */
+  slowMillis(millis: number, index: LogIndex): number {
+    if (millis <= maxTurnMillis || index <= this.replayedThrough) return 0
+    const used = this.cpu.usedOf(this.options.context.monotonic(), millis)
+    return used > maxTurnMillis ? used : 0
   }
 
   add(slow: SlowCommand): void {
     const { memberId, logger } = this.options
     const { at: _at, ...facts } = slow
     const { index, commands, operation, millis, session, origin } = slow
-    const isRepeated = this.latest.some((earlier) => earlier.operation === operation)
     this.latest = [slow, ...this.latest].slice(0, maxKept)
-    if (this.isWorthWarning(millis, isRepeated)) {
+    if (this.isWorthWarning(operation, millis)) {
       const which = commands === 1 ? operation : `one of ${commands} commands, the last of which is ${operation},`
       const sender = origin === undefined ? '' : `; it came from session ${session} of ${originText(origin)}`
       logger.warn(
-        `${which} at entry ${index} took ${Math.round(millis)} ms to apply; the event loop was blocked meanwhile${sender}`,
+        `${which} at entry ${index} blocked the event loop for ${Math.round(millis)} ms${sender}. `
+          + 'Send less in one call or, if the handler is your own, split its work',
       )
     }
     if (this.channel.hasSubscribers)
@@ -64,16 +84,20 @@ export class SlowCommands {
 
   /** Warns that the timers which fired before this entry took too long. */
   reportTimers(index: LogIndex, millis: number): void {
-    const isRepeated = this.wereTimersSlow
-    this.wereTimersSlow = true
-    if (!this.isWorthWarning(millis, isRepeated)) return
-    const timers = `the timers that were due at entry ${index} (schedules, delays, times to live)`
-    this.options.logger.warn(`${timers} took ${Math.round(millis)} ms; the event loop was blocked meanwhile`)
+    if (!this.isWorthWarning('', millis)) return
+    this.options.logger.warn(
+      `the timers that were due at entry ${index} blocked the event loop for ${Math.round(millis)} ms. `
+        + 'Spread out what is due at the same time or, if the handler is your own, split its work',
+    )
   }
 
-  private isWorthWarning(millis: number, isRepeated: boolean): boolean {
-    if (!isRepeated) return millis >= verySlow
-    return millis >= 5 * maxTurnMillis || this.options.context.monotonic() >= this.warmAt
+  private isWorthWarning(operation: string, millis: number): boolean {
+    if (millis < repeatedlySlow) return false
+    const now = this.options.context.monotonic()
+    for (const [other, at] of this.slowAt) if (now - at > repeatWindow) this.slowAt.delete(other)
+    const isRepeated = this.slowAt.has(operation)
+    this.slowAt.set(operation, now)
+    return isRepeated || millis >= verySlow
   }
 }
 

@@ -40,6 +40,11 @@ export interface Context {
    */
   suspended?(): number | undefined
   /**
+   * Milliseconds of processor time that this thread has used, or the whole process where the runtime cannot tell threads apart.
+   * Only differences are meaningful. It costs a system call, and is not available on every platform.
+   */
+  cpuTime?(): number | undefined
+  /**
    * Bytes of memory that this thread may use: the heap limit or the container's limit, whichever is lower. Undefined: unknown.
    */
   memoryLimit?(): number | undefined

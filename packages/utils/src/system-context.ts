@@ -45,6 +45,18 @@ export class SystemContext implements Context {
     return this.builtins.uptime === undefined ? undefined : this.builtins.uptime() * 1_000 - this.timers.monotonic()
   }
 
+  cpuTime(): number | undefined {
+    // `threadCpuUsage` exists from Node.js 22.19 on.
+    const host: Partial<Record<'cpuUsage' | 'threadCpuUsage', () => { user: number; system: number }>> = globalThis.process ?? {}
+    try {
+      const usage = host.threadCpuUsage?.() ?? host.cpuUsage?.()
+      return usage === undefined ? undefined : (usage.user + usage.system) / 1_000
+    } catch {
+      // Some runtimes have these functions only as stubs that throw.
+      return undefined
+    }
+  }
+
   memoryLimit(): number | undefined {
     const v8 = load('node:v8') as { getHeapStatistics: () => { heap_size_limit: number } } | undefined
     const os = load('node:os') as { totalmem: () => number } | undefined

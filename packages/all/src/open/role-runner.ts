@@ -16,7 +16,7 @@ const clientOpenTimeout = 30_000
 /** Milliseconds after which a member that is still opening logs its role. By then it knows whether it got the directory lock. */
 const announceDelay = 2_000
 
-/** Milliseconds after which a member says, once, that it waits for others to start. */
+/** Milliseconds after which a member says what it is waiting for, once for each reason. */
 const waitingDelay = 4_000
 
 /** What a {@link RoleRunner} tells its owner. */
@@ -121,7 +121,8 @@ export class RoleRunner {
       line = undefined
     }
     const timer = setTimeout(announce, announceDelay)
-    const waiting: NodeJS.Timeout = setInterval(() => void this.announceWaiting(replica, waiting), waitingDelay)
+    const announced = new Set<string>()
+    const waiting = setInterval(() => void this.announceWaiting(replica, announced), waitingDelay)
     try {
       await replica.open()
     } catch (error) {
@@ -138,12 +139,15 @@ export class RoleRunner {
   }
 
   /** The server logs whom it waits for as info, which the default logger drops, and warns only much later. */
-  private async announceWaiting(replica: CopycatReplica, timer: NodeJS.Timeout): Promise<void> {
-    if (this.request.options.logger !== undefined) return
+  private async announceWaiting(replica: CopycatReplica, announced: Set<string>): Promise<void> {
+    if (this.request.options.logger !== undefined || this.request.placement.kind === 'local') return
     const health = await replica.health().catch(() => undefined)
-    const reason = /member \d+ waits for [^;]* to bootstrap the cluster/.exec(health?.problems[0]?.message ?? '')?.[0]
-    if (reason === undefined) return
-    clearInterval(timer)
+    const { message = '' } = health?.problems[0] ?? {}
+    // While the others are simply not started yet, the errors of connecting to them are noise.
+    const reason = /member \d+ waits for [^;]* to bootstrap the cluster/.exec(message)?.[0] ?? message.replace(/^.*?: /, '')
+    const kind = reason.replace(/\d+/g, '')
+    if (reason === '' || replica.isOpen || announced.has(kind)) return
+    announced.add(kind)
     this.events.announce(`is still opening; ${reason}`)
   }
 

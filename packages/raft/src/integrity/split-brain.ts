@@ -61,7 +61,8 @@ export class SplitBrainWarnings {
     const what = `bootstrapped the new cluster ${id ?? bootstrap.clusterId} with ${initialMembers}`
     if (option === 'local') return logger.info(what)
     const advice = id === undefined ? '' : `. To prevent a second bootstrap, set COPYCAT_CLUSTER_ID=${id} (option clusterId)`
-    logger.warn(`${what}; that is right only at the first start${advice}`)
+    const caution = 'If this is not the first start of this cluster, stop it now, because its data may have been lost'
+    logger.warn(`${what}. ${caution}${advice}`)
   }
 
   /**

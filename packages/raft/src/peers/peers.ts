@@ -102,6 +102,11 @@ export class Peers {
     return this.leader !== undefined && this.isConnected(this.leader)
   }
 
+  /** The members that this server is connected to, but that have not connected back. */
+  get undialedBy(): MemberId[] {
+    return [...this.links.keys()].filter((id) => this.isConnected(id) && !this.connections.hasDialed(this.incarnationOf(id)))
+  }
+
   /** Why the other members are unreachable, as text. */
   get unavailableReason(): string {
     const lines = [...this.failures]

@@ -51,8 +51,8 @@ export interface SizeCount {
  * An alarm's *level* is the size at the first measurement after the alarm's entry is applied. By then, all commands that were
  * admitted before the alarm are applied too.
  *
- * Resources that evict over quota are the exception: strangers choose their keys, so they get an alarm for their size, long before
- * memory is low. Until it is low, that alarm only makes them evict, and none of their commands is refused.
+ * Resources that evict over quota are the exception: strangers choose their keys, so they get an alarm for their size, long
+ * before memory is low. Until then, that alarm only makes them evict, and none of their commands is refused.
  */
 export class ResourceSizes {
   /** The resources that were large enough for an alarm at the last memory measurement: about a hundred at most. */

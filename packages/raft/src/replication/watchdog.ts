@@ -66,9 +66,8 @@ export class Watchdog {
   private check(late: number, applying: number): void {
     const { electionTimeout, heartbeatInterval, bootstrap } = this.options
     const maxStall = bootstrap === 'local' ? Infinity : electionTimeout
-    // Warn only above `maxStall`. Shorter stalls are harmless, and common while a process starts.
-    if (late > heartbeatInterval)
-      this.logger[late > maxStall ? 'warn' : 'debug'](`the event loop was blocked for ${Math.round(late)} ms`)
+    // A stall only deserves a warning if it has a consequence. Otherwise it is left to the metric of the event loop's delay.
+    if (late > heartbeatInterval) this.logger.debug(`the event loop was blocked for ${Math.round(late)} ms`)
     if (!this.isLeading) return
     // Do not blame the disk for a stall of the event loop: its answer may be waiting to be processed.
     const pendingMillis = this.persister.pendingWriteMillis - Math.max(0, late)
@@ -82,7 +81,8 @@ export class Watchdog {
       this.context.nextTurn(() => {
         if (!this.isLeading) return
         this.logger.warn(
-          `the event loop was blocked for ${Math.round(late)} ms, longer than an election timeout: leadership is transferred`,
+          `the event loop was blocked for ${Math.round(late)} ms, longer than an election timeout, so this leader steps down. `
+            + "Give the process more CPU, or move blocking work out of its way with thread: 'worker'",
         )
         this.driver.step({ type: 'unfit' })
       })

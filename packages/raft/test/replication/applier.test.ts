@@ -44,7 +44,7 @@ function start(
   blocks: readonly Block[],
   cost: (sequence: number) => number,
   diskFrom: LogIndex = Infinity,
-  uptime = 60_000,
+  cpuShare = 1,
 ): ApplierRun {
   const applied: [turn: number, index: LogIndex][] = []
   const announced: number[] = []
@@ -56,6 +56,7 @@ function start(
   const system = new SystemContext()
   const context: Context = {
     monotonic: () => now,
+    cpuTime: () => now * cpuShare,
     wall: () => now,
     nextTurn: (callback) => turns.push(callback),
     random: () => system.random(),
@@ -103,7 +104,6 @@ function start(
       from >= diskFrom ? undefined : blocksFrom(from).filter(({ firstIndex }) => firstIndex < diskFrom),
     read: (from: LogIndex) => new Promise((resolve) => reads.push(() => resolve(blocksFrom(from)))),
   }
-  now = uptime
   const applier = new Applier(log as unknown as Log, state, context, {
     largeCommandIsNext: () => announced.push(turn),
     applied: (index) => applied.push([turn, index]),
@@ -121,7 +121,9 @@ function start(
 
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, at) => at + 1)
 
-const waited = 'the event loop was blocked meanwhile; it came from session 1 of "web-1" (client web, from 10.0.0.7:1)'
+const waited =
+  'it came from session 1 of "web-1" (client web, from 10.0.0.7:1). '
+  + 'Send less in one call or, if the handler is your own, split its work'
 
 describe('Applier', () => {
   it('P4: ends a turn after 20 ms of handlers, in the middle of a block too, and goes on in the next', () => {
@@ -196,21 +198,29 @@ describe('Applier', () => {
     expect(state.slowCommands.latest).toMatchObject([
       { origin: { name: 'web-1' }, index: 3, commands: 1, operation: 'operation 2', millis: 545 },
     ])
-    expect(warnings).toEqual([`operation 2 at entry 3 took 545 ms to apply; ${waited}`])
+    expect(warnings).toEqual([`operation 2 at entry 3 blocked the event loop for 545 ms; ${waited}`])
   })
 
-  it('warns only of very slow operations right after the start, when no handler is compiled yet', () => {
-    const { warnings, state, run } = start([blockOf(2, 1, 2)], (sequence) => (sequence === 1 ? 150 : 550), Infinity, 0)
+  it('does not blame an operation for the time in which the process had no processor', () => {
+    const { warnings, state, run } = start([blockOf(2, 1, 3)], () => 600, Infinity, 0.01)
+    run(4)
+    expect([warnings, state.slowCommands.latest]).toEqual([[], []])
+  })
+
+  it('warns of a single slow run only if it is very slow', () => {
+    const { warnings, state, run } = start([blockOf(2, 1, 2)], (sequence) => (sequence === 1 ? 150 : 550))
     run(3)
     expect(state.slowCommands.latest).toHaveLength(2)
-    expect(warnings).toEqual([expect.stringContaining('took 550 ms')])
+    expect(warnings).toEqual([expect.stringContaining('blocked the event loop for 550 ms')])
   })
 
   it('P4: names the last of those between two looks at the clock, and the very one when it is slow again', () => {
     const { warnings, run } = start([blockOf(2, 1, 100)], (sequence) => (sequence === 50 || sequence === 64 ? 530 : 0.001))
     run(101)
     expect(warnings).toHaveLength(2)
-    expect(warnings[0]).toMatch(/^one of 32 commands, the last of which is operation 63, at entry 64 took 530 ms/)
-    expect(warnings[1]).toBe(`operation 64 at entry 65 took 530 ms to apply; ${waited}`)
+    expect(warnings[0]).toMatch(
+      /^one of 32 commands, the last of which is operation 63, at entry 64 blocked the event loop for 530 ms/,
+    )
+    expect(warnings[1]).toBe(`operation 64 at entry 65 blocked the event loop for 530 ms; ${waited}`)
   })
 })

@@ -71,16 +71,16 @@ describe('Watchdog', () => {
     const bench = new Bench()
     bench.disk.pendingWriteMillis = 4_564
     bench.fire(4_500)
-    expect(bench.lines).toEqual(['the event loop was blocked for 4500 ms'])
+    expect(bench.lines).toEqual([])
   })
 
-  it('warns of a loop that stood still for longer than an election timeout, and logs a shorter stall as a detail', () => {
+  it('logs a stall that costs no leadership only as a detail', () => {
     const bench = new Bench()
     bench.fire(150.4)
     expect([bench.unfit, bench.lines, bench.details]).toEqual([0, [], ['the event loop was blocked for 150 ms']])
     bench.core.role = 'follower'
     bench.fire(450)
-    expect(bench.lines).toEqual(['the event loop was blocked for 450 ms'])
+    expect([bench.lines, bench.details.at(-1)]).toEqual([[], 'the event loop was blocked for 450 ms'])
   })
 
   it('does not give leadership away for a slow command, which the successor would have to apply too', () => {

@@ -87,7 +87,8 @@ export class SegmentedLog implements Log {
     })
     if (torn !== undefined) {
       const { file, offset, index } = torn
-      logger.warn(
+      // This is normal after a crash, and nothing that was acknowledged is lost.
+      logger.info(
         `${file} ended with an unfinished write, which was removed: ${torn.bytes} bytes at offset ${offset}, entry ${index}`,
       )
     }

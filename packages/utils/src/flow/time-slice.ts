@@ -18,12 +18,13 @@ export interface SliceMeasurement {
 export class TimeSlice {
   /** Monotonic time of the last {@link begin}. */
   startedAt = 0
+  /** Monotonic time of the last clock reading. */
+  measuredAt = 0
   /** Milliseconds of work in this slice, and in all slices so far. */
   usedMillis = 0
   totalMillis = 0
   private readonly context: Pick<Context, 'monotonic'>
   private readonly maxMillis: number
-  private measuredAt = 0
   /** After how many operations the clock is read again, and how many have run since it was last read. */
   private measureEvery = 1
   private operations = 0
