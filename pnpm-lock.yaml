@@ -1250,6 +1250,9 @@ importers:
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
+      '@copycat/replicated-state':
+        specifier: workspace:*
+        version: link:../replicated-state
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2

@@ -1,4 +1,4 @@
-import { testStateMachine } from '@copycat/executor/conformance'
+import { testStateMachine } from '@copycat/resource-manager/test/conformance'
 import type { Operation } from '@copycat/protocol'
 import { checkMalformedOperations, rawOperation, Resume, Subscribe } from '@copycat/resource-manager/testing'
 import type { SeededRandom } from '@copycat/utils/testing'

@@ -10,7 +10,7 @@ const advice: Readonly<Record<string, string>> = Object.freeze({
   COPYCAT_CERTIFICATE: 'Renew its certificate. `copycat server` reloads the files automatically.',
   COPYCAT_CLOSED: 'Start it again.',
   COPYCAT_DISK_STALLED: 'Check the disk of this member.',
-  COPYCAT_DIVERGED: 'Restart no other member. The manual says what to do, under "A member has diverged".',
+  COPYCAT_DIVERGED: 'Read its error, which says which release to run. The manual has more, under "A member has diverged".',
   COPYCAT_FAILED: log,
   COPYCAT_FORBIDDEN: secret,
   COPYCAT_JOBS_ABANDONED: 'Restart the process of these handlers, and let them pass job.signal on to what they wait for.',

@@ -91,6 +91,7 @@ describe('a member with corrupt files', () => {
       await damage(3, () => Promise.resolve())
       const lines: string[] = []
       const before = await cluster.open(3, 10_000, { logger: recorded(lines) })
+      await cluster.time.sleep(1_000)
       const { index } = await before.cluster.backup('backup')
       expect(before.status.lastIndex).toBe(index)
       const ended = before.status.term

@@ -29,21 +29,6 @@ class FilledDiary extends Diary {
   }
 }
 
-/** A state machine that is not deterministic: the third of them keeps something else than the others. */
-class Moody extends Diary {
-  private readonly mood: number
-
-  constructor(mood: number) {
-    super()
-    this.mood = mood
-  }
-
-  override configure(executor: Executor): void {
-    super.configure(executor)
-    this.pages.set('mood', this.mood === 2 ? 'bad' : 'good')
-  }
-}
-
 let cluster: Cluster
 let disks: readonly MemoryFileSystem[]
 
@@ -169,22 +154,5 @@ describe('snapshots', () => {
     const [one, ...others] = [...events.values()]
     expect(one!.length).toBeGreaterThanOrEqual(1_100)
     expect(others).toEqual([one, one])
-  })
-})
-
-describe('members with different states', () => {
-  it('are found out: the one that differs from a majority stops, and the others go on', async () => {
-    let made = 0
-    cluster = new Cluster(
-      [1, 2, 3].map(() => new MemoryFileSystem()),
-      () => new Moody(made++),
-    )
-    await cluster.openAll()
-    const client = await cluster.client()
-    await Promise.all(Array.from({ length: 1_100 }, () => client.submit(new Write('page', 'line'))))
-    await cluster.time.until(() => servers().some(({ state }) => state === 'failed'))
-    const failed = servers().filter(({ state }) => state === 'failed')
-    expect(failed.map(({ status }) => status.failure)).toMatchObject([{ code: 'COPYCAT_DIVERGED', index: 1_024 }])
-    await client.submit(new Write('page', 'later'))
   })
 })

@@ -7,7 +7,7 @@ export type ReplicatedStateEvent =
   | ({ readonly type: 'slowCommand'; readonly member: MemberId } & Omit<SlowCommand, 'at'>)
   /** The entries of a committed block were applied up to `through`. The rest of the block follows in a later event. */
   | { readonly type: 'applied'; readonly member: MemberId; readonly block: Block; readonly through: LogIndex }
-  /** The entries up to `index` have led to a state with this hash. Published every 1024 entries; equal on all members. */
+  /** The entries up to `index` have led to a state with this hash. Published at each hash entry; equal on all members. */
   | { readonly type: 'hashed'; readonly member: MemberId; readonly index: LogIndex; readonly hash: number }
   /** The entry at `index`, which is being applied, has published an event to a session. */
   | {

@@ -1,12 +1,14 @@
 import { StateMachineExecutor } from '@copycat/executor'
 import { finishRecord, recordHeaderBytes, writeRecordHeader } from '@copycat/protocol/internal'
 import { maxSnapshotChunkBytes, type StateMachineRuntime } from '@copycat/state-machine'
+import { hashFormat } from '@copycat/state-machine/internal'
 import { type Block, joinBytes, silentLogger, SystemContext } from '@copycat/utils'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { defaultLimits } from '../src/entries/cluster-limits.ts'
 import { ReplicatedState } from '../src/replicated-state.ts'
 import { encodeConfiguration } from '../src/entries/configuration.ts'
+import { encodeControlRecord } from '../src/entries/control-record.ts'
 import { encodeSessionRecord, type SessionRecord } from '../src/entries/session-record.ts'
 import { fake } from './fake.ts'
 import { bytesOf, Diary, Write, WriteLater } from './diary.ts'
@@ -224,7 +226,7 @@ describe('ReplicatedState', () => {
     )
   })
 
-  it('has the same hashes whatever the boundaries of the blocks are, also where one session fills a large one', () => {
+  it('has the same hash whatever the boundaries of the blocks are, also where one session fills a large one', () => {
     // This command publishes nothing, which would be a further change of the session.
     const write: Step = { type: 'later', session: 0, page: 'a', delay: 40, acks: 1 }
     const { blocks } = new History([[{ type: 'register', session: 0 }], Array.from({ length: 3_200 }, () => write)])
@@ -233,9 +235,23 @@ describe('ReplicatedState', () => {
     apply(whole, blocks)
     const cut = start()
     apply(cut, blocks.flatMap(singles))
-    const hashes = whole.state.takeHashes()
-    expect(hashes.map(({ index }) => index)).toEqual([1_024, 2_048, 3_072])
-    expect(cut.state.takeHashes()).toEqual(hashes)
+    expect(cut.state.hash()).toEqual(whole.state.hash())
+  })
+
+  it('stops at a logged hash that differs from its own, unless that hash has another format', () => {
+    const { blocks } = new History([[{ type: 'register', session: 0 }]])
+    const applyWrongHash = (format: number): Server => {
+      const server = start()
+      apply(server, blocks)
+      const { index, hash } = server.state.hash()
+      const body = encodeControlRecord({ kind: 'stateHash', format, hashes: [{ index, hash: (hash + 1) >>> 0 }] })
+      apply(server, [{ ...blocks.at(-1)!, kind: 'control', firstIndex: index + 1, count: 1, body }])
+      return server
+    }
+    expect(() => applyWrongHash(hashFormat)).toThrow(expect.objectContaining({ code: 'COPYCAT_DIVERGED', index: 1 }))
+    const { hashes } = applyWrongHash(hashFormat + 1).state
+    // Snapshots do not wait for a hash that this release can check, but as a leader it would log one.
+    expect([hashes.covers(2), hashes.isDue]).toEqual([true, true])
   })
 
   it('copies nothing for a snapshot that was aborted', () => {

@@ -1,6 +1,7 @@
 import { HeapBuffer, latin1FromBytes } from '@copycat/buffer'
 import type { ResourceId } from '@copycat/core'
 import { type SnapshotInstallation, maxSnapshotChunkBytes } from '@copycat/state-machine'
+import { hashFormat } from '@copycat/state-machine/internal'
 import { joinBytes, type SessionId } from '@copycat/utils'
 import type { ResourceCapture } from './resource-capture.ts'
 import type { SmallState } from './small-state.ts'
@@ -26,7 +27,8 @@ export interface RestoredResource {
   readonly path: string
   readonly type: string
   readonly version: number
-  readonly hash: number
+  /** Undefined if a release with another `hashFormat` wrote the snapshot. */
+  readonly hash: number | undefined
   readonly oldestRevision: number
   /** Sessions that own something in the resource, so that it must be notified when they end. */
   readonly owners: readonly SessionId[]
@@ -40,7 +42,7 @@ export interface RestoredResource {
 /**
  * Writes resources as chunks of at most {@link maxSnapshotChunkBytes} bytes. Each is made when it is taken. They contain records,
  * little endian. A record never spans two chunks:
- * - the header: u8 version, u64 order of the next timer;
+ * - the header: u8 version, u8 format of the hashes, u64 order of the next timer;
  * - a small, idle resource: u8 5, u64 id, string path, string type, varint version, varint oldest revision, u32 hash of the
  *   state, varint length, state;
  * - any other resource: u8 1, and the same fields up to the hash;
@@ -60,7 +62,7 @@ function* chunksOf(nextTimer: number, capture: ResourceCapture): Generator<Uint8
   let state: Iterator<Uint8Array> | undefined
   try {
     yield undefined
-    let out = HeapBuffer.allocate().writeUint8(version).writeSafeInteger(nextTimer)
+    let out = HeapBuffer.allocate().writeUint8(version).writeUint8(hashFormat).writeSafeInteger(nextTimer)
     const take = (): Uint8Array => {
       const chunk = out.flip().readBytes(out.remaining)
       out = HeapBuffer.allocate()
@@ -123,19 +125,14 @@ export function* readResources(
   const input = new RecordReader(chunks)
   const format = input.buffer.readUint8()
   if (format !== version) throw new RangeError(`a snapshot of resources has format ${format}; this version reads ${version}`)
+  const hasUsableHashes = input.buffer.readUint8() === hashFormat
   const nextTimer = input.buffer.readSafeInteger()
   let kind = input.next()
   while (kind === kinds.resource || kind === kinds.idle) {
     const { buffer } = input
     const [id, path, type] = [buffer.readSafeInteger(), buffer.readString(), buffer.readString()]
-    const resource = {
-      id,
-      path,
-      type,
-      version: buffer.readVarint(),
-      oldestRevision: buffer.readVarint(),
-      hash: buffer.readInt32(),
-    }
+    const [typeVersion, oldestRevision, hash] = [buffer.readVarint(), buffer.readVarint(), buffer.readInt32()]
+    const resource = { id, path, type, version: typeVersion, oldestRevision, hash: hasUsableHashes ? hash : undefined }
     if (kind === kinds.idle) {
       const state = latin1FromBytes(buffer.readView(buffer.readVarint()))
       kind = input.next()

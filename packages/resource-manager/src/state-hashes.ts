@@ -1,5 +1,5 @@
 import { resourceTypeKey } from '@copycat/core/internal'
-import type { StatePart } from '@copycat/state-machine'
+import type { StateMachineRuntime, StatePart } from '@copycat/state-machine'
 import type { ManagedResource } from './managed-resource.ts'
 
 /** Between this many and twice this many most recently changed resources are remembered. */
@@ -46,16 +46,16 @@ export class StateHashes {
     this.recent.delete(resource)
     if (this.recent.size === 2 * minRecent) this.recent = new Set([...this.recent].slice(minRecent))
     this.recent.add(resource)
-    const hash = hashOf(resource)
+    const hash = hashOf(resource.executor!)
     this.restored(resource, hash)
     return hash
   }
 
-  /** The loaded resources that changed most recently, newest first, with thorough hashes for comparison between members. */
+  /** The loaded resources that changed most recently, newest first. */
   *parts(): Generator<StatePart, void, undefined> {
-    for (const { id, path, type, executor } of [...this.recent].reverse())
+    for (const { path, type, executor } of [...this.recent].reverse())
       for (const part of executor?.stateParts() ?? [])
-        yield { ...part, id, name: `the resource '${path}' (${resourceTypeKey(type)})` }
+        yield { ...part, name: `the resource '${path}' (${resourceTypeKey(type)})` }
   }
 
   /** Hashes some resources early if very many have changed, so that the next total does not take long. */
@@ -73,9 +73,10 @@ export class StateHashes {
   }
 }
 
-function hashOf({ executor }: ManagedResource): number {
+/** The hash of one resource's state. */
+export function hashOf(executor: StateMachineRuntime): number {
   try {
-    return executor!.stateHash()
+    return executor.stateHash()
   } catch {
     // The state cannot be captured. Snapshots fail too, and report the reason.
     return 0

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { HaltError, maxSnapshotChunkBytes } from '@copycat/state-machine'
+import { hashFormat } from '@copycat/state-machine/internal'
 import type { LogIndex, SessionId } from '@copycat/utils'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
@@ -149,6 +150,22 @@ describe('a snapshot of the resource manager', () => {
     expect(Array.from(journal.snapshot().chunks, hex)).toEqual(expected)
     const copy = journal.restore(journal.sessions, expected.map(unhex))
     expect(Array.from(copy.manager.snapshot(), hex)).toEqual(expected)
+  })
+
+  it('has hashes of its resources, which a release with another hash format computes again', () => {
+    const journal = new Journal(types)
+    const session = journal.register()
+    journal.command(journal.create('/loaded', Notebook), new Write('a', 30), session)
+    journal.command(journal.create('/passivated', Tally), new Write('b'), session)
+    const [chunk] = journal.snapshot().chunks
+    const hashAfterInstall = (format: number): number => {
+      const bytes = Buffer.from(chunk!).fill(format, 1, 2)
+      // A hash follows the type, its version and its oldest revision.
+      for (const type of ['notebook', 'tally']) bytes.writeUint32LE(0, bytes.indexOf(type) + type.length + 2)
+      return journal.restore(journal.sessions, [bytes]).manager.stateHash()
+    }
+    expect(hashAfterInstall(hashFormat)).not.toBe(journal.first.stateHash())
+    expect(hashAfterInstall(hashFormat + 1)).toBe(journal.first.stateHash())
   })
 
   it('stops a replica that does not know the type of a resource', () => {

@@ -1,5 +1,5 @@
 import { Subscribe, Unsubscribe } from '@copycat/resource-manager/testing'
-import { testStateMachine } from '@copycat/executor/conformance'
+import { testStateMachine } from '@copycat/resource-manager/test/conformance'
 import { describe, it } from 'vitest'
 import { Add, CompareAndSetLong, GetLong, SetLong } from '../src/long-operations.ts'
 import { LongStateMachine } from '../src/long-state-machine.ts'

@@ -1,5 +1,5 @@
 import { type CallOptions, ResourceClient } from '@copycat/core'
-import { testStateMachine } from '@copycat/executor/conformance'
+import { testStateMachine } from '@copycat/resource-manager/test/conformance'
 import { Serializer } from '@copycat/serializer'
 import { AbortedError } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'

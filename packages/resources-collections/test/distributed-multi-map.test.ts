@@ -1,7 +1,7 @@
 import type { WriteOptions } from '@copycat/core'
 import { permanent } from '@copycat/core/kit'
 import { createFixture, Subscribe } from '@copycat/resource-manager/testing'
-import { testStateMachine } from '@copycat/executor/conformance'
+import { testStateMachine } from '@copycat/resource-manager/test/conformance'
 import { StateMachineTester } from '@copycat/executor/testing'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'

@@ -1,5 +1,5 @@
 import { type OperationOptions, ResourceClient } from '@copycat/core'
-import { testStateMachine } from '@copycat/executor/conformance'
+import { testStateMachine } from '@copycat/resource-manager/test/conformance'
 import { OverloadedError, QuotaError } from '@copycat/protocol'
 import { ResourceManager } from '@copycat/resource-manager'
 import { createFixture, StateMachineClient } from '@copycat/resource-manager/testing'

@@ -1,5 +1,5 @@
 import { Subscribe, Unsubscribe } from '@copycat/resource-manager/testing'
-import { testStateMachine } from '@copycat/executor/conformance'
+import { testStateMachine } from '@copycat/resource-manager/test/conformance'
 import { describe, it } from 'vitest'
 import * as operations from '../src/map/map-operations.ts'
 import { MapStateMachine } from '../src/map/map-state-machine.ts'

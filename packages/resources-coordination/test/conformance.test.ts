@@ -1,5 +1,5 @@
 import { Subscribe, Unsubscribe } from '@copycat/resource-manager/testing'
-import { testStateMachine } from '@copycat/executor/conformance'
+import { testStateMachine } from '@copycat/resource-manager/test/conformance'
 import { StateMachineTester } from '@copycat/executor/testing'
 import { describe, expect, it } from 'vitest'
 import { Arrive, BarrierState, BarrierStateMachine, HasArrived, LeaveBarrier, SetParties } from '../src/distributed-barrier.ts'

@@ -1,4 +1,4 @@
-import { testStateMachine } from '@copycat/executor/conformance'
+import { testStateMachine } from '@copycat/resource-manager/test/conformance'
 import { StateMachineTester } from '@copycat/executor/testing'
 import { memoryOf } from '@copycat/state-machine'
 import { describe, expect, it } from 'vitest'

@@ -1,4 +1,4 @@
-import { testStateMachine } from '@copycat/executor/conformance'
+import { testStateMachine } from '@copycat/resource-manager/test/conformance'
 import { checkMalformedOperations } from '@copycat/resource-manager/testing'
 import { describe, it } from 'vitest'
 import { jobStates } from '../src/formats/job-records.ts'

@@ -1,6 +1,9 @@
 import { type InstanceTest, shareClass } from '@copycat/utils'
 
-/** Thrown when the field `state` holds a value that cannot be serialized. The snapshot fails; the state machine keeps running. */
+/**
+ * Thrown when the field `state` holds a value that cannot be serialized, or another field has changed. The snapshot fails, so the
+ * log is kept, and the state machine keeps running.
+ */
 export class CaptureError extends Error {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'CaptureError')
 
@@ -8,17 +11,19 @@ export class CaptureError extends Error {
   readonly machine: string
   /** The place of the value, such as `state.jobs`. */
   readonly path: string
-  /** The serializer's error message for that value. */
+  /** Why the value cannot be written, such as the serializer's error message. */
   readonly reason: string
 
-  /** @param cause the error of the serializer. */
-  constructor(machine: string, path: string, cause: unknown) {
+  /** @param cause the error of the serializer, or a text. @param remedy the last sentence of the message. */
+  constructor(
+    machine: string,
+    path: string,
+    cause: unknown,
+    remedy: string = 'Keep only plain data there, such as the id of a session in place of the session. '
+      + `Or give ${machine} a snapshot() and an install()`,
+  ) {
     const reason = cause instanceof Error ? cause.message : String(cause)
-    super(
-      `${machine}.${path} cannot be written to a snapshot: ${reason}. Keep only plain data there, such as the id of a session in `
-        + `place of the session. Or give ${machine} a snapshot() and an install()`,
-      { cause },
-    )
+    super(`${machine}.${path} cannot be written to a snapshot: ${reason}. ${remedy}`, { cause })
     this.name = 'CaptureError'
     this.machine = machine
     this.path = path

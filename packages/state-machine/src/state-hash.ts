@@ -1,3 +1,10 @@
+/**
+ * Identifies how this release hashes state. The log stores hashes, and a member that computes a different one stops, so raise this
+ * number with any change that gives the same state another hash: here, in the executor, in sessions or in a built-in resource.
+ * Members skip hashes in other formats.
+ */
+export const hashFormat: number = 1
+
 /** Snapshot chunks that carry the hash of the captured state, so that it can be read without encoding them. */
 export interface HashedChunks extends IterableIterator<Uint8Array> {
   /** Hash of the captured state. Read either this or the chunks, because reading the hash may end the iteration. */
@@ -10,6 +17,8 @@ const charactersDefault = 256
 /** For a snapshot without a {@link HashedChunks.stateHash}, about this many of its first bytes are hashed. */
 const maxSnapshotBytes = 64 * 1024
 
+const bits = /* @__PURE__ */ new DataView(/* @__PURE__ */ new ArrayBuffer(8))
+
 /** Combines two hashes or numbers of 32 bits to one. Their order matters. */
 export function mixHash(a: number, b: number): number {
   let hash = Math.imul(a ^ (b + 0x9e37_79b9), 0x85eb_ca6b)
@@ -20,7 +29,11 @@ export function mixHash(a: number, b: number): number {
 /** A 32-bit hash of any number. */
 export function hashNumber(value: number): number {
   if ((value | 0) === value) return value
-  return Number.isSafeInteger(value) ? mixHash(value | 0, Math.floor(value / 2 ** 32)) : hashText(String(value))
+  if (Number.isSafeInteger(value)) return mixHash(value | 0, Math.floor(value / 2 ** 32))
+  // The language leaves the bits of NaN, and the last digit of `String(value)`, to the engine.
+  if (Number.isNaN(value)) return 0x7ff8_0000
+  bits.setFloat64(0, value)
+  return mixHash(bits.getInt32(0), bits.getInt32(4))
 }
 
 /**
@@ -51,14 +64,13 @@ export function hashBytes(bytes: Uint8Array): number {
  * The hash of the state that a snapshot holds. It consumes the chunks, so pass a snapshot that is not needed otherwise.
  *
  * Chunks without a hash of their own must be equal for equal states, as `Snapshottable` demands.
- * @param maxBytes about this many of their bytes are hashed. @default 64 KiB
  */
-export function hashSnapshot(chunks: Iterable<Uint8Array>, maxBytes: number = maxSnapshotBytes): number {
+export function hashSnapshot(chunks: Iterable<Uint8Array>): number {
   const iterator = chunks[Symbol.iterator]()
   const { stateHash } = iterator as Partial<HashedChunks>
   let hash = stateHash ?? 0
   if (stateHash === undefined) {
-    for (let bytes = 0; bytes < maxBytes;) {
+    for (let bytes = 0; bytes < maxSnapshotBytes;) {
       const step = iterator.next()
       if (step.done === true) return hash
       hash = mixHash(hash, hashBytes(step.value))

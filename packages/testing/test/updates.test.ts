@@ -133,7 +133,7 @@ describe('a state machine that was changed without a new revision', () => {
     expect(await add(1)).toEqual([4])
   })
 
-  it.each([2, 3, 5])('R19: stops no other of %i members, although they were restarted before', async (size) => {
+  it.each([2, 3, 5])('stops no other of %i members, although they were restarted before', async (size) => {
     const { cluster, add, update } = await open({ size })
     for (const id of cluster.members) {
       await add(3)
@@ -149,28 +149,15 @@ describe('a state machine that was changed without a new revision', () => {
     expect(await add(1)).toEqual([3 * size + 1])
   })
 
-  it('is outvoted by a member that replays the disputed entry', async () => {
-    const { cluster, add, update } = await open()
-    await add(3)
-    await update([1], release({ marksFrom: 3 }))
-    await update([2], first)
-    await cluster.kill(3)
-    await cluster.leader()
-    await add(1)
-    await cluster.restart(3)
-    await cluster.advance(6_000)
-    expect(cluster.members.filter((id) => cluster.replica(id).server.status.failure !== undefined)).toEqual([1])
-  })
-
   it('stops the member at its first command, also deep in a large state, and the others say why', async () => {
     const { cluster, add, update, problems } = await open()
     await add(500)
     await update([1], release({ marksFrom: 500 }))
+    expect(await cluster.leader()).not.toBe(1)
     await add(1)
     await cluster.advance(200)
     const { message } = cluster.replica(1).server.status.failure!
-    expect(message).toMatch(/is in the resource '\/c' \(counter\/1\), after operation 'add' at entry \d+\. Was the state machine/)
-    expect(message).toMatch(/`follows`.*`static readonly revision`/)
+    expect(message).toMatch(/Since the last match, the resource '\/c' \(counter\/1\) ran 'add' at entry \d+\. If a state machine/)
     expect(await problems(2)).toContain(`member 1 has stopped: ${message}`)
     expect(await add(1)).toEqual([502])
   })

@@ -90,9 +90,7 @@ it('R19: the first member with a changed state machine stops within its first co
   load.note = 'urgent'
   const reason = await vi.waitUntil(() => cluster.stops.get(1), patience)
   console.log(reason)
-  expect(reason).toMatch(
-    /the resource '\/ledger' \(ledger\/1\), after operation 'book' at entry \d+\. Was the state machine changed/,
-  )
+  expect(reason).toMatch(/the resource '\/ledger' \(ledger\/1\) ran 'book' at entry \d+.*If a state machine was edited/)
   await expect.poll(() => copycat('status'), patience).toContain(`member 1 has stopped: ${reason}`)
   // What the message advises works.
   await cluster.start(1, 1)

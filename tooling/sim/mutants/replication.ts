@@ -390,25 +390,13 @@ export const replication: readonly Mutant[] = [
     ],
   },
   {
-    name: 'R19-replay',
-    row: 'R19',
-    bug: 'A member counts as restarted last at all entries that it once replayed. So changed code on another one stops it.',
-    caughtBy: [],
-    test: { file: 'testing/test/updates.test.ts', title: 'R19:' },
-    edits: [{ file: 'raft/src/integrity/divergence.ts', replace: 'returnedAt === notCaughtUp', by: 'false' }],
-  },
-  {
     name: 'R19',
     row: 'R19',
-    bug: 'Members whose states differ go on.',
+    bug: 'A member whose state differs from a logged hash goes on.',
     caughtBy: [],
-    test: { file: 'raft/test/integrity/periodic-hash-check.test.ts', title: 'R19:' },
+    test: { file: 'raft/test/integrity/logged-hashes.test.ts', title: 'R19:' },
     edits: [
-      {
-        file: 'raft/src/integrity/periodic-hash-check.ts',
-        replace: 'if (reason !== undefined) {',
-        by: 'if (false) {',
-      },
+      { file: 'replicated-state/src/logged-hashes.ts', replace: 'throw new DivergenceError(index, mismatch)', by: 'return' },
     ],
   },
   {

@@ -105,7 +105,8 @@ function signOfDeployment(settings: Settings, env: Environment, dataDir: string)
   // `dataDir` and `restore` do not indicate a deployment if they are given as options, or if the directory already has a
   // local cluster. As environment variables they otherwise do.
   const isHarmless = (name: keyof typeof variables): boolean =>
-    (name === 'dataDir' || name === 'restore') && (sources[name] !== variables[name] || existsSync(localFile(dataDir)))
+    name === 'ignoreHashesBefore'
+    || ((name === 'dataDir' || name === 'restore') && (sources[name] !== variables[name] || existsSync(localFile(dataDir))))
   const names = Object.keys(variables) as (keyof typeof variables)[]
   const given = names.find((name) => settings[name] !== undefined && !isHarmless(name))
   if (given !== undefined) return `${sources[given]} is set`

@@ -38,6 +38,11 @@ export interface EnvironmentOptions {
   readonly listen?: string | { readonly host?: string; readonly port?: number }
   /** `COPYCAT_RESTORE`: a backup with which a new cluster begins, as `restore` of `CopycatReplica.open`. @default none */
   readonly restore?: string
+  /**
+   * `COPYCAT_IGNORE_HASHES_BEFORE`: a date such as `2026-05-04T12:00:00Z`. A member whose state differs from a hash logged before
+   * it warns instead of stopping with `COPYCAT_DIVERGED`. @default none; for the local cluster, the time of the start
+   */
+  readonly ignoreHashesBefore?: Date | string
 }
 
 /** The variable of each option. */
@@ -52,10 +57,12 @@ export const variables: Readonly<Record<keyof EnvironmentOptions, string>> = Obj
   join: 'COPYCAT_JOIN',
   listen: 'COPYCAT_LISTEN',
   restore: 'COPYCAT_RESTORE',
+  ignoreHashesBefore: 'COPYCAT_IGNORE_HASHES_BEFORE',
 })
 
 /** The options and variables, parsed and checked one by one. */
-export interface Settings extends Omit<EnvironmentOptions, 'members' | 'listen'> {
+export interface Settings extends Omit<EnvironmentOptions, 'members' | 'listen' | 'ignoreHashesBefore'> {
+  readonly ignoreHashesBefore?: Date
   readonly members?: readonly Member[]
   readonly listen?: { readonly host?: string; readonly port?: number }
   /** The name that error messages use for each setting: the option if that was given, otherwise the environment variable. */
@@ -87,6 +94,7 @@ export function readSettings(options: EnvironmentOptions, env: Environment): Set
     join: read('join', booleanOf),
     listen: read('listen', listenOf),
     restore: read('restore', textOf),
+    ignoreHashesBefore: read('ignoreHashesBefore', dateOf),
   }) as Settings
 }
 
@@ -160,6 +168,15 @@ function booleanOf(value: unknown, source: string): boolean {
   if (value === true || value === 'true') return true
   if (value === false || value === 'false') return false
   throw new ConfigurationError(source, value, 'must be true or false')
+}
+
+function dateOf(value: unknown, source: string): Date {
+  // Pass anything else through unchecked: `RaftServer` validates it.
+  if (typeof value !== 'string') return value as Date
+  // Without a time zone, members in different zones would read different dates.
+  const date = new Date(/^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)$/.test(value) ? value : Number.NaN)
+  if (!Number.isNaN(date.getTime())) return date
+  throw new ConfigurationError(source, value, 'must be a date with a time zone, such as the output of `date -u +%FT%TZ`')
 }
 
 function listenOf(value: unknown, source: string): NonNullable<Settings['listen']> {

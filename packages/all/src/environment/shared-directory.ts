@@ -1,5 +1,5 @@
 // eslint-disable-next-line no-restricted-syntax -- These files describe running processes, and need not survive a power cut.
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type LockOwner, lockOwner } from '@copycat/storage/internal'
 import { CopycatError } from '@copycat/utils'
@@ -41,19 +41,6 @@ export class SharedDirectory {
   /** Notes that the member runs again. */
   recordStart(): void {
     attempt(() => rmSync(this.removed))
-  }
-
-  /**
-   * Writes the file `code`, which says with which code the member has run the commands since its last snapshot.
-   * @param fingerprints by the name of the code. Undefined removes the file: the member has closed with a snapshot.
-   * @returns the names for which the file had other fingerprints.
-   */
-  setCode(fingerprints: ReadonlyMap<string, string> | undefined): string[] {
-    const file = join(this.path, 'code')
-    const before = attempt(() => new Map(JSON.parse(readFileSync(file, 'utf8')) as [string, string][]))
-    const entries = [...(fingerprints ?? [])]
-    attempt(() => (entries.length === 0 ? rmSync(file) : writeNote(file, JSON.stringify(entries))))
-    return entries.filter(([name, fingerprint]) => (before?.get(name) ?? fingerprint) !== fingerprint).map(([name]) => name)
   }
 }
 

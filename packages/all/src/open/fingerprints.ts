@@ -44,20 +44,12 @@ export function optionFingerprints({ options, settings: { sources: _, ...setting
 }
 
 /**
- * A fingerprint of the code of each type, by `keyOf` it. It covers the definition or the class of the state machine, but not
+ * A fingerprint of the code of each type, by its key. It covers the definition or the class of the state machine, but not
  * the functions that these call.
  */
-export function codeFingerprints(
-  { options: { resources = [] } }: Request,
-  keyOf: (type: ResourceType) => string = resourceKey,
-): Map<string, string> {
+export function codeFingerprints({ options: { resources = [] } }: Request): Map<string, string> {
   const types = resources.filter((type) => typeof type === 'function' && typeof type.stateMachine === 'function')
-  return new Map((types as ResourceType[]).map((type) => [keyOf(type), hashOf(codeOf(type))]))
-}
-
-/** Names one code revision of a type. Its code must never change, whereas a new revision may have any code. */
-export function revisionKey(type: ResourceType): string {
-  return `revision ${type.revision ?? 1} of ${resourceKey(type)}`
+  return new Map((types as ResourceType[]).map((type) => [resourceKey(type), hashOf(codeOf(type))]))
 }
 
 function resourceKey(type: ResourceType | URL): string {

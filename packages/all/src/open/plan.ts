@@ -42,7 +42,7 @@ export async function planOf(request: Request): Promise<Plan> {
   const logger = options.logger ?? warningLogger()
   const transport = transportOf({ ...settings, ...definedOptions({ secret }) } as Settings, options, members, logger)
   const { sessionTimeout, callTimeout, recovery, name, serializer, connectTimeout, requestTimeout } = options
-  const { clusterId, bootstrap, join, restore } = settings
+  const { clusterId, bootstrap, join, restore, ignoreHashesBefore } = settings
   // In development, compilers often block the event loop, so warn only about stalls long enough to end the session.
   const { stallThreshold = placement.kind === 'local' ? (sessionTimeout ?? 5_000) : undefined } = options
   const shared = { stallThreshold, sessionTimeout, callTimeout, recovery, name, serializer, connectTimeout, requestTimeout }
@@ -62,6 +62,7 @@ export async function planOf(request: Request): Promise<Plan> {
     join,
     logger,
     restore,
+    ignoreHashesBefore,
     transport,
     storage: new Storage({ directory: placement.dataDir }),
     resources: await resourcesOf(options),

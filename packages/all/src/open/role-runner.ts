@@ -6,7 +6,6 @@ import { ClosedError, ConfigurationError, CopycatError, type Logger, TimeoutErro
 import { checkDirectoryMember } from '../environment/directory-member.ts'
 import { localFile } from '../environment/local-cluster.ts'
 import { withSource } from '../environment/settings.ts'
-import { codeFingerprints, revisionKey } from './fingerprints.ts'
 import { describePlace, type Plan, type Request } from './plan.ts'
 import { isOutdatedCode, Standby } from './standby.ts'
 
@@ -102,7 +101,6 @@ export class RoleRunner {
       await this.current?.close()
       await stopped
       await this.replica?.close()
-      if (this.replica?.server.state === 'closed') this.plan.member!.directory.setCode(undefined)
     } finally {
       await this.plan.transport.close()
     }
@@ -201,25 +199,11 @@ export class RoleRunner {
     const { directory } = this.plan.member!
     this.replica = replica
     directory.recordStart()
-    this.warnOfEditedCode()
     replica.onFailure((failure) => {
       directory.recordFailure(failure)
       // `onFailure` also fires if only the replica's own session has ended, which a standby does not use.
       if (replica === this.current || replica.server.state === 'failed') this.events.failed(failure)
     })
-  }
-
-  /** A local cluster that was not closed has just replayed its log, and has no other member to compare the result with. */
-  private warnOfEditedCode(): void {
-    if (this.request.placement.kind !== 'local') return
-    const { directory } = this.plan.member!
-    const edited = directory.setCode(codeFingerprints(this.request, revisionKey))
-    if (edited.length === 0) return
-    this.logger.warn(
-      `${edited.join(' and ')} was edited, and the last run was not closed cleanly. So its commands have run again with the `
-        + 'new code, and the state may differ from what their callers were told. To keep data through an edit, add a definition '
-        + `that \`follows\` the old one (for a class: raise its revision). To begin anew, delete ${directory.path}`,
-    )
   }
 
   private explained(error: unknown): unknown {

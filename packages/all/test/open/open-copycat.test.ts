@@ -193,12 +193,6 @@ describe('a local cluster whose definition is edited in place', () => {
     expect([(await add(project, Edited, 10))[0], warningsOf(project)]).toEqual([15, []])
   })
 
-  it('warns if it was not closed, because the new code has run the old commands', async () => {
-    const project = await killed()
-    expect((await add(project, Edited, 0))[0]).toBe(5)
-    expect(warningsOf(project)).toEqual([expect.stringMatching(/revision 1 of stock\/1 was edited.*`follows`.*delete /)])
-  })
-
   it.each([
     ['the same definition', Before],
     ['one that follows it', Following],
@@ -214,6 +208,5 @@ describe('a local cluster whose definition is edited in place', () => {
     await expect((await copycat.create('/stock', Clock)).add(1)).rejects.toThrow(/'add' used Date\.now\(\).*Use c\.now/)
     await copycat.close()
     expect((await add(project, Edited, 0))[0]).toBe(1)
-    expect(warningsOf(project).at(-1)).toContain('was edited')
   })
 })

@@ -62,7 +62,7 @@ describe.skipIf(process.platform === 'win32')('The local directory', () => {
     await expect(open(dirname(file))).rejects.toThrow(`${file} belongs to another user`)
   })
 
-  it.each(['code', 'local.json', 'log', 'snapshots/1'])('is refused if %s is a link', async (name) => {
+  it.each(['removed', 'local.json', 'log', 'snapshots/1'])('is refused if %s is a link', async (name) => {
     const [dataDir, elsewhere] = [newFolder(), newFolder()]
     mkdirSync(dirname(join(dataDir, name)), { recursive: true })
     symlinkSync(elsewhere, join(dataDir, name))
@@ -73,9 +73,8 @@ describe.skipIf(process.platform === 'win32')('The local directory', () => {
   it('does not write through a link that appears later', () => {
     const [dataDir, victim] = [newFolder(), join(newFolder(), 'victim')]
     writeFileSync(victim, 'precious')
-    for (const name of ['code', 'removed']) symlinkSync(victim, join(dataDir, name))
+    symlinkSync(victim, join(dataDir, 'removed'))
     new SharedDirectory(dataDir).recordFailure(new CopycatError('COPYCAT_REMOVED', 'removed', { outcome: 'not-applied' }))
-    new SharedDirectory(dataDir).setCode(new Map([['seats', 'fingerprint']]))
     expect(readFileSync(victim, 'utf8')).toBe('precious')
   })
 })

@@ -1,3 +1,4 @@
+import { readSettings } from '@copycat/all/internal'
 import { recoverBackup } from '@copycat/raft/recovery'
 import { ResourceManager } from '@copycat/resource-manager'
 import type { DirectoryReport } from '@copycat/storage'
@@ -15,7 +16,10 @@ export async function recover(cli: Cli, directory: string, file: string, isConfi
   for (const paragraph of warnings(report)) cli.notify(paragraph)
   await cli.confirm(`This writes ${file}, and changes nothing else.`, isConfirmed)
   const manager = new ResourceManager(serverResources)
-  const recovering = recoverBackup({ directory, memberId, file, stateMachine: manager, logger: silentLogger })
+  const { COPYCAT_IGNORE_HASHES_BEFORE } = cli.terminal.env
+  const { ignoreHashesBefore } = readSettings({}, { COPYCAT_IGNORE_HASHES_BEFORE })
+  const options = { directory, memberId, file, stateMachine: manager, logger: silentLogger }
+  const recovering = recoverBackup({ ...options, ...(ignoreHashesBefore && { ignoreHashesBefore }) })
   const { index, size } = await cli.wait('the backup', recovering).catch((error: unknown) => {
     throw failureOf(error)
   })

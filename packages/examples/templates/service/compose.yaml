@@ -12,6 +12,8 @@ x-instance: &instance
     COPYCAT_SECRET: ${COPYCAT_SECRET:?write it to the file .env}
     # After the first start, write the id that it has logged to the file .env. Then lost volumes cannot begin a second cluster.
     COPYCAT_CLUSTER_ID: ${COPYCAT_CLUSTER_ID:-}
+    # Normally empty. See "A member has diverged" in the manual.
+    COPYCAT_IGNORE_HASHES_BEFORE: ${COPYCAT_IGNORE_HASHES_BEFORE:-}
 
 # No `depends_on`: the first time, each instance waits until it has met the other two.
 services:

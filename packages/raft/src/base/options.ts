@@ -100,6 +100,13 @@ export interface RaftServerOptions extends Partial<ClusterLimits> {
    * @default none
    */
   readonly restore?: string
+  /**
+   * A member stops with `COPYCAT_DIVERGED` if its state differs from a hash that a leader logged. For hashes logged before this
+   * date, it warns instead, and takes a snapshot once it has caught up. Set it to the current time on all members if the leader
+   * itself was wrong, or to accept an edit that changes the past. Leaving it set is harmless, because later hashes are checked.
+   * @default none; with `bootstrap: 'local'`, the time of the start
+   */
+  readonly ignoreHashesBefore?: Date
   readonly transport: Transport
   readonly storage: Storage
   /** The state machine to replicate. */
@@ -196,6 +203,7 @@ export const serverOptionRules: OptionRules<RaftServerOptions> = Object.freeze({
   listen: true,
   bootstrap: true,
   restore: true,
+  ignoreHashesBefore: checkDate,
   transport: true,
   storage: true,
   stateMachine: true,
@@ -218,9 +226,11 @@ export const serverOptionRules: OptionRules<RaftServerOptions> = Object.freeze({
   requestTimeout: true,
 })
 
+type OptionWithoutDefault = 'signal' | 'restore' | 'clusterId' | 'ignoreHashesBefore'
+
 /** Options with every default filled in. */
-export type ResolvedRaftServerOptions = Required<Omit<RaftServerOptions, 'signal' | 'restore' | 'clusterId' | 'logger'>>
-  & Pick<RaftServerOptions, 'signal' | 'restore' | 'clusterId'> & {
+export type ResolvedRaftServerOptions = Required<Omit<RaftServerOptions, OptionWithoutDefault | 'logger'>>
+  & Pick<RaftServerOptions, OptionWithoutDefault> & {
     readonly logger: Logger
     /** The cluster limits that the caller set explicitly, without defaults. */
     readonly givenLimits: Partial<ClusterLimits>
@@ -284,6 +294,7 @@ export function resolveRaftServerOptions(options: RaftServerOptions): ResolvedRa
     context,
     maxMemoryBytes,
     maxUnacknowledgedBytes: Math.min(defaultLimits.maxUnacknowledgedBytes, Math.ceil(maxMemoryBytes / 2)),
+    ...(options.bootstrap === 'local' && { ignoreHashesBefore: new Date(context.wall()) }),
     ...definedOptions(options),
     givenLimits: givenLimitsOf(options),
     givenType: options.type,
@@ -319,6 +330,12 @@ export function resolveRaftServerOptions(options: RaftServerOptions): ResolvedRa
     )
   }
   return Object.freeze(resolved)
+}
+
+/** @throws {ConfigurationError} unless the value is a valid `Date`, of any realm. */
+export function checkDate(option: string, value: unknown): void {
+  if (Object.prototype.toString.call(value) !== '[object Date]' || Number.isNaN((value as Date).getTime()))
+    throw new ConfigurationError(option, value, 'must be a valid Date')
 }
 
 /** Checks the options for joining. The members learn a new server's address from that server, so it must be a usable one. */

@@ -49,6 +49,7 @@ export class IdleTicks {
   /** The monotonic times of the last two calls of {@link applied}. */
   private appliedAt = -Infinity
   private appliedBeforeAt = -Infinity
+  private appliedIndex: LogIndex = 0
 
   constructor(context: Context, driver: Driver, state: ReplicatedState, mayTick: () => boolean) {
     this.context = context
@@ -75,8 +76,12 @@ export class IdleTicks {
 
   /** Entries up to `index` were applied here. */
   applied(index: LogIndex): void {
-    this.appliedBeforeAt = this.appliedAt
-    this.appliedAt = this.context.monotonic()
+    // A hash entry follows every change, so it does not show that the log is busy.
+    if (index !== this.state.hashes.entryAt || index > this.appliedIndex + 1) {
+      this.appliedBeforeAt = this.appliedAt
+      this.appliedAt = this.context.monotonic()
+    }
+    this.appliedIndex = index
     // Forget the applied tick, so that `arm` schedules another one even if the next timer has the same due time.
     if (index >= this.tickIndex) this.tickIndex = this.tickAt = Infinity
     this.arm()

@@ -121,7 +121,7 @@ function controlText(body: Uint8Array): string {
   const record = decodeControlRecord(body)
   if (record === undefined) return 'an entry of a newer release'
   if (record.kind === 'alarms') return hasAlarms(record.alarms) ? 'the quota alarms change' : 'all quota alarms end'
-  if (record.kind !== 'capabilities') return 'the members compare their states'
+  if (record.kind === 'stateHash') return "a hash of the leader's state"
   const raised = [...record.active].filter(([, { revision }]) => revision > 1)
   return ['active operations', ...raised.map(([type, { revision }]) => `revision ${revision} of ${type}`)].join(', ')
 }

@@ -13,6 +13,7 @@ import {
   SystemContext,
   warningLogger,
 } from '@copycat/utils'
+import { checkDate } from '../base/options.ts'
 import { loadNewestSnapshot } from '../snapshots/load-snapshot.ts'
 import type { BackupStatus } from './backup-status.ts'
 
@@ -29,6 +30,8 @@ export interface RecoverOptions {
   readonly stateMachine: StateMachine | StateMachineRuntime
   /** The path of the backup file to write. An existing file is replaced when the new one is complete. */
   readonly file: string
+  /** As the server option of this name: a mismatch with a hash logged before this date is only a warning. @default none */
+  readonly ignoreHashesBefore?: Date
   /** @default `new SystemContext()` */
   readonly context?: Context
   /** @default a logger on `process.emitWarning` */
@@ -47,10 +50,12 @@ export interface RecoverOptions {
  * So take the member whose last entry has the highest term, and among these the highest index: `inspectDirectory` shows both.
  * Needs twice as much memory as the state.
  * @throws (rejects) {ConfigurationError} when there are no entries. {StorageLockedError} when the member runs.
- * {StorageCorruptionError} when its files are corrupt. {StorageFailedError}
+ * {StorageCorruptionError} when its files are corrupt. {StorageFailedError}. An error with the code
+ * `COPYCAT_DIVERGED` when the state machine does not reproduce the hashes in the log.
  */
 export async function recoverBackup(options: RecoverOptions): Promise<BackupStatus> {
-  const { directory, memberId, file, context = new SystemContext(), onProgress } = options
+  const { directory, memberId, file, context = new SystemContext(), onProgress, ignoreHashesBefore } = options
+  if (ignoreHashesBefore !== undefined) checkDate('ignoreHashesBefore', ignoreHashesBefore)
   const logger = loggerOf(options.logger ?? warningLogger(), `member ${memberId}`)
   const storage = new Storage({ directory, fileSystem: new ReadOnlyFileSystem() })
   const member = await storage.open({ memberId, context, logger })
@@ -59,7 +64,8 @@ export async function recoverBackup(options: RecoverOptions): Promise<BackupStat
       throw new ConfigurationError('directory', directory, 'must be that of a member that has taken part in a cluster')
     const log = await member.openLog()
     if (log.lastIndex === 0) throw new ConfigurationError('directory', directory, 'must be that of a member with entries')
-    const state = new ReplicatedState(runtimeOf(options.stateMachine, logger), { memberId, context, logger }, log.lastIndex)
+    const runtime = runtimeOf(options.stateMachine, logger)
+    const state = new ReplicatedState(runtime, { memberId, context, logger, ignoreHashesBefore }, log.lastIndex)
     await loadNewestSnapshot(state, member.snapshots.stored, log, logger)
     await applyAll(state, log, onProgress)
     const writer = await member.snapshots.create({ index: log.lastIndex, term: log.lastTerm })

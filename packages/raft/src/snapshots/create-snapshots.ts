@@ -10,20 +10,29 @@ export interface SnapshotsFeature extends Feature {
   readonly snapshotter: Snapshotter
   readonly sender: SnapshotSender
   readonly receiver: SnapshotReceiver
+  /**
+   * Makes this member send a snapshot instead of the entries up to `index`, even while its log has them. Its code did not produce
+   * the logged hashes from these entries, so a follower with the same code might stop if it replayed them.
+   */
+  sendNothingUpTo(index: LogIndex): void
 }
 
-/** @param isConfirmed whether the state at an entry is known to be right, so that its snapshot may be kept. */
 export function createSnapshots(
   { core, driver, log, state, storage: { snapshots }, options }: FeatureDependencies,
   installer: SnapshotInstaller,
-  isConfirmed: (index: LogIndex) => boolean,
 ): SnapshotsFeature {
   const { snapshotThresholdBytes } = options
-  const snapshotter = new Snapshotter({ state, log, snapshots, snapshotThresholdBytes, isConfirmed }, core, driver, options)
+  const snapshotter = new Snapshotter({ state, log, snapshots, snapshotThresholdBytes }, core, driver, options)
+  const sendNothingUpTo = (through: LogIndex): void => driver.step({ type: 'compacted', through })
   return {
     snapshotter,
     sender: new SnapshotSender(snapshots, core, driver, snapshotter, options.logger),
     receiver: new SnapshotReceiver(snapshots, driver, installer, options),
+    sendNothingUpTo,
+    start() {
+      if (state.lastApplied > 0) sendNothingUpTo(state.lastApplied)
+    },
+    everySecond: () => snapshotter.coverIgnoredHashes(),
     stop: () => snapshotter.stop(),
   }
 }

@@ -48,7 +48,7 @@ const maxBusySliceMillis = 16
 /** Milliseconds until a snapshot is tried again that could not be written. */
 const retryMillis = 10_000
 
-/** Milliseconds between two checks whether a hash comparison has confirmed the state of a finished snapshot. */
+/** Milliseconds between two checks whether a logged hash covers a finished snapshot. */
 const confirmationMillis = 50
 
 /**
@@ -72,8 +72,6 @@ export interface SnapshotSource {
   readonly snapshots: SnapshotStore
   /** The log's files must grow by this many bytes before a snapshot is worth taking, however small the state is. */
   readonly snapshotThresholdBytes: number
-  /** Whether the state at this index is known to be correct. A snapshot is published only then. @default always */
-  readonly isConfirmed?: (index: LogIndex) => boolean
 }
 
 /**
@@ -151,6 +149,11 @@ export class Snapshotter {
   /** Entries were applied: takes a snapshot if the log has grown enough since the last one. */
   applied(): void {
     if (!this.isBusy && !this.isStopped && this.isDue()) void this.take()
+  }
+
+  /** Retries the snapshot that is due after `ignoreHashesBefore` took effect, because an idle cluster applies no entry. */
+  coverIgnoredHashes(): void {
+    if (this.hasIgnoredHashes) this.applied()
   }
 
   /** Called after the state's memory was measured, with its size in bytes. A state that has shrunk may make a snapshot due. */
@@ -244,6 +247,7 @@ export class Snapshotter {
     this.coveredMillis = state.turn.totalMillis
     this.memory.most = this.memory.latest
     this.isExpedited = false
+    const wereHashesIgnored = this.hasIgnoredHashes
     const start = this.context.monotonic()
     try {
       const stored = await this.write({ index: lastApplied, term: this.core.term(lastApplied) }, isCorrupt)
@@ -254,6 +258,8 @@ export class Snapshotter {
       this.takenAt = this.context.monotonic()
       this.cooldownUntil = this.takenAt + Math.max(minCooldownMillis, cooldownFactor * millis)
       this.logger.info(`took a snapshot of ${stored.size} bytes at entry ${stored.index} in ${millis} ms`)
+      // A follower that replayed the ignored hashes would stop, unless it had the option too.
+      if (wereHashesIgnored && !this.isStopped) this.driver.step({ type: 'compacted', through: stored.index })
       await this.removeOld()
     } catch (error) {
       cover('snapshotter.failed')
@@ -274,6 +280,12 @@ export class Snapshotter {
   private releaseCapture(): void {
     this.capture?.return?.()
     this.capture = undefined
+  }
+
+  /** Whether the log after the newest snapshot has hashes that were ignored. A restart would still need `ignoreHashesBefore`. */
+  private get hasIgnoredHashes(): boolean {
+    const { state, snapshots } = this.source
+    return state.hashes.ignoredAt > (snapshots.stored[0]?.index ?? 0)
   }
 
   private get wantsSpace(): boolean {
@@ -316,6 +328,9 @@ export class Snapshotter {
     const now = this.context.monotonic()
     if (now < this.retryAt) return false
     if (buggify('snapshotter.early')) return true
+    // The first entry of the current term follows all hashes of earlier leaders.
+    if (this.hasIgnoredHashes && now >= this.cooldownUntil && this.core.term(state.lastApplied) === this.core.currentTerm)
+      return true
     const isCooledDown = now >= (this.isExpedited ? this.takenAt + minCooldownMillis : this.cooldownUntil)
     if (this.isSpaceShort && isCooledDown) {
       cover('snapshotter.frees-space')
@@ -379,9 +394,10 @@ export class Snapshotter {
         millis = Math.max(maxSliceMillis, Math.min(state.turn.totalMillis - totalMillis, maxBusySliceMillis))
       }
       this.releaseCapture()
-      // Wait for the hash comparison, except when space is low or a follower needs the snapshot: the comparison needs a log
-      // entry, which might then never commit.
-      while (!isUrgent && !this.isSpaceShort && this.source.isConfirmed?.(position.index) === false) {
+      // Wait for a matching hash, so that a rollback finds correct files. When space is low or a follower needs the snapshot, do
+      // not wait: the hash is a log entry, which might then never commit.
+      while (!isUrgent && !this.isSpaceShort && !state.hashes.covers(position.index)) {
+        cover('snapshotter.waits-for-hash')
         await this.pause(confirmationMillis)
         if (isOver()) return undefined
       }

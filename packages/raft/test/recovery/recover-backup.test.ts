@@ -64,6 +64,19 @@ describe('recoverBackup', () => {
     expect(await restored.client.submit(new Write('page', 'new'))).toMatch(/^last at/)
   })
 
+  it('fails if the state machine does not reproduce the logged hashes, unless they are ignored', async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'copycat-salvage-'))
+    onTestFinished(() => rm(folder, { recursive: true, force: true }))
+    const salvaged = { directory: join(folder, 'old'), memberId: 1, file: join(folder, 'backup'), logger: silentLogger }
+    {
+      await using old = await open(salvaged.directory)
+      await old.client.submit(new Write('page', 'first'))
+    }
+    const edited = (): Diary => Object.assign(new Diary(), { onClose: () => undefined })
+    await expect(recoverBackup({ ...salvaged, stateMachine: edited() })).rejects.toMatchObject({ code: 'COPYCAT_DIVERGED' })
+    await recoverBackup({ ...salvaged, stateMachine: edited(), ignoreHashesBefore: new Date(Date.now() + 60_000) })
+  })
+
   it('refuses a directory without entries', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'copycat-salvage-'))
     onTestFinished(() => rm(directory, { recursive: true, force: true }))

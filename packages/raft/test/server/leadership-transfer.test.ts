@@ -14,7 +14,8 @@ it('a transfer of leadership ends when no new leader is found', async () => {
     },
   }
   const core = { id: 1, role: 'leader', configuration: { servers } }
-  const transfer = new LeadershipTransfer(core as never, {} as never, { pause: () => undefined } as never, context as never)
+  const leadership = { pause: () => undefined }
+  const transfer = new LeadershipTransfer(core as never, {} as never, leadership as never, context as never, (done) => done())
   const vacant = { type: 'role', role: 'follower', leader: undefined } as never
 
   const inVain = transfer.transferTo(2)

@@ -68,7 +68,11 @@ async function installing(): Promise<{ member: RaftServer; client: RaftClient; e
     [`host${member.memberId}`],
     others.map(({ memberId }) => `host${memberId}`),
   )
-  while (others.some(({ status }) => status.firstIndex <= member.status.lastIndex + 1)) await writer.submit(new Fill())
+  while (others.some(({ status }) => status.firstIndex <= member.status.lastIndex + 1)) {
+    await writer.submit(new Fill())
+    // Snapshots wait for the next hash.
+    await cluster.time.sleep(100)
+  }
   cluster.network.heal()
   await cluster.time.until(() => gate.isReached, 30_000)
   const client = await cluster.client({ sessionTimeout, strategy: () => [cluster.members[member.memberId - 1]!] })

@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
+import type { ReplicatedState } from '@copycat/replicated-state'
 import { defaultLimits } from '@copycat/replicated-state/entries'
 import type { TimeSlice } from '@copycat/utils/flow'
 import type { SnapshotStore, StoredSnapshot } from '@copycat/storage'
@@ -35,6 +36,7 @@ class Bench {
       this.captures.push(new WeakRef(chunks))
       return chunks
     },
+    hashes: fake<ReplicatedState['hashes']>({ ignoredAt: 0, covers: () => true }),
     limits: defaultLimits,
     turn: fake<TimeSlice>({ totalMillis: 0 }),
   }

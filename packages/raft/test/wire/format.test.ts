@@ -12,7 +12,6 @@ import {
   type FilledInstallSnapshot,
 } from '../../src/wire/raft-message.ts'
 import { forwardedOffset, ServerMessageType } from '../../src/wire/server-message-type.ts'
-import { decodeStateHash, encodeStateHash } from '../../src/wire/state-hash.ts'
 import { decodeStopNotification, encodeStopNotification } from '../../src/wire/stop-notification.ts'
 
 const wall = 1_700_000_000_000
@@ -123,7 +122,6 @@ describeGolden(new URL('../golden/formats.json', import.meta.url), {
   }),
   'full disk': sample({ pressure: 'full', ...disk }, encodeDiskReport, decodeDiskReport),
   'low disk space': sample({ pressure: 'low-space', ...disk }, encodeDiskReport, decodeDiskReport),
-  'state hash': sample({ index: 300, hash: 2 ** 31, returnedAt: 9, parts: new Map([[2, 5]]) }, encodeStateHash, decodeStateHash),
   'join by an operator': change({ ...join, role: 'learner' }),
   'join by the server': change({ ...join, requester: { incarnation: 'a1', isNew: true, listedAt: { index: 300, term: 6 } } }),
   promotion: change({ type: 'role', id: 4, role: 'voter' }),
@@ -145,10 +143,8 @@ it('messages keep their type numbers', () => {
     sessionList: 73,
     endSession: 74,
     diskPressure: 77,
-    stateHash: 78,
     membership: 79,
     removed: 80,
-    compare: 90,
     stopped: 91,
   })
 })

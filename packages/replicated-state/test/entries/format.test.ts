@@ -47,8 +47,14 @@ describeGolden(new URL('../golden/formats.json', import.meta.url), {
     kind: 'capabilities',
     active: new Map([['map/1', { revision: 2, operations: new Map([['put', 1]]) }]]),
   }),
-  'hash check': control({ kind: 'comparison' }),
-  'initial hash check': control({ kind: 'initialHashCheck' }),
+  'state hash': control({
+    kind: 'stateHash',
+    format: 1,
+    hashes: [
+      { index: 7, hash: 2 ** 32 - 1 },
+      { index: 300, hash: 5 },
+    ],
+  }),
   'memory alarm': control({ kind: 'alarms', alarms: { isMemoryFull: true, isDiskFull: false, resources: new Set([300]) } }),
   'disk alarm': control({ kind: 'alarms', alarms: { isMemoryFull: false, isDiskFull: true, resources: new Set() } }),
 })

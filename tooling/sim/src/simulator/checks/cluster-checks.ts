@@ -135,7 +135,7 @@ export class ClusterChecks {
         this.reads.answered(view, event)
         break
       case 'hashed':
-        // Nothing to check: the members compare their state hashes themselves, and stop if they differ.
+        // Nothing to check: a member whose hash differs from the logged one stops, which fails the run.
         break
       case 'slowCommand':
         // Nothing to check: command duration is measured in virtual time, which stands still while a handler runs.

@@ -21,8 +21,8 @@ import { sampleHash } from './sample-hash.ts'
 /** Longest chunk of plain data, in bytes. */
 const chunkBytes = 256 * 1024
 
-/** How many values of each property are hashed: for the regular hash, and for the thorough one after a member's restart. */
-const [quickSample, thoroughSample] = [1_000, 100_000]
+/** How many values of each property are hashed. That takes about 2 ms. */
+const sampleSize = 10_000
 
 /** With references, an object that the state holds twice is one object again after an install. */
 const serializer = /* @__PURE__ */ new Serializer({ keepReferences: true, maxDepth: 250, maxSize: Infinity })
@@ -42,10 +42,10 @@ interface Header {
   readonly changed: readonly string[]
 }
 
-/** A property of the initial `state`, with the hashes and the encoding of its initial value. */
+/** A property of the initial `state`, with the hash and the encoding of its initial value. */
 interface Declared {
   readonly isPart: boolean
-  readonly hashes: readonly [quick: number, thorough: number]
+  readonly hash: number
   /** The initial value, encoded: the snapshot chunks of a part, or a single chunk of plain data. */
   readonly chunks: readonly Uint8Array[]
 }
@@ -70,7 +70,7 @@ export class StateField {
     for (const [name, value] of Object.entries(this.properties)) {
       const isPart = isObject(value) && isSnapshottable(value)
       const chunks = isPart ? [...value.snapshot()] : [this.encode(value, { [name]: value })]
-      this.declared.set(name, { isPart, chunks, hashes: [hashOf(value, isPart, false), hashOf(value, isPart, true)] })
+      this.declared.set(name, { isPart, chunks, hash: hashOf(value, isPart) })
     }
   }
 
@@ -80,7 +80,7 @@ export class StateField {
     const declared = [...this.declared.keys()]
     const parts = declared.filter((name) => this.isPart(name))
     const plain = Object.fromEntries(Object.entries(properties).filter(([name]) => !this.isPart(name)))
-    const changed = declared.filter((name) => this.changeOf(name, true) !== 0)
+    const changed = declared.filter((name) => this.changeOf(name) !== 0)
     const bytes = this.encode({ plain, parts, declared, changed } satisfies Header, plain)
     const snapshot = function* (): Generator<Uint8Array, void, undefined> {
       for (let at = 0; at < bytes.length; at += chunkBytes) yield bytes.subarray(at, at + chunkBytes)
@@ -100,11 +100,11 @@ export class StateField {
   /**
    * Hashes the state. Of large plain data, only the sizes and the first values are hashed; a `VersionedMap` is hashed in full.
    */
-  stateHash(isThorough: boolean = false): number {
+  stateHash(): number {
     let hash = 0
-    for (const name of this.declared.keys()) hash = (hash + this.changeOf(name, isThorough)) | 0
+    for (const name of this.declared.keys()) hash = (hash + this.changeOf(name)) | 0
     const added = Object.entries(this.properties).filter(([name]) => !this.declared.has(name))
-    return added.length === 0 ? hash : mixHash(hash, hashOf(added, false, isThorough))
+    return added.length === 0 ? hash : mixHash(hash, hashOf(added, false))
   }
 
   private get properties(): Properties {
@@ -116,10 +116,10 @@ export class StateField {
   }
 
   /** The hash of a property of the initial `state`; 0 while the property still has its initial value. */
-  private changeOf(name: string, isThorough: boolean): number {
-    const { isPart, hashes } = this.declared.get(name)!
-    const hash = hashOf(this.properties[name], isPart, isThorough)
-    return hash === hashes[isThorough ? 1 : 0] ? 0 : mixHash(hashText(name), hash) | 1
+  private changeOf(name: string): number {
+    const { isPart, hash: initial } = this.declared.get(name)!
+    const hash = hashOf(this.properties[name], isPart)
+    return hash === initial ? 0 : mixHash(hashText(name), hash) | 1
   }
 
   /** Installs the plain properties from a snapshot's header. @returns for each part, the object that installs its chunks. */
@@ -156,8 +156,8 @@ export class StateField {
   }
 }
 
-function hashOf(value: unknown, isPart: boolean, isThorough: boolean): number {
-  return isPart ? hashSnapshot((value as Snapshottable).snapshot()) : sampleHash(value, isThorough ? thoroughSample : quickSample)
+function hashOf(value: unknown, isPart: boolean): number {
+  return isPart ? hashSnapshot((value as Snapshottable).snapshot()) : sampleHash(value, sampleSize)
 }
 
 function isPlain(value: unknown): boolean {

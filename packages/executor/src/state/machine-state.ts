@@ -1,10 +1,4 @@
-import {
-  CaptureError,
-  type SnapshotInstallation,
-  maxSnapshotChunkBytes,
-  type Snapshottable,
-  type StateMachine,
-} from '@copycat/state-machine'
+import { CaptureError, type SnapshotInstallation, type Snapshottable, type StateMachine } from '@copycat/state-machine'
 import { hashSnapshot, installationOf, isSnapshottable } from '@copycat/state-machine/internal'
 import { ConfigurationError } from '@copycat/utils'
 import { isObject, StateField } from './state-field.ts'
@@ -12,8 +6,7 @@ import { isObject, StateField } from './state-field.ts'
 /** How the state of a machine gets into a snapshot and back. */
 export interface MachineState extends Pick<Snapshottable, 'snapshot'> {
   installInSlices(chunks: Iterable<Uint8Array>): SnapshotInstallation
-  /** Hash of the state. @param isThorough whether to sample much more of a large state, which takes longer. */
-  stateHash(isThorough?: boolean): number
+  stateHash(): number
 }
 
 /**
@@ -25,7 +18,7 @@ export function machineState(machine: StateMachine): MachineState {
   return {
     snapshot: () => machine.snapshot(),
     installInSlices: (chunks) => installationOf(machine, chunks),
-    stateHash: (isThorough = false) => hashSnapshot(machine.snapshot(), isThorough ? maxSnapshotChunkBytes : undefined),
+    stateHash: () => hashSnapshot(machine.snapshot()),
   }
 }
 

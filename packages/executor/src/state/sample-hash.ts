@@ -25,7 +25,10 @@ export function sampleHash(root: unknown, maxValues: number): number {
       return value.byteLength + hashBytes(new Uint8Array(value.buffer, value.byteOffset, Math.min(value.byteLength, maxBytes)))
     if (Array.isArray(value)) return enter(value.length, value)
     if (Symbol.iterator in value && 'size' in value) return enter(Number(value.size), value as Iterable<unknown>)
-    if (Object.prototype.toString.call(value) === '[object Date]') return hashNumber((value as Date).getTime())
+    const tag = Object.prototype.toString.call(value)
+    if (tag === '[object Date]') return hashNumber((value as Date).getTime())
+    // An error's fields depend on the version of Node.js, and a snapshot does not keep which of them are enumerable.
+    if (tag === '[object Error]') return hashText(tag)
     const entries = Object.entries(value)
     return enter(entries.length, entries.slice(0, maxValues).flat())
   }

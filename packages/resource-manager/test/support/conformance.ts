@@ -1,0 +1,89 @@
+import { mkdirSync, writeFileSync } from 'node:fs'
+import path from 'node:path'
+import { HeapBuffer } from '@copycat/buffer'
+import { ManagerTag, writeOperationHeader } from '@copycat/core/internal'
+import { type StateMachineSuiteOptions, testStateMachine as testContract } from '@copycat/executor/conformance'
+import { Query, writeOperation } from '@copycat/protocol'
+import { finishRecord, recordHeaderBytes, writeRecordHeader } from '@copycat/protocol/internal'
+import { encodeControlRecord, encodeSessionRecord } from '@copycat/replicated-state/entries'
+import { Serializer } from '@copycat/serializer'
+import { hashFormat } from '@copycat/state-machine/internal'
+import type { BlockKind, SessionId } from '@copycat/utils'
+import { SeededRandom } from '@copycat/utils/testing'
+import { it } from 'vitest'
+import { applyEntry, loggedType, logFileOf, memberOf, type StoredEntry, type StoredLog } from './checked-in-log.ts'
+
+/** The length of a recorded log, and the distance between its hashes. */
+const [entryCount, hashEvery] = [300, 6]
+
+/**
+ * The conformance suite, for a built-in resource. Under `pnpm record-logs`, it also records a log of its random operations, which
+ * `describeFormats` replays.
+ */
+export function testStateMachine(options: StateMachineSuiteOptions): void {
+  testContract(options)
+  if (process.env['RECORD_LOGS'] !== '1') return
+  it('records its log', () => {
+    const file = logFileOf(options.create)
+    mkdirSync(path.dirname(file), { recursive: true })
+    writeFileSync(file, `${JSON.stringify(recordLog(options), undefined, 2)}\n`)
+  })
+}
+
+/** Acts as a leader whose clients come and go, and send random commands to one resource. The result is the same in every run. */
+function recordLog({ create, operation, serializer = new Serializer() }: StateMachineSuiteOptions): StoredLog {
+  const [state, random] = [memberOf(create), SeededRandom.of(1)]
+  const entries: StoredEntry[] = []
+  /** The last sequence number of each open session. */
+  const sessions = new Map<SessionId, number>()
+  let time = 1_000_000
+  const append = (kind: BlockKind, body: Uint8Array): void => {
+    time += random.chance(0.05) ? random.integer(2_000) : random.integer(20)
+    entries.push(`${kind} ${time} ${Buffer.from(body).toString('base64')}`)
+    applyEntry(state, entries.at(-1)!)
+  }
+  const register = (): void => {
+    const client = new Uint8Array(16).fill(entries.length)
+    const origin = { account: '', name: '', address: '' }
+    append('session', encodeSessionRecord({ kind: 'register', client, timeout: 5_000, replaces: 0, origin }))
+    sessions.set(state.lastApplied, 0)
+  }
+  const submit = (session: SessionId, write: (out: HeapBuffer) => unknown): void => {
+    const sequence = sessions.get(session)! + 1
+    sessions.set(session, sequence)
+    append('commands', commandRecord(session, sequence, write))
+  }
+  register()
+  submit(1, (out) => out.writeUint8(ManagerTag.create).writeString('/it').writeString(loggedType).writeVarint(1))
+  const resource = state.lastApplied
+  while (entries.length < entryCount) {
+    const index = entries.length + 1
+    if (index % hashEvery === 0)
+      append('control', encodeControlRecord({ kind: 'stateHash', format: hashFormat, hashes: [state.hash()] }))
+    else if (sessions.size < 3) register()
+    else {
+      const [session, next] = [random.pick([...sessions.keys()]), operation(random, index)]
+      if (next instanceof Query) continue
+      if (random.chance(0.03)) {
+        append('session', encodeSessionRecord({ kind: 'unregister', session }))
+        sessions.delete(session)
+      } else
+        submit(session, (out) => {
+          writeOperationHeader(out, ManagerTag.command, resource)
+          writeOperation(next, out, serializer)
+        })
+    }
+  }
+  return { hashFormat, entries }
+}
+
+function commandRecord(session: SessionId, sequence: number, write: (out: HeapBuffer) => unknown): Uint8Array {
+  const out = HeapBuffer.allocate()
+  write(out)
+  const payload = out.flip().readBytes(out.remaining)
+  const bytes = new Uint8Array(recordHeaderBytes + payload.length)
+  const view = new DataView(bytes.buffer)
+  bytes.set(payload, writeRecordHeader(view, 0, session, sequence, undefined))
+  finishRecord(view, 0, bytes.length)
+  return bytes
+}
