@@ -29,12 +29,15 @@ function operation(random: SeededRandom, index: number): Operation<unknown> {
     new commands.Add({ ...here, jobs: [newJob({ ...job, id, deduplicationId: 'd' }, { deduplication })] }),
     new commands.MoveToActive({ ...here, ...next }),
     new commands.MoveToActive({ ...here, ...next }),
-    new commands.MoveFromActive({ ...here, ...report(id, ending) }),
+    new commands.MoveFromActive({ ...here, ...report(id, { ...ending, to: random.pick(['completed', 'failed']) }) }),
     new commands.MoveFromActive({ ...here, ...report(id, { ...ending, to: random.pick(commands.destinations), fetch: next }) }),
     new commands.MoveFromActiveWithOutput({ ...here, ...report(id, { ...ending, returnValue: '1', stacktrace: '[]' }) }),
-    new commands.MoveFromActiveWithOutput({ ...here, ...report(id, { ...ending, to: 'failed', failedReason: 'r' }) }),
+    new commands.MoveFromActiveWithOutput({
+      ...here,
+      ...report(id, { ...ending, to: random.pick(['failed', 'retry']), failedReason: 'r' }),
+    }),
+    new commands.ExtendLocks({ ...here, locks: ids.map((each) => ({ id: each, token: 't' })), duration: 500 }),
     random.pick([
-      new commands.ExtendLocks({ ...here, locks: [{ id, token: 't' }], duration: 500 }),
       new commands.MoveStalled({ ...here, ids, maxStalledCount: 1 }),
       new commands.MoveToWait({ ...here, id, from, ...requeueing }),
       new commands.MoveAllToWait({ ...here, from, through: here.now, count: 2 }),

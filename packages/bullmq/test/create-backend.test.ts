@@ -51,6 +51,18 @@ describe('queues and workers', () => {
     expect(await failed.getState()).toBe('waiting')
   })
 
+  it('a job with attempts: Infinity is tried again, also if a scheduler has added it', async () => {
+    const app = await Application.open()
+    const [queue, worker] = [app.queue(), app.worker(null)]
+    await queue.add('plain', {}, { attempts: Infinity, backoff: 60_000 })
+    await queue.upsertJobScheduler('hourly', { every: 3_600_000 }, { opts: { attempts: Infinity, backoff: 60_000 } })
+    for (const token of ['first', 'second']) {
+      const job = await worker.getNextJob(token)
+      await job.moveToFailed(new Error('no'), token)
+      expect(await job.getState()).toBe('delayed')
+    }
+  })
+
   it('the job of a worker that has died goes to another one when its lock has ended', async () => {
     const cluster = await openCluster()
     const [dying, other] = [await Application.open(cluster), await Application.open(cluster)]
@@ -235,6 +247,19 @@ it('a scheduler adds one job after the other, and its coming job goes with it', 
     { key: 'often', every: 20, iterationCount: 3 },
   ])
   expect([await queue.removeJobScheduler('nightly'), await queue.getDelayedCount()]).toEqual([true, 0])
+})
+
+it('a listener gets all events of a flow whose job names are megabytes long in all', async () => {
+  const app = await Application.open()
+  const events = app.events()
+  await events.waitUntilReady()
+  let added = 0
+  events.on('added', () => void (added += 1))
+  // JSON would escape each of these characters to six.
+  const children = Array.from({ length: 800 }, () => ({ name: '\x01'.repeat(4_000), queueName: 'mails' }))
+  await app.flows().add({ name: 'root', queueName: 'mails', children })
+  await expect.poll(() => added, { timeout: 15_000 }).toBe(801)
+  expect(app.errors).toEqual([])
 })
 
 it('Z53: a listener goes on after its last event, from the stored ones into the live ones', async () => {

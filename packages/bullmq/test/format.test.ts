@@ -11,14 +11,14 @@ const one = { ...at, id: 'é' }
 const child = childOf('p', { id: 'c', delay: 1, priority: 2, schedulerId: 's', deduplicationId: 'd', onFailure: 'failParent' })
 const counts = { serial: 3, score: 4, order: 5, attemptsMade: 6, attemptsStarted: 7, stalledCounter: 8, logStart: 9, logEnd: 10 }
 const texts = { processedBy: 'w', token: 't', progress: '1', returnValue: '2', failedReason: 'f', stacktrace: '[]' }
-const times = { processedOn: 11, finishedOn: 12, lockEnd: 13 }
+const times = { wideTexts: 14, processedOn: 11, finishedOn: 12, lockEnd: 13 }
 const job: StoredJob = { ...blankJob, ...child.definition, ...counts, ...texts, ...times, state: 'active', deferredFailure: 'x' }
 const scheduler = { id: 's', name: 'n', data: '1', template: '2', repeat: '3', every: 4, next: 5, offset: 6, iterationCount: 7 }
 const cursor = { after: 'a', through: 'b', removed: 3 }
 const worker = fetch({ workerName: 'w', max: 2, duration: 3 })
 const numbers = { retention: { count: 1, age: 2, limit: 3 }, attempts: 4, maxDataPoints: 5, delay: 6 }
 const output = { returnValue: '2', failedReason: 'f', stacktrace: '[]', child: { queue: 'q', id: 'c' } }
-const restored = { attachment: { key: 'k', value: 'v' }, deduplication: { id: 'd', jobId: 'j', ttl: 1 } }
+const restored = { successor: newJob(), attachment: { key: 'k', value: 'v' }, deduplication: { id: 'd', jobId: 'j', ttl: 1 } }
 
 const operations = {
   add: new commands.Add({ ...at, jobs: [child, newJob({}, { lifo: true, deduplication: rule({ ttl: 1, replace: true }) })] }),
@@ -105,7 +105,7 @@ const samples = {
   getStalled: { ids: ['1'], cursor: 'c' },
   getScheduler: scheduler,
   getMetrics: { count: 1, previousDate: 2, previousCount: 3, points: '4,' },
-  getEvents: { batches: [{ id: 1, count: 2, text: '[]' }], hasMore: true, latest: 3 },
+  getEvents: { batches: [{ id: 1, count: 2, text: '1;a1;b' }], hasMore: true, latest: 3 },
 } satisfies Partial<Record<keyof typeof operations, unknown>>
 const results = Object.fromEntries(
   Object.entries(samples).map(([name, result]) => [name, [operations[name as keyof typeof samples], result] as const]),

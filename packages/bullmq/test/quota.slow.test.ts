@@ -26,3 +26,12 @@ it('a full queue refuses jobs while others go on, and its workers can empty it',
   await queue.clean(0, 0)
   await expect.poll(() => queue.add('again', {}).then(Boolean, () => false), { timeout: 30_000 }).toBe(true)
 })
+
+it.each([8, 32])('the results of removed jobs do not keep a quota of %i MiB full', { timeout: 120_000 }, async (mebibytes) => {
+  const app = await Application.open(await openCluster({ maxMemoryBytes: mebibytes * 1024 * 1024 }))
+  const queue = app.queue()
+  await queue.addBulk(Array.from({ length: 400 }, () => ({ name: 'render', data: {}, opts: { removeOnComplete: true } })))
+  app.worker((job) => Promise.resolve(job.id!.padEnd(100_000, 'x')), { concurrency: 10 })
+  await expect.poll(() => queue.getJobCountByTypes('waiting', 'active'), { timeout: 60_000 }).toBe(0)
+  await expect.poll(() => queue.add('again', {}).then(Boolean, () => false), { timeout: 30_000 }).toBe(true)
+})

@@ -75,6 +75,7 @@ export function upsert(id: string, changes: Partial<Upsert> = {}): Upsert {
 
 export const noRestoration: Restoration = {
   job: undefined,
+  successor: undefined,
   attachment: undefined,
   scheduler: undefined,
   deduplication: undefined,

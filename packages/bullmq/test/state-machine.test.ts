@@ -1,51 +1,14 @@
-import { StateMachineTester, type TestSession } from '@copycat/executor/testing'
 import { describe, expect, it } from 'vitest'
 import * as commands from '../src/formats/commands.ts'
-import type { CallType } from '../src/formats/fields.ts'
 import * as queries from '../src/formats/queries.ts'
-import { ErrorCode, jobStates, type NewJob, type StoredJob } from '../src/formats/records.ts'
-import { BullMQStateMachine } from '../src/server/state-machine.ts'
-import { at, childOf, fetch, newJob, parentJob, report, rule, upsert } from './samples.ts'
+import { ErrorCode } from '../src/formats/records.ts'
+import { many, Queues } from './queues.ts'
+import { childOf, fetch, newJob, parentJob, report, rule, upsert } from './samples.ts'
 
-/** A state machine with one client. */
-class Queues {
-  tester = new StateMachineTester(new BullMQStateMachine())
-  private session: TestSession = this.tester.register()
-
-  send<Input, Result>(type: CallType<Input, Result>, input: NoInfer<Input> & Partial<typeof at>): Result {
-    const result: unknown = this.session.submit(new type({ ...at, ...input }))
-    return result as Result
-  }
-
-  add(...jobs: NewJob[]): string[] {
-    return this.send(commands.Add, { jobs }).map(({ id }) => id)
-  }
-
-  take(changes: Partial<commands.Fetch> = {}): string | undefined {
-    return this.send(commands.MoveToActive, fetch(changes)).job?.id
-  }
-
-  job(id: string): StoredJob | undefined {
-    return this.send(queries.GetJobs, { ids: [id] })[0]
-  }
-
-  count(...lists: queries.ListName[]): number {
-    const selections = (lists.length > 0 ? lists : jobStates).map((list) => ({ list, scores: undefined }))
-    return this.send(queries.Count, { id: '', selections }).reduce((sum, count) => sum + count)
-  }
-
-  /** Goes on with another server, which starts from a snapshot. */
-  restart(): void {
-    this.tester = new StateMachineTester(new BullMQStateMachine(), { snapshot: this.tester.snapshot() })
-    this.session = this.tester.session(this.session.id)
-  }
-
-  snapshotBytes(): number {
-    return [...this.tester.snapshot().chunks].reduce((sum, chunk) => sum + chunk.length, 0)
-  }
+function restore(source: Queues, target: Queues): void {
+  const session = target.tester.register()
+  for (const command of source.tester.machine.recreate(source.tester.time)) session.submit(command)
 }
-
-const many = <T>(length: number, make: (at: number) => T): T[] => Array.from({ length }, (_, at) => make(at))
 
 describe("the cluster's clock", () => {
   it('Z50: ends a lock, whatever date the workers send, and only the next token counts then', () => {
@@ -85,6 +48,36 @@ describe('a short command', () => {
     expect(queues.count()).toBe(1)
     const { id } = queues.send(commands.AdvanceScheduler, { ...advance, padding: ' '.repeat(neededPadding) })
     expect(queues.job(id)?.data.length).toBe(scheduler.data.length)
+  })
+
+  it('does not copy the result of a completed job into a new parent, which still gets it when the child is removed', () => {
+    const queues = new Queues()
+    const returnValue = JSON.stringify('x'.repeat(1_000_000))
+    queues.add(newJob({ id: 'done' }))
+    queues.send(commands.MoveFromActiveWithOutput, report(queues.take()!, { returnValue }))
+    const before = queues.snapshotBytes()
+    queues.add(parentJob('root'), childOf('root', { id: 'done' }))
+    expect(queues.list('processed children', 'root')).toEqual([returnValue])
+    expect(queues.snapshotBytes() - before).toBeLessThan(1_000)
+    queues.send(commands.Remove, { id: 'done', withChildren: false })
+    expect(queues.list('processed children', 'root')).toEqual([returnValue])
+    expect(queues.snapshotBytes() - before).toBeLessThan(1_000)
+  })
+
+  it('does not copy the reason of an earlier failure into an event and a parent', () => {
+    const queues = new Queues()
+    queues.add(parentJob('root'), childOf('root', { onFailure: 'ignoreDependency' }))
+    queues.send(commands.MoveFromActiveWithOutput, report(queues.take()!, { to: 'retry', failedReason: 'x'.repeat(500_000) }))
+    const before = queues.snapshotBytes()
+    queues.send(commands.MoveFromActive, report(queues.take()!, { to: 'failed' }))
+    expect(queues.snapshotBytes() - before).toBeLessThan(1_000)
+  })
+
+  it('promotes only a few jobs if their ids are long, because each id is copied into an event', () => {
+    const queues = new Queues()
+    queues.add(...many(500, (at) => newJob({ id: String(at).padEnd(1_000, 'x'), delay: 1 })))
+    expect(queues.send(commands.MoveAllToWait, { from: 'delayed', through: 9_000, count: 500 })).toBe(true)
+    expect(queues.count('waiting')).toSatisfy((count: number) => count > 0 && count < 50)
   })
 
   it('does not add a data point for each minute without a job', () => {
@@ -152,14 +145,6 @@ describe('long work', () => {
     expect(commandCount).toBeGreaterThan(2)
     expect(queues.snapshotBytes() - empty).toBeLessThan(8)
   })
-
-  it('keeps about as many events as the queue asks for', () => {
-    const queues = new Queues()
-    queues.send(commands.SetMeta, { fields: [{ name: 'opts.maxLenEvents', value: '50' }] })
-    for (let count = 0; count < 400; count++) queues.add(newJob())
-    const kept = queues.send(queries.GetEvents, { from: 0 }).batches.reduce((sum, { count }) => sum + count, 0)
-    expect(kept).toSatisfy((count: number) => count >= 50 && count <= 150)
-  })
 })
 
 describe('flows', () => {
@@ -188,16 +173,51 @@ describe('flows', () => {
   })
 })
 
+describe('the job that keepLastIfActive has saved', () => {
+  const once = (id: string) => newJob({ id, deduplicationId: 'd' }, { deduplication: rule({ keepLastIfActive: true }) })
+
+  function withSavedJob(): Queues {
+    const queues = new Queues()
+    queues.add(once('first'))
+    queues.take()
+    queues.add(once('second'))
+    return queues
+  }
+
+  it.each([
+    ['nobody', []],
+    ['a third job', ['third']],
+  ])('is added although the deduplication id was freed, and %s has taken it', (_, others) => {
+    const queues = withSavedJob()
+    queues.send(commands.RemoveDeduplication, { id: 'd', jobId: 'first' })
+    queues.add(...others.map(once))
+    queues.send(commands.MoveFromActive, report('first'))
+    expect([queues.list('waiting'), queues.send(queries.GetDeduplication, { id: 'd' })]).toEqual([
+      [...others, 'second'],
+      'second',
+    ])
+  })
+
+  it('is part of a backup', () => {
+    const target = new Queues()
+    restore(withSavedJob(), target)
+    target.send(commands.MoveFromActive, report(target.take()!))
+    expect(target.list('waiting')).toEqual(['second'])
+  })
+
+  it('is removed together with the job that it waits for', () => {
+    const queues = withSavedJob()
+    queues.tester.advance(2_000)
+    queues.send(commands.Remove, { id: 'first', withChildren: false })
+    expect([queues.count(), queues.tester.machine['state'].attachments.successors.size]).toEqual([0, 0])
+  })
+})
+
 it('no job gets a number that another one has as its own id', () => {
   expect(new Queues().add(newJob({ id: '2' }), newJob({ id: '1e9' }), newJob())).toEqual(['2', '1e9', '4'])
 })
 
 describe('a restore from a backup', () => {
-  function restore(source: Queues, target: Queues): void {
-    const session = target.tester.register()
-    for (const command of source.tester.machine.recreate(source.tester.time)) session.submit(command)
-  }
-
   it('writes back flows, logs, schedulers and deduplication ids; a second one changes no job', () => {
     const [source, target] = [new Queues(), new Queues()]
     source.add(parentJob('root'), childOf('root', { id: 'a' }), childOf('root', { id: 'b' }))
@@ -206,10 +226,7 @@ describe('a restore from a backup', () => {
     for (const row of ['one', 'two']) source.send(commands.AddLog, { id: 'b', row, keep: 1 })
     source.send(commands.UpsertScheduler, upsert('s', { startDate: 9_000 }))
     restore(source, target)
-    const list = (name: queries.ListName, id: string): string[] =>
-      target
-        .send(queries.GetRange, { list: name, id, start: 0, end: -1, isAscending: true, after: undefined })
-        .entries.map(({ value }) => value)
+    const list = target.list.bind(target)
     expect([list('log', 'b'), list('processed children', 'root'), list('schedulers', '')]).toEqual([['two'], ['7'], ['s']])
     expect(target.send(queries.GetDeduplication, { id: 'd' })).toBe('4')
     expect(target.take()).toBe('b')

@@ -72,4 +72,20 @@ export const bullmq: readonly Mutant[] = [
     test: { file: 'bullmq/test/state-machine.test.ts', title: 'each minute without a job' },
     edits: [{ file: 'bullmq/src/server/job-metrics.ts', replace: '`-${minutes - 1},`', by: "'0,'.repeat(minutes - 1)" }],
   },
+  {
+    name: 'P3-results',
+    row: 'P3',
+    bug: 'The stored events of all queues together have no limit, so the results of removed jobs fill the quota.',
+    caughtBy: [],
+    test: { file: 'bullmq/test/event-streams.test.ts', title: 'of all queues together' },
+    edits: [{ file: 'bullmq/src/server/event-streams.ts', replace: 'maxTotalBytes = 12', by: 'maxTotalBytes = Infinity' }],
+  },
+  {
+    name: 'P3-child',
+    row: 'P3',
+    bug: "A short command that names a completed job as a child copies the job's result into the parent.",
+    caughtBy: [],
+    test: { file: 'bullmq/test/state-machine.test.ts', title: 'into a new parent' },
+    edits: [{ file: 'bullmq/src/server/flows.ts', replace: 'heldByChild) else', by: 'child.returnValue)\nelse' }],
+  },
 ]

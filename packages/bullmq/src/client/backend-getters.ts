@@ -1,5 +1,5 @@
 import { EventEmitter } from 'node:events'
-import { numberAt } from '@copycat/core/kit'
+import { numberAt, numberKeyLength } from '@copycat/core/kit'
 import type { DependenciesOpts, IQueueBackend, JobJson, JobState, JobType } from 'bullmq'
 import { limits } from '../formats/fields.ts'
 import * as queries from '../formats/queries.ts'
@@ -211,10 +211,16 @@ export abstract class BackendGetters extends EventEmitter {
 
   /**
    * The workers and `QueueEvents` of this queue in all processes, formatted like Redis's `CLIENT LIST`. `id` is the session id.
+   * Servers do not record network addresses, so `addr` names the session too: Bull Board hides a worker that has none.
    */
   async getClientList(): Promise<string[]> {
     const { entries } = await this.connection.range('clients')
-    return [entries.map(({ key, value }) => `id=${numberAt(key, 0)} name=${value.replace(/\s/g, '_')}`).join('\n')]
+    const now = this.connection.environment.now()
+    const lines = entries.map(({ key, value }) => {
+      const [session, age] = [numberAt(key, 0), whole((now - numberAt(value, 0)) / 1_000)]
+      return `id=${session} addr=session-${session} age=${age} name=${value.slice(numberKeyLength).replace(/\s/g, '_')}`
+    })
+    return [lines.join('\n')]
   }
 
   protected status(): Promise<queries.QueueStatus> {

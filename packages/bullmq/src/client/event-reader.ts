@@ -1,7 +1,7 @@
 import type { StreamReadRaw } from 'bullmq'
+import { decodeEvents, type EventBatch } from '../formats/events.ts'
 import { limits } from '../formats/fields.ts'
 import { emitted, emittedTopic, GetEvents } from '../formats/queries.ts'
-import type { EventBatch } from '../formats/records.ts'
 import { Presence } from './presence.ts'
 import { type QueueConnection, whole } from './queue-connection.ts'
 import { Waits } from './waits.ts'
@@ -109,7 +109,7 @@ export class EventReader {
     const { batch, place } = this.position!
     if (id < batch) return []
     this.position = { batch: id, place: Infinity }
-    const events = (JSON.parse(text) as string[][]).map((event, at): [string, string[]] => [`${id}-${at}`, ['event', ...event]])
+    const events = decodeEvents(text).map((event, at): [string, string[]] => [`${id}-${at}`, ['event', ...event]])
     return id === batch ? events.slice(place + 1) : events
   }
 }

@@ -27,7 +27,7 @@ export function newJobOf(queue: string, job: JobJson, id: string | undefined, pa
       id: textOf(id),
       name: textOf(job.name),
       data: job.data ?? '{}',
-      opts: JSON.stringify(opts),
+      opts: optionsJsonOf(opts),
       timestamp: whole(job.timestamp),
       delay: whole(Math.ceil(opts.delay ?? 0)),
       priority: whole(opts.priority),
@@ -50,6 +50,17 @@ export function newJobOf(queue: string, job: JobJson, id: string | undefined, pa
           }
         : undefined,
   }
+}
+
+/** Searches for infinite numbers only if one may have become `null`, because a replacer makes `JSON.stringify` much slower. */
+function optionsJsonOf(opts: object): string {
+  const json = JSON.stringify(opts)
+  return json.includes('null') ? JSON.stringify(opts, (_, field: unknown) => finite(field)) : json
+}
+
+/** JSON turns infinite numbers into `null`, so `attempts: Infinity` would mean a single attempt. */
+function finite(value: unknown): unknown {
+  return value === Infinity || value === -Infinity ? Math.sign(value) * Number.MAX_SAFE_INTEGER : value
 }
 
 export function jobJsonOf(job: StoredJob): JobJson {
@@ -133,7 +144,7 @@ export function iterationOf(date: number | undefined, opts: JobsOptions): Iterat
  * JSON without `null` fields. BullMQ sets scheduler options to `null`, and expects them to be missing when it reads them back.
  */
 export function withoutNulls(value: object): string {
-  return JSON.stringify(value, (_, field: unknown) => field ?? undefined)
+  return JSON.stringify(value, (_, field: unknown) => finite(field) ?? undefined)
 }
 
 export function failureOf(fields: Record<string, unknown> = {}): Pick<Report, 'failedReason' | 'stacktrace'> {

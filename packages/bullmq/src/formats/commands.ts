@@ -454,6 +454,8 @@ export const Disconnect: CommandType<{ request: number }> = command('disconnect'
 /** One record of a backup. An `attachment` (a log row or a child's record) belongs to the job that was restored just before. */
 export interface Restoration {
   readonly job: StoredJob | undefined
+  /** The job that `keepLastIfActive` adds when `job` has finished. */
+  readonly successor: NewJob | undefined
   readonly attachment: { readonly key: string; readonly value: string } | undefined
   readonly scheduler: Scheduler | undefined
   readonly deduplication: { readonly id: string; readonly jobId: string; readonly ttl: number } | undefined
@@ -465,6 +467,7 @@ export const Restore: CommandType<Restoration> = command<Restoration, void>(
   'restore',
   {
     job: optionalField(storedJobField),
+    successor: optionalField(newJobField),
     attachment: optionalField(recordField({ key: attachmentKeyField, value: returnValueField })),
     scheduler: optionalField(schedulerField),
     deduplication: optionalField(recordField({ id: idField, jobId: idField, ttl: numberField })),

@@ -8,8 +8,10 @@ export const limits = {
    */
   data: 4_194_304,
   text: 524_288,
-  /** Ids of jobs, schedulers and deduplications; names of jobs. */
+  /** Deduplication ids, names of jobs, and any id that an operation looks up. */
   id: 4_096,
+  /** The id of a new job. It is shorter, because a short `Add` may get the ids of thousands of stored jobs as its result. */
+  jobId: 1_024,
   /** Maximum length of a queue name including its prefix, and of a worker name. */
   name: 512,
   /** Maximum length of a lock token. The client replaces a longer token by its SHA-256 hash. */
@@ -55,6 +57,7 @@ export function keyPart(what: string, maxLength: number): FieldCodec<string> {
 
 export const queueField: FieldCodec<string> = keyPart('the name of a queue', limits.name)
 export const idField: FieldCodec<string> = keyPart('an id', limits.id)
+export const jobIdField: FieldCodec<string> = keyPart('the id of a job', limits.jobId)
 export const tokenField: FieldCodec<string> = limitedText('a token', limits.token)
 export const noField: FieldCodec<void> = { write: () => {}, read: () => {} }
 

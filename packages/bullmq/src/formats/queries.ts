@@ -10,11 +10,10 @@ import {
   signedField,
   textField,
 } from '@copycat/core/kit'
+import { type EventBatch, eventBatchField } from './events.ts'
 import { type QueryType, idField, limitedText, limits, numberField, query } from './fields.ts'
 import {
   childKinds,
-  type EventBatch,
-  eventBatchField,
   type JobState,
   jobStates,
   type MetaField,

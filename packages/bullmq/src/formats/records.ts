@@ -9,7 +9,7 @@ import {
   recordField,
   textField,
 } from '@copycat/core/kit'
-import { idField, limitedText, limits, numberField, queueField, tokenField } from './fields.ts'
+import { idField, jobIdField, limitedText, limits, numberField, queueField, tokenField } from './fields.ts'
 
 export const jobStates = ['waiting', 'prioritized', 'delayed', 'active', 'completed', 'failed', 'waiting-children'] as const
 export type JobState = (typeof jobStates)[number]
@@ -72,7 +72,7 @@ export interface JobDefinition {
 
 const definitionFields: Fields<JobDefinition> = {
   queue: queueField,
-  id: idField,
+  id: jobIdField,
   name: nameField,
   data: dataField,
   opts: optionsField,
@@ -145,6 +145,8 @@ export interface StoredJob extends JobDefinition {
   /** The job's log consists of the row numbers from `logStart` up to, but not including, `logEnd`. */
   readonly logStart: number
   readonly logEnd: number
+  /** One bit for each long text that takes two bytes per character, so that no command has to search a stored text again. */
+  readonly wideTexts: number
 }
 
 /** The JSON of a stored return value. `null` is stored as an empty text. */
@@ -186,6 +188,7 @@ export const blankJob: StoredJob = {
   deferredFailure: '',
   logStart: 0,
   logEnd: 0,
+  wideTexts: 0,
 }
 
 export const storedJobField: FieldCodec<StoredJob> = recordField<StoredJob>({
@@ -209,6 +212,7 @@ export const storedJobField: FieldCodec<StoredJob> = recordField<StoredJob>({
   deferredFailure: errorField,
   logStart: numberField,
   logEnd: numberField,
+  wideTexts: countField,
 })
 
 /** The fields of a job scheduler that the client sets. */
@@ -279,24 +283,9 @@ export interface Metrics {
   readonly points: string
 }
 
-/** The events that one command has caused in one queue. */
-export interface EventBatch {
-  /** Later batches have higher ids. */
-  readonly id: number
-  readonly count: number
-  /** The events as a JSON array. Each event is an array: `[eventName, field, value, field, value, …]`. */
-  readonly text: string
-}
-
 export const metricsField: FieldCodec<Metrics> = recordField<Metrics>({
   count: countField,
   previousDate: countField,
   previousCount: countField,
   points: textField,
-})
-
-export const eventBatchField: FieldCodec<EventBatch> = recordField<EventBatch>({
-  id: countField,
-  count: countField,
-  text: textField,
 })

@@ -65,14 +65,14 @@ export class Additions {
     queue.emit('added', 'jobId', id, 'name', name)
     if (waitsForChildren) {
       queue.emit('waiting-children', 'jobId', id)
-      return store.insert(job, { state: 'waiting-children', score: timestamp })
+      return store.add(job, { state: 'waiting-children', score: timestamp })
     }
     if (delay > 0) {
       queue.emit('delayed', 'jobId', id, 'delay', String(timestamp + delay))
-      return store.insert(job, { state: 'delayed', score: timestamp + delay })
+      return store.add(job, { state: 'delayed', score: timestamp + delay })
     }
     queue.emit('waiting', 'jobId', id)
-    return store.insert(job, waitingPlace(priority, lifo && priority === 0))
+    return store.add(job, waitingPlace(priority, lifo && priority === 0))
   }
 
   /** Handles an added job whose id already exists. The existing job is kept, but it may be attached to the new parent. */

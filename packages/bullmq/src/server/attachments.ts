@@ -1,17 +1,34 @@
-import { numberKey } from '@copycat/core/kit'
-import type { Snapshottable, VersionedMap } from '@copycat/state-machine'
+import { NumberMap, numberKey, numberKeyLength } from '@copycat/core/kit'
+import { hashText, type Snapshottable, type VersionedMap } from '@copycat/state-machine'
 import { limits } from '../formats/fields.ts'
-import type { ChildKind, StoredJob } from '../formats/records.ts'
+import { blankJob, type ChildKind, type NewJob, newJobField, type StoredJob } from '../formats/records.ts'
+import { lengthOfJob } from './job-memory.ts'
 import type { Store } from './store.ts'
 import { endOf, textTable } from './tables.ts'
+
+/** The table measures the memory of each text that it stores or deletes. This many characters cost one step of work. */
+const charactersPerStep = 2_048
 
 /** The key prefix of a job's log rows, or of its child records of one kind. Without `kind`, the prefix covers all of them. */
 export function attachmentPrefix({ serial }: StoredJob, kind?: ChildKind | 'log'): string {
   return numberKey(serial) + (kind?.[0] ?? '')
 }
 
-/** The unbounded data of jobs: log rows, and a parent's records of its children. Their deletion is spread over commands. */
+/** Extracts the child's job key from the key of its record under the parent. */
+export function childKeyOf(recordKey: string): string {
+  return recordKey.slice(numberKeyLength + 1)
+}
+
+/**
+ * What belongs to a job besides its own record: log rows, a parent's records of its children, and its successor. There can be any
+ * number of rows and children, so their deletion is spread over commands.
+ */
 export class Attachments {
+  /** The jobs that `keepLastIfActive` adds when an active job has finished, keyed by the serial number of the active job. */
+  readonly successors: NumberMap<NewJob> = new NumberMap(newJobField, {
+    hash: ({ definition }) => hashText(definition.data, 8),
+    bytes: ({ definition }) => 700 + 2 * lengthOfJob({ ...blankJob, ...definition }),
+  })
   /** Each key is {@link attachmentPrefix}, followed by the number of a log row or by the job key of a child. */
   readonly table: VersionedMap<string> = textTable()
   /** Key ranges of `table` that wait to be deleted by `collect`, as a map from start key to end key. */
@@ -23,11 +40,22 @@ export class Attachments {
   }
 
   get parts(): Snapshottable[] {
-    return [this.table, this.garbage]
+    return [this.table, this.garbage, this.successors]
   }
 
   has(job: StoredJob, kind?: ChildKind): boolean {
     return this.table.size > 0 && this.table.first(attachmentPrefix(job, kind)) !== undefined
+  }
+
+  set(key: string, value: string): void {
+    this.store.charge(value.length / charactersPerStep)
+    this.table.set(key, value)
+  }
+
+  /** @returns whether the key was there. */
+  delete(key: string): boolean {
+    this.store.charge((this.table.get(key)?.length ?? 0) / charactersPerStep)
+    return this.table.delete(key)
   }
 
   /** Appends a row to a job's log. @param keep rows to retain; 0: all. @returns the number of rows. */
@@ -46,8 +74,9 @@ export class Attachments {
     this.store.update(job, { logStart })
   }
 
-  /** Marks the log and the child records of a removed job for deletion. */
+  /** Deletes the successor of a removed job, and marks its log and its child records for deletion. */
   discard(job: StoredJob): void {
+    this.successors.delete(job.serial)
     if (this.has(job)) this.garbage.set(attachmentPrefix(job), endOf(attachmentPrefix(job)))
   }
 
@@ -59,7 +88,7 @@ export class Attachments {
       for (const key of table.keys(from)) {
         if (key >= to) break
         if (!store.executor.consumeStep()) return false
-        table.delete(key)
+        this.delete(key)
       }
       garbage.delete(from)
       if (!store.executor.consumeStep()) break

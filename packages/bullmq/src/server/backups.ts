@@ -9,7 +9,13 @@ import type { Queue } from './queue.ts'
 import type { State } from './state.ts'
 import { keyOf } from './tables.ts'
 
-const nothing: Restoration = { job: undefined, attachment: undefined, scheduler: undefined, deduplication: undefined }
+const nothing: Restoration = {
+  job: undefined,
+  successor: undefined,
+  attachment: undefined,
+  scheduler: undefined,
+  deduplication: undefined,
+}
 
 /**
  * The commands that write all queues into another resource, without their events and metrics. The queues are paused meanwhile:
@@ -26,14 +32,16 @@ export function* recreate(state: State, time: number): Generator<Command<unknown
 }
 
 function* recordsOf(state: State, queue: string, time: number): Generator<Partial<Restoration>, void, undefined> {
-  const { store, attachments, schedulers, deduplications } = state
+  const { store, attachments, flows, schedulers, deduplications } = state
   const prefix = keyOf(queue, '')
   for (const job of jobStates.flatMap((name) => [...store.inState(queue, name)])) {
-    yield { job }
+    yield { job, successor: attachments.successors.get(job.serial) }
     for (const kind of [...childKinds, 'log'] as const) {
       const from = kind === 'log' ? numberKey(job.logStart) : ''
       for (const [key, value] of attachments.table.entriesWithPrefix(attachmentPrefix(job, kind), from))
-        yield { attachment: { key: key.slice(numberKeyLength), value } }
+        yield {
+          attachment: { key: key.slice(numberKeyLength), value: kind === 'processed' ? flows.resultOf(key, value) : value },
+        }
     }
   }
   for (const [, scheduler] of schedulers.table.entriesWithPrefix(prefix)) yield { scheduler }
@@ -44,18 +52,20 @@ function* recordsOf(state: State, queue: string, time: number): Generator<Partia
 }
 
 /** Adds one record, unless the queue has it already. */
-export function restore(state: State, queue: Queue, { job, attachment, scheduler, deduplication }: Restoration): void {
+export function restore(state: State, queue: Queue, record: Restoration): void {
+  const { job, successor, attachment, scheduler, deduplication } = record
   const { store, attachments, schedulers, deduplications } = state
   queue.exists = true
   if (job !== undefined) queue.record.restoredSerial = restoreJob(state, queue, job)
+  if (successor !== undefined && queue.record.restoredSerial !== 0)
+    attachments.successors.set(queue.record.restoredSerial, successor)
   if (attachment !== undefined && queue.record.restoredSerial !== 0)
     attachments.table.set(numberKey(queue.record.restoredSerial) + attachment.key, attachment.value)
   if (scheduler !== undefined && schedulers.get(queue.name, scheduler.id) === undefined) schedulers.set(queue.name, scheduler)
   if (deduplication === undefined) return
   const { id, jobId, ttl } = deduplication
   const key = keyOf(queue.name, id)
-  if (deduplications.get(key) === undefined)
-    deduplications.set(key, { jobId, end: ttl === 0 ? 0 : store.time + ttl, next: undefined })
+  if (deduplications.get(key) === undefined) deduplications.set(key, { jobId, end: ttl === 0 ? 0 : store.time + ttl })
 }
 
 /** @returns the serial number of the restored job, or 0 if the queue already had the job. */
@@ -67,6 +77,6 @@ function restoreJob({ store }: State, queue: Queue, job: StoredJob): number {
   reserveId(queue, id)
   const restored = { ...blankJob, ...job, queue: queue.name, id, serial: store.next() }
   // A job that was active in the backup has no worker any more, so put it at the front of the waiting list.
-  store.insert(restored, job.state === 'active' ? { state: 'waiting', isFirst: true } : { state: job.state, score: job.score })
+  store.add(restored, job.state === 'active' ? { state: 'waiting', isFirst: true } : { state: job.state, score: job.score })
   return restored.serial
 }

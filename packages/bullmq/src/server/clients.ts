@@ -11,7 +11,7 @@ interface Client extends SessionRequest {
  * The `Worker` and `QueueEvents` instances of all processes, for `getWorkers` and `getQueueEvents`. Removed with their session.
  */
 export class Clients {
-  /** The client names, keyed by queue, session and request number. */
+  /** When each client connected (a `numberKey`), followed by its name. Keyed by queue, session and request number. */
   readonly names: VersionedMap<string> = textTable()
   readonly bySession: RequestTable<Client> = new RequestTable()
 
@@ -19,10 +19,10 @@ export class Clients {
     return [this.names, this.bySession]
   }
 
-  add(client: Client, name: string): void {
+  add(client: Client, name: string, now: number): void {
     this.remove(client.session, client.request)
     this.bySession.set(client)
-    this.names.set(nameKey(client), name)
+    this.names.set(nameKey(client), numberKey(now) + name)
   }
 
   remove(session: SessionId, request: number): void {

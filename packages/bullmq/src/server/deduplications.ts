@@ -1,6 +1,6 @@
-import { countField, numberAt, numberKey, optionalField, recordField, textField, versionedMapOf } from '@copycat/core/kit'
+import { countField, numberAt, numberKey, recordField, textField, versionedMapOf } from '@copycat/core/kit'
 import type { Snapshottable, VersionedMap } from '@copycat/state-machine'
-import { type DeduplicationRule, type NewJob, newJobField, type StoredJob } from '../formats/records.ts'
+import type { DeduplicationRule, NewJob, StoredJob } from '../formats/records.ts'
 import type { Attachments } from './attachments.ts'
 import type { Store } from './store.ts'
 import { keyOf, textTable } from './tables.ts'
@@ -10,11 +10,9 @@ export interface Deduplication {
   readonly jobId: string
   /** Logged time at which the deduplication id expires. 0: it is held until its job has finished. */
   readonly end: number
-  /** With `keepLastIfActive`: the job to add when the active one has finished. */
-  readonly next: NewJob | undefined
 }
 
-const deduplicationField = recordField<Deduplication>({ jobId: textField, end: countField, next: optionalField(newJobField) })
+const deduplicationField = recordField<Deduplication>({ jobId: textField, end: countField })
 
 /** The deduplication ids of all queues. Their `ttl` is measured in logged time. */
 export class Deduplications {
@@ -68,8 +66,7 @@ export class Deduplications {
     const present = this.get(key)
     const holder = present && store.job(queue, present.jobId)
     // The id is free if nobody holds it, or if it has no `ttl` and its job no longer exists.
-    if (present === undefined || (present.end === 0 && holder === undefined))
-      return void this.set(key, { jobId: id, end, next: undefined })
+    if (present === undefined || (present.end === 0 && holder === undefined)) return void this.set(key, { jobId: id, end })
     const emit = (kept: string, dropped: string): void =>
       store.open(queue).emit('deduplicated', 'jobId', kept, 'deduplicationId', deduplicationId, 'deduplicatedJobId', dropped)
     if (rule.replace && holder?.state === 'delayed') {
@@ -77,10 +74,12 @@ export class Deduplications {
       this.attachments.discard(holder)
       store.open(queue).emit('removed', 'jobId', holder.id, 'prev', 'delayed')
       emit(id, holder.id)
-      return void this.set(key, { jobId: id, end: rule.extend || end === 0 ? end : present.end, next: undefined })
+      return void this.set(key, { jobId: id, end: rule.extend || end === 0 ? end : present.end })
     }
-    if (rule.keepLastIfActive && holder?.state === 'active') this.set(key, { jobId: holder.id, end: 0, next: job })
-    else if (rule.replace) return present.jobId
+    if (rule.keepLastIfActive && holder?.state === 'active') {
+      this.set(key, { jobId: holder.id, end: 0 })
+      this.attachments.successors.set(holder.serial, job)
+    } else if (rule.replace) return present.jobId
     else if (rule.extend && rule.ttl > 0) this.set(key, { ...present, end })
     emit(present.jobId, id)
     if (rule.reschedule && holder?.state === 'delayed') store.postpone(holder, timestamp, delay)
@@ -89,13 +88,13 @@ export class Deduplications {
 
   /**
    * Frees a finished job's deduplication id, unless it has a `ttl`.
-   * @returns the job that `keepLastIfActive` saved, to add now.
+   * @returns the job that `keepLastIfActive` saved, to add now. As in Redis, it takes over the id, even if the processor has
+   * freed the id and another job holds it by now.
    */
   finished(job: StoredJob): NewJob | undefined {
-    const held = this.heldBy(job)
-    if (held?.end !== 0) return undefined
-    this.delete(keyOf(job.queue, job.deduplicationId))
-    return held.next
+    const successor = this.attachments.successors.delete(job.serial)
+    if (successor !== undefined || this.heldBy(job)?.end === 0) this.delete(keyOf(job.queue, job.deduplicationId))
+    return successor
   }
 
   removed(job: StoredJob): void {

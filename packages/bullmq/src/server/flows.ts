@@ -1,7 +1,13 @@
 import { type ChildKind, childKinds, ErrorCode, type JobDefinition, type StoredJob } from '../formats/records.ts'
-import { attachmentPrefix, type Attachments } from './attachments.ts'
+import { attachmentPrefix, type Attachments, childKeyOf } from './attachments.ts'
 import type { Store } from './store.ts'
 import { keyOf } from './tables.ts'
+
+/**
+ * The value of a `processed` record whose child still exists and holds the result. A copy would let a short command, which names
+ * completed jobs as children, double their memory. No JSON text looks like this.
+ */
+const heldByChild = '\0'
 
 /** Parents and their children. A parent has one record for each child, and waits while any of them is `unprocessed`. */
 export class Flows {
@@ -24,10 +30,23 @@ export class Flows {
 
   /** Records a job as a child of `parent`: as `processed` if it is already completed, and otherwise as `unprocessed`. */
   attach(parent: StoredJob, child: StoredJob): void {
-    const { table } = this.attachments
-    for (const kind of childKinds) table.delete(recordKey(parent, kind, child))
-    if (child.state === 'completed') table.set(recordKey(parent, 'processed', child), child.returnValue)
-    else table.set(recordKey(parent, 'unprocessed', child), '')
+    const { attachments } = this
+    for (const kind of childKinds) attachments.delete(recordKey(parent, kind, child))
+    if (child.state === 'completed') attachments.set(recordKey(parent, 'processed', child), heldByChild)
+    else attachments.set(recordKey(parent, 'unprocessed', child), '')
+  }
+
+  /** What a `processed` record, with this key and stored value, says that the child has returned. */
+  resultOf(key: string, value: string): string {
+    return value === heldByChild ? (this.store.jobAt(childKeyOf(key))?.returnValue ?? '') : value
+  }
+
+  /** Called when a job is removed. If it is a completed child, its parent takes over its result. */
+  removed(child: StoredJob): void {
+    const parent = child.state === 'completed' ? this.parentOf(child) : undefined
+    if (parent === undefined) return
+    const key = recordKey(parent, 'processed', child)
+    if (this.attachments.table.get(key) === heldByChild) this.attachments.set(key, child.returnValue)
   }
 
   /** Called when a finished child is retried. If its parent still has a record of it, the parent waits for it again. */
@@ -48,7 +67,7 @@ export class Flows {
     if (parent === undefined || rule === 'wait' || !table.delete(recordKey(parent, 'unprocessed', child))) return
     switch (rule) {
       case 'completed':
-        table.set(recordKey(parent, 'processed', child), child.returnValue)
+        table.set(recordKey(parent, 'processed', child), heldByChild)
         return isResultLost ? this.fail(parent, 'the result of a child was not stored') : this.releaseIfDone(parent)
       case 'failParent':
         table.set(recordKey(parent, 'failed', child), '')

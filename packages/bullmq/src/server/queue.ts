@@ -1,4 +1,5 @@
 import { countField, type FieldCodec, type Fields, flagField, recordField } from '@copycat/core/kit'
+import { encodeEvent } from '../formats/events.ts'
 import { limits } from '../formats/fields.ts'
 import { type JobState, jobStates, type MetaField, never } from '../formats/records.ts'
 
@@ -11,7 +12,10 @@ export interface QueueRecord extends Record<JobState, number> {
   /** Jobs that were started in the window of the rate limit, and the logged time at which the window ends. */
   limiterCount: number
   limiterEnd: number
+  /** The key of the queue's stored events (0: it has none), their number, and their bytes of memory. */
+  stream: number
   eventCount: number
+  eventBytes: number
   /** During a restore from backup: the serial number of the job that the following attachments belong to. 0: skip them. */
   restoredSerial: number
 }
@@ -29,7 +33,9 @@ const blankRecord: QueueRecord = {
   readyAt: never,
   limiterCount: 0,
   limiterEnd: 0,
+  stream: 0,
   eventCount: 0,
+  eventBytes: 0,
   restoredSerial: 0,
 }
 
@@ -40,7 +46,9 @@ export const queueRecordField: FieldCodec<QueueRecord> = recordField<QueueRecord
   readyAt: countField,
   limiterCount: countField,
   limiterEnd: countField,
+  stream: countField,
   eventCount: countField,
+  eventBytes: countField,
   restoredSerial: countField,
 })
 
@@ -51,8 +59,8 @@ export class Queue {
   meta: readonly MetaField[]
   /** A queue that does not exist looks empty, and is not stored. So commands that only remove cannot grow the state. */
   exists: boolean
-  /** The events that the running command has emitted for this queue. */
-  readonly events: string[][] = []
+  /** The encoded events that the running command has emitted for this queue. */
+  readonly events: string[] = []
 
   constructor(name: string, record: QueueRecord | undefined, meta: readonly MetaField[] = []) {
     this.name = name
@@ -83,6 +91,6 @@ export class Queue {
 
   /** Emits an event when the command ends. @param event the event's name, then alternating field names and values. */
   emit(...event: string[]): void {
-    this.events.push(event)
+    this.events.push(encodeEvent(event))
   }
 }

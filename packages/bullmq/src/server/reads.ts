@@ -5,8 +5,9 @@ import * as queries from '../formats/queries.ts'
 import type { Entry, ListName, Page, QueueStatus, Range, Selection, StalledPage } from '../formats/queries.ts'
 import type { ChildKind, JobState, StoredJob } from '../formats/records.ts'
 import { attachmentPrefix } from './attachments.ts'
+import { lengthOfJob } from './job-memory.ts'
 import type { State } from './state.ts'
-import { lengthOfJob, listPrefix, positionOf } from './store.ts'
+import { listPrefix, positionOf } from './store.ts'
 import { endOf, keyOf } from './tables.ts'
 
 /** A list as a range of a table. All its keys begin with `prefix`. */
@@ -15,6 +16,8 @@ interface List {
   readonly prefix: string
   readonly from: string
   readonly to: string
+  /** Gives the value that clients see, if that is not the stored one. */
+  readonly resolve?: (key: string, value: string) => string
 }
 
 /** Registers the queries. Each reads at most a page. */
@@ -35,7 +38,7 @@ export function registerQueries(executor: Executor, state: State): void {
   answer(queries.GetDeduplication, ({ queue, id }, time) => deduplications.get(keyOf(queue, id), time)?.jobId)
   answer(queries.GetScheduler, ({ queue, id }) => schedulers.get(queue, id))
   answer(queries.GetMetrics, (input) => metrics.get(input.queue, input.state))
-  answer(queries.GetEvents, ({ queue, from }) => ({ ...store.streams.page(queue, from), latest: store.latest }))
+  answer(queries.GetEvents, ({ queue, from }) => ({ ...store.streams.page(store.read(queue), from), latest: store.latest }))
 }
 
 function jobs({ store }: State, queue: string, ids: readonly string[]): (StoredJob | undefined)[] {
@@ -74,7 +77,8 @@ function stalled({ store }: State, queue: string, cursor: string, time: number):
   return { ids, cursor: undefined }
 }
 
-function listOf({ store, schedulers, clients, attachments }: State, queue: string, id: string, name: ListName): List | undefined {
+function listOf(state: State, queue: string, id: string, name: ListName): List | undefined {
+  const { store, schedulers, clients, attachments, flows } = state
   const whole = (table: VersionedMap<string>, prefix: string): List => ({ table, prefix, from: prefix, to: endOf(prefix) })
   if (name === 'schedulers') return whole(schedulers.byDate, keyOf(queue, ''))
   if (name === 'clients') return whole(clients.names, keyOf(queue, ''))
@@ -82,6 +86,7 @@ function listOf({ store, schedulers, clients, attachments }: State, queue: strin
   const job = store.job(queue, id)
   if (job === undefined) return undefined
   const list = whole(attachments.table, attachmentPrefix(job, name.split(' ')[0] as ChildKind | 'log'))
+  if (name === 'processed children') return { ...list, resolve: (key, value) => flows.resultOf(key, value) }
   return name === 'log' ? { ...list, from: list.prefix + numberKey(job.logStart) } : list
 }
 
@@ -106,7 +111,8 @@ function page(list: List | undefined, { start, end, isAscending, after }: Range)
   if (wanted <= 0) return { entries, left: 0, total }
   const firstKey = table.keyAt(table.countBetween('', from) + (isAscending ? first : total - 1 - first))!
   let length = 0
-  for (const [key, value] of isAscending ? table.entries(firstKey) : table.entriesBefore(`${firstKey}\0`)) {
+  for (const [key, stored] of isAscending ? table.entries(firstKey) : table.entriesBefore(`${firstKey}\0`)) {
+    const value = list.resolve?.(key, stored) ?? stored
     entries.push({ key: key.slice(prefix.length), value })
     length += key.length + value.length
     if (entries.length === Math.min(wanted, limits.page) || length >= limits.pageLength) break

@@ -1,9 +1,9 @@
-import { choiceField, countField, numberKey, numberKeyLength, recordField, textField, versionedMapOf } from '@copycat/core/kit'
+import { choiceField, countField, numberKey, recordField, textField, versionedMapOf } from '@copycat/core/kit'
 import type { Snapshottable } from '@copycat/state-machine'
 import type { Cleaned, Cleaning, Obliteration, Retention } from '../formats/commands.ts'
 import { limits } from '../formats/fields.ts'
 import { childKinds, ErrorCode, jobStates, type StoredJob } from '../formats/records.ts'
-import { attachmentPrefix, type Attachments } from './attachments.ts'
+import { attachmentPrefix, type Attachments, childKeyOf } from './attachments.ts'
 import type { Deduplications } from './deduplications.ts'
 import type { Flows } from './flows.ts'
 import type { Queue } from './queue.ts'
@@ -167,7 +167,9 @@ export class Removals {
       for (const [key] of attachments.table.entriesWithPrefix(attachmentPrefix(parent, 'unprocessed'))) {
         const child = store.jobAt(childKeyOf(key))
         if (child !== undefined && store.isLocked(child)) return true
-        if (++visited === limits.flow) return false
+        // Looking up a long key takes as long as looking up several short ones.
+        visited += Math.ceil(key.length / 256)
+        if (visited >= limits.flow) return false
         if (child !== undefined) found.push(child)
       }
     }
@@ -190,6 +192,7 @@ export class Removals {
     const { store, attachments, flows } = this.owner
     store.delete(job)
     attachments.discard(job)
+    flows.removed(job)
     const parent = flows.detach(job)
     if (parent === undefined || !flows.isDone(parent)) return
     if (withParent) this.addTask({ scope: 'parent', key: keyOf(parent.queue, parent.id), from: '', maxSerial: parent.serial })
@@ -199,9 +202,4 @@ export class Removals {
   private addTask(task: Task): void {
     this.tasks.set(numberKey(this.owner.store.next()), task)
   }
-}
-
-/** Extracts the child's job key from the key of its record under the parent. */
-function childKeyOf(recordKey: string): string {
-  return recordKey.slice(numberKeyLength + 1)
 }

@@ -5,6 +5,7 @@ import { limits } from '../formats/fields.ts'
 import { blankJob, ErrorCode, never, type Scheduler, schedulerField, type StoredJob } from '../formats/records.ts'
 import type { Additions } from './additions.ts'
 import type { Attachments } from './attachments.ts'
+import type { Flows } from './flows.ts'
 import type { Queue } from './queue.ts'
 import type { Store } from './store.ts'
 import { keyOf, textTable } from './tables.ts'
@@ -23,17 +24,19 @@ const notAdvanced: Advanced = { id: '', neededPadding: 0 }
 /** BullMQ's job schedulers. Each has one upcoming job. The worker that starts this job asks the scheduler for the next one. */
 export class Schedulers {
   /** The schedulers, keyed by queue and scheduler id. */
-  readonly table: VersionedMap<Scheduler> = versionedMapOf(schedulerField)
+  readonly table: VersionedMap<Scheduler> = versionedMapOf(schedulerField, { memoryBytes: memoryOfScheduler })
   /** The scheduler ids, sorted by queue and next due time. */
   readonly byDate: VersionedMap<string> = textTable()
   private readonly store: Store
   private readonly additions: Additions
   private readonly attachments: Attachments
+  private readonly flows: Flows
 
-  constructor(store: Store, additions: Additions, attachments: Attachments) {
+  constructor(store: Store, additions: Additions, attachments: Attachments, flows: Flows) {
     this.store = store
     this.additions = additions
     this.attachments = attachments
+    this.flows = flows
   }
 
   get parts(): Snapshottable[] {
@@ -120,6 +123,7 @@ export class Schedulers {
   private deleteJob(job: StoredJob): void {
     this.store.delete(job)
     this.attachments.discard(job)
+    this.flows.removed(job)
   }
 
   private addJob(queue: Queue, scheduler: Scheduler, { opts, priority, lifo }: Iteration): Scheduled {
@@ -142,6 +146,11 @@ export class Schedulers {
     }
     return { ...this.additions.add({ definition, lifo, waitsForChildren: false, deduplication: undefined }), delay }
   }
+}
+
+/** Assumes two bytes per character, because finding out would search the whole template each time the scheduler advances. */
+function memoryOfScheduler({ id, name, data, template, repeat }: Scheduler): number {
+  return 300 + 2 * (id.length + name.length + data.length + template.length + repeat.length)
 }
 
 /** Whether an upsert may replace the scheduler's upcoming job. As in Redis, a waiting job in a paused queue is kept. */

@@ -127,8 +127,8 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
     this.on(commands.UpsertScheduler, (queue, upsert) => schedulers.upsert(queue, upsert))
     this.on(commands.AdvanceScheduler, (queue, input) => schedulers.advance(queue, input))
     this.on(commands.RemoveScheduler, (queue, { id }) => schedulers.remove(queue, id))
-    this.on(commands.Connect, (_, { queue, request, name }, { id, isOpen }) => {
-      if (isOpen) clients.add({ session: id, request, queue }, name)
+    this.on(commands.Connect, (_, { queue, now, request, name }, { id, isOpen }) => {
+      if (isOpen) clients.add({ session: id, request, queue }, name, now)
     })
     this.on(commands.Disconnect, (_, { request }, session) => clients.remove(session.id, request))
   }
@@ -197,12 +197,11 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
       return wasOpen
     })
     this.on(commands.PublishEvent, (queue, { event, maxLength }) => {
-      const id = store.next()
       queue.exists = true
       queue.emit(...event)
-      store.streams.append(queue, id, false)
+      store.streams.append(queue, false)
       store.streams.trim(queue, maxLength)
-      return id
+      return store.latest
     })
     this.on(commands.Restore, (queue, record) => restore(this.state, queue, record))
   }
@@ -295,7 +294,8 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
     if (!isDone && !this.isResuming) this.isResuming = this.loop.shouldYield()
     // An idle cluster logs its time only while a timer is pending. Without one, a new leader would resume logged time at the last
     // write, and a running `ttl` or rate limit window would be extended.
-    if (this.isTicking || !(deduplications.haveEnds || store.limitersEnd > store.time)) return
+    const isTimeRunning = deduplications.haveEnds || store.limitersEnd > store.time
+    if (this.isTicking || !(isTimeRunning || store.streams.needsTimer(store.executor.isOverQuota))) return
     store.executor.schedule(tickInterval, new commands.Tick())
     this.isTicking = true
   }

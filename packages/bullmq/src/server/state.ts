@@ -19,7 +19,7 @@ export class State {
   readonly flows: Flows = new Flows(this.store, this.attachments)
   readonly deduplications: Deduplications = new Deduplications(this.store, this.attachments)
   readonly additions: Additions = new Additions(this.store, this.flows, this.deduplications)
-  readonly schedulers: Schedulers = new Schedulers(this.store, this.additions, this.attachments)
+  readonly schedulers: Schedulers = new Schedulers(this.store, this.additions, this.attachments, this.flows)
   readonly removals: Removals = new Removals(this)
   readonly transitions: Transitions = new Transitions(this)
 

@@ -22,11 +22,15 @@ import {
   storedJobField,
 } from '../formats/records.ts'
 import { EventStreams } from './event-streams.ts'
+import { memoryOfJob, wideTextsOf } from './job-memory.ts'
 import { Queue, type QueueRecord, queueRecordField } from './queue.ts'
 import { keyOf, textTable } from './tables.ts'
 
 /** Jobs added at the front of a list get an `order` below this number, and jobs added at the back get one above it. */
 const middleOrder = 2 ** 52
+
+/** Moving or removing a job puts its id, or its parent's, into an event. This many characters of them cost one more step. */
+const idLengthPerStep = 32
 
 /** A job's target state, and its position in the sorted list of that state. */
 export interface Place {
@@ -41,7 +45,7 @@ export interface Place {
  */
 export class Store {
   readonly subscribers: Subscribers = new Subscribers()
-  readonly streams: EventStreams = new EventStreams(this.subscribers)
+  readonly streams: EventStreams = new EventStreams(this)
   readonly queues: VersionedMap<QueueRecord> = versionedMapOf(queueRecordField, { memoryBytes: () => 200 })
   readonly meta: VersionedMap<readonly MetaField[]> = versionedMapOf(metaField)
   /** Ids of jobs, by queue, state, score and order. */
@@ -66,7 +70,7 @@ export class Store {
       () => [this.sequence, this.limitersEnd],
       ([sequence = 0, limitersEnd = 0]) => void Object.assign(this, { sequence, limitersEnd }),
     )
-    return [numbers, this.subscribers, this.streams.batches, this.queues, this.meta, this.jobs, this.lists]
+    return [numbers, this.subscribers, ...this.streams.parts, this.queues, this.meta, this.jobs, this.lists]
   }
 
   /** The highest number that {@link next} has returned. */
@@ -82,6 +86,11 @@ export class Store {
   /** Whether the command's work budget allows changing one more job. That changes several tables, so it costs two steps. */
   hasTime(): boolean {
     return this.executor.consumeStep() && this.executor.consumeStep()
+  }
+
+  /** Charges the command's work budget for work that is already under way. Loops notice it at their next {@link hasTime}. */
+  charge(steps: number): void {
+    for (let left = steps; left >= 1; left--) this.executor.consumeStep()
   }
 
   /** Returns a copy of a queue for reading. Changes to the copy are not stored. */
@@ -104,9 +113,12 @@ export class Store {
 
   /** Ends a command: stores its queues and their events, and wakes workers. */
   commit(): void {
+    const { isOverQuota } = this.executor
+    // Events come first, because making room for them may change the record of any queue.
+    for (const queue of this.opened.values()) this.streams.append(queue, isOverQuota)
+    if (isOverQuota) this.streams.shed()
     for (const queue of this.opened.values()) {
       const { name, record } = queue
-      if (queue.events.length > 0) this.streams.append(queue, this.next(), this.executor.isOverQuota)
       const readyAt = this.readyAt(queue)
       if (readyAt !== record.readyAt) this.subscribers.publish(ready.of(readyAt), readyTopic(name))
       record.readyAt = readyAt
@@ -154,14 +166,9 @@ export class Store {
     return job.state === 'active' && job.lockEnd > time
   }
 
-  /** Stores a job and adds it to the list of a state. The job must not be in any list yet. */
-  insert(job: StoredJob, { state, score = 0, isFirst = false }: Place, changes?: Partial<StoredJob>): StoredJob {
-    const order = isFirst ? middleOrder - this.next() : middleOrder + this.next()
-    const placed = { ...job, token: '', lockEnd: 0, ...changes, state, score: Math.min(score, never), order }
-    this.jobs.set(keyOf(job.queue, job.id), placed)
-    this.lists.set(listPrefix(job.queue, state) + positionOf(placed), job.id)
-    this.open(job.queue).record[state] += 1
-    return placed
+  /** Stores a new job, and adds it to the list of a state. */
+  add(job: StoredJob, place: Place): StoredJob {
+    return this.insert({ ...job, wideTexts: wideTextsOf(job, blankJob) }, place)
   }
 
   /** Moves a job to another state or position, which releases its lock. `job` must be the current record, not a stale copy. */
@@ -173,6 +180,7 @@ export class Store {
   /** Changes fields of a job without moving it to another state or position. */
   update(job: StoredJob, changes: Partial<StoredJob>): StoredJob {
     const updated = { ...job, ...changes }
+    updated.wideTexts = wideTextsOf(updated, job)
     this.jobs.set(keyOf(job.queue, job.id), updated)
     return updated
   }
@@ -194,7 +202,18 @@ export class Store {
     this.open(job.queue).emit('delayed', 'jobId', job.id, 'delay', String(from + delay))
   }
 
+  private insert(job: StoredJob, { state, score = 0, isFirst = false }: Place, changes?: Partial<StoredJob>): StoredJob {
+    const order = isFirst ? middleOrder - this.next() : middleOrder + this.next()
+    const placed = { ...job, token: '', lockEnd: 0, ...changes, state, score: Math.min(score, never), order }
+    placed.wideTexts = wideTextsOf(placed, job)
+    this.jobs.set(keyOf(job.queue, job.id), placed)
+    this.lists.set(listPrefix(job.queue, state) + positionOf(placed), job.id)
+    this.open(job.queue).record[state] += 1
+    return placed
+  }
+
   private unlist(job: StoredJob): void {
+    this.charge((job.id.length + job.parentId.length) / idLengthPerStep)
     this.lists.delete(listPrefix(job.queue, job.state) + positionOf(job))
     this.open(job.queue).record[job.state] -= 1
   }
@@ -219,21 +238,4 @@ function hashJob(job: StoredJob): number {
   const counts = job.attemptsMade + 31 * job.attemptsStarted + 961 * job.stalledCounter + job.logEnd + job.priority
   const texts = mixHash(hashText(job.data, 8), mixHash(hashText(job.returnValue, 8), hashText(job.token, 8)))
   return mixHash(mixHash(hashNumber(job.serial), hashNumber(job.lockEnd)), mixHash(hashNumber(counts), texts))
-}
-
-/** The total length, in characters, of a job's variable-length strings. */
-export function lengthOfJob(job: StoredJob): number {
-  const ids = job.queue.length + job.id.length + job.schedulerId.length + job.deduplicationId.length
-  const input = job.name.length + job.data.length + job.opts.length + job.parentQueue.length + job.parentId.length
-  const errors = job.failedReason.length + job.stacktrace.length + job.deferredFailure.length
-  return ids + input + errors + job.returnValue.length + job.progress.length + job.processedBy.length
-}
-
-/** Detects strings that take two bytes per character. For a one-byte string, V8 rejects this pattern without scanning. */
-const wideCharacter = /[\u0100-\uffff]/
-
-/** Estimated bytes of memory for a job. The fixed 700 include a lock token, so starting a job does not grow the estimate. */
-function memoryOfJob(job: StoredJob): number {
-  const isWide = wideCharacter.test(job.data) || wideCharacter.test(job.returnValue) || wideCharacter.test(job.opts)
-  return 700 + (isWide ? 2 : 1) * lengthOfJob(job)
 }

@@ -138,7 +138,8 @@ export class Transitions {
 
   private leaveActive(queue: Queue, job: StoredJob, report: Report): void {
     const { store } = this.owner
-    const { to, failedReason = job.failedReason, stacktrace = job.stacktrace } = report
+    // The reason of a failure is copied into an event and into the parent, so a short report must not reuse a stored one.
+    const { to, failedReason = to === 'failed' ? '' : job.failedReason, stacktrace = job.stacktrace } = report
     const changes = {
       failedReason,
       stacktrace,

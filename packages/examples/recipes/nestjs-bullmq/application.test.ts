@@ -32,7 +32,7 @@ it('NestJS runs the jobs, and Bull Board shows, retries and cleans them', async 
   expect(await board('/mails/1/logs')).toEqual(['writing to ada@example.org'])
   expect(await board('/mails/1')).toMatchObject({ status: 'completed', job: { returnValue: 'sent' } })
   expect(await board('/mails/1/flow')).toMatchObject({ nodeId: '1' })
-  expect(await mails.getWorkersCount()).toBe(1)
+  expect(await board('/mails/workers')).toMatchObject({ workers: [{ addr: expect.stringMatching(/^session-\d+$/) as string }] })
 
   await board('/mails/pause', 'PUT')
   await board('/mails/2/retry', 'PUT')

@@ -33,23 +33,31 @@ const worker = new Worker('rewards', reward, { connection: {} })
 // #endregion transaction
 
 // #region move
-/** Copies the jobs that have yet to run. A second call adds none of them again, as long as `to` still has them. */
-async function copyJobs(from: Queue, to: Queue): Promise<void> {
-  if ((await from.getWaitingChildrenCount()) > 0) throw new Error(`let the flows of ${from.name} end first`)
+/** Copies a queue's settings and unfinished jobs. Calling it again skips the jobs that are still in Copycat. */
+async function copyJobs(redis: Queue, copycat: Queue): Promise<void> {
+  if ((await redis.getWaitingChildrenCount()) > 0) throw new Error(`let the flows of ${redis.name} finish first`)
+  await copySettings(redis, copycat)
   for (const state of ['active', 'waiting', 'prioritized', 'delayed'] as const) {
-    for (let start = 0; start < (await from.getJobCountByTypes(state)); start += 500) {
-      const jobs = await from.getJobs(state, start, start + 499, true)
+    for (let start = 0; start < (await redis.getJobCountByTypes(state)); start += 500) {
+      const jobs = await redis.getJobs(state, start, start + 499, true)
       // Schedulers add their own jobs.
-      await to.addBulk(
+      await copycat.addBulk(
         jobs.filter((job) => job.repeatJobKey === undefined).map((job: Job<unknown>) => copyOf(job, state === 'delayed')),
       )
     }
   }
 }
 
+async function copySettings(redis: Queue, copycat: Queue): Promise<void> {
+  const [concurrency, rateLimit] = [await redis.getGlobalConcurrency(), await redis.getGlobalRateLimit()]
+  if (await redis.isPaused()) await copycat.pause()
+  if (concurrency !== null) await copycat.setGlobalConcurrency(concurrency)
+  if (rateLimit !== null) await copycat.setGlobalRateLimit(rateLimit.max, rateLimit.duration)
+}
+
 function copyOf(job: Job<unknown>, isDelayed: boolean): Parameters<Queue['addBulk']>[0][number] {
   const { name, data, opts, priority } = job
-  if (job.parentKey !== undefined) throw new Error(`let the flow of job ${job.id} end first`)
+  if (job.parentKey !== undefined) throw new Error(`let the flow of job ${job.id} finish first`)
   const jobId = opts.jobId ?? `redis-${job.id}`
   const attempts = Math.max(1, (opts.attempts ?? 1) - job.attemptsMade)
   const timestamp = job.processedOn ?? job.timestamp
@@ -65,6 +73,12 @@ await Promise.all([once(worker, 'completed'), copyJobs(old, rewards)])
 await copyJobs(old, rewards)
 assert.deepEqual(await rewards.getJobCounts('completed', 'waiting', 'delayed'), { completed: 1, waiting: 0, delayed: 1 })
 assert.equal(await points.get('ada'), 10)
+assert.equal(await rewards.isPaused(), false)
+
+await Promise.all([old.pause(), old.setGlobalConcurrency(2), old.setGlobalRateLimit(5, 1_000)])
+await copyJobs(old, rewards)
+const settings = await Promise.all([rewards.isPaused(), rewards.getGlobalConcurrency(), rewards.getGlobalRateLimit()])
+assert.deepEqual(settings, [true, 2, { max: 5, duration: 1_000 }])
 
 await Promise.all([worker, old, rewards, reports].map((each) => each.close()))
 await cluster.close()
