@@ -3,6 +3,7 @@ import { readOperationName } from '@copycat/protocol'
 import type { SessionId } from '@copycat/utils'
 import { SeededRandom } from '@copycat/utils/testing'
 import { DeterminismGuard } from '../determinism-guard.ts'
+import { checkAmplification } from './amplification.ts'
 import { randomLog } from './model-log.ts'
 import { ModelReplica, type ModelSnapshot } from './model-replica.ts'
 import { checkOverQuota } from './over-quota.ts'
@@ -21,6 +22,8 @@ export interface CaseRun {
 /** One check of the suite. */
 export interface StateMachineCase {
   readonly name: string
+  /** An expensive case runs with at most this many logs. */
+  readonly maxLogs?: number
   run(run: CaseRun): void
 }
 
@@ -154,6 +157,11 @@ export const stateMachineCases: readonly StateMachineCase[] = [
     name: 'does not grow over quota by timers, ends of sessions, or commands that are always allowed',
     run: ({ setup, random, determinismGuard }) => checkOverQuota(setup, random, determinismGuard),
   },
+  {
+    name: 'does not amplify: with large values stored, no operation costs memory or work out of proportion to its size',
+    maxLogs: 2,
+    run: ({ setup, random, determinismGuard }) => checkAmplification(setup, random, determinismGuard),
+  },
 ]
 
 /** Applies those of the commands that a server would accept in one transaction. */
@@ -176,7 +184,7 @@ function tryTransaction(replica: ModelReplica, commands: readonly Uint8Array[], 
 
 /** Runs a case with each of its random logs. @throws {AssertionError} with the seed of the log in its message. */
 export function runCase(one: StateMachineCase, setup: StateMachineSetup): void {
-  for (let seed = setup.seed; seed < setup.seed + setup.logs; seed++) {
+  for (let seed = setup.seed; seed < setup.seed + Math.min(setup.logs, one.maxLogs ?? Infinity); seed++) {
     const determinismGuard = new DeterminismGuard()
     try {
       const random = SeededRandom.of(seed)
