@@ -110,7 +110,7 @@ importers:
         specifier: workspace:*
         version: link:../raft
       '@copycat/replica':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../replica
       '@copycat/resource-manager':
         specifier: workspace:^
@@ -136,6 +136,9 @@ importers:
       '@copycat/storage':
         specifier: workspace:*
         version: link:../storage
+      '@copycat/transport':
+        specifier: workspace:^
+        version: link:../transport
       '@copycat/transport-local':
         specifier: workspace:^
         version: link:../transport-local

@@ -1,6 +1,13 @@
 // For `@copycat/cli`, which reads the same variables as `openCopycat`. Not covered by semver: it may change in any release.
 export { checkDirectoryMember } from './environment/directory-member.ts'
-export { ensureLocalCluster, localDirectory, readLocalCluster } from './environment/local-cluster.ts'
+export {
+  ensureLocalCluster,
+  findLocalDirectory,
+  localMember,
+  readLocalCluster,
+  unreachableReason,
+} from './environment/local-cluster.ts'
+export { LocalClusterTransport } from './environment/local-cluster-transport.ts'
 export { placementOf } from './environment/placement.ts'
 export type { Placement } from './environment/placement.ts'
 export { readSettings, secretsOf, withSource } from './environment/settings.ts'

@@ -113,6 +113,11 @@ export class Cli {
   async useClients<T>(use: (clients: ClusterClients) => Promise<T>): Promise<T> {
     await using clients = new ClusterClients(this.options, this.terminal.env)
     this.origin = clients.origin
+    const reason = await clients.unreachableReason()
+    if (reason !== undefined) {
+      this.nameCluster()
+      throw new CommandFailure(`Nobody will answer, because ${reason}.`)
+    }
     try {
       return await use(clients)
     } catch (error) {

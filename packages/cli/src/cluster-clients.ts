@@ -1,4 +1,5 @@
 import { hostname } from 'node:os'
+import { type SharedDirectory, unreachableReason } from '@copycat/all/internal'
 import { AdminClient } from '@copycat/client'
 import { CopycatClient } from '@copycat/core'
 import { claimedName } from '@copycat/protocol/internal'
@@ -14,6 +15,8 @@ export class ClusterClients implements AsyncDisposable {
   readonly connection: Connection
   /** Which cluster this is, and why it was chosen. */
   readonly origin: string
+  /** The directory of the local cluster, if this is that one. */
+  private readonly directory: SharedDirectory | undefined
   /** The client name for the audit log, which shows who ran the command. */
   private readonly name: string
   /** The admin clients, keyed by their timeout in milliseconds. */
@@ -22,11 +25,18 @@ export class ClusterClients implements AsyncDisposable {
 
   /** @throws as {@link openConnection}. */
   constructor(options: ConnectionOptions, env: Readonly<Record<string, string | undefined>>) {
-    const { connection, origin } = openConnection(options, env)
+    const { connection, origin, directory } = openConnection(options, env)
+    this.directory = directory
     this.connection = connection
     this.origin = origin
     const user = env['SUDO_USER'] ?? env['USER'] ?? env['USERNAME']
     this.name = claimedName(`copycat ${user === undefined ? '' : `${user}@`}${hostname()}/${process.pid}`)
+  }
+
+  /** Says why nobody will answer, if that is known without asking, as it is for a local cluster that is not running. */
+  async unreachableReason(): Promise<string | undefined> {
+    const { directory } = this
+    return directory && unreachableReason(directory.path, await directory.owner())
   }
 
   /** An admin client. */

@@ -1,16 +1,20 @@
 import { readFileSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+import { resolve } from 'node:path'
 import {
   type Environment,
   type EnvironmentOptions,
-  localDirectory,
+  findLocalDirectory,
+  LocalClusterTransport,
+  localMember,
   readLocalCluster,
   readSettings,
   secretsOf,
   type Settings,
+  SharedDirectory,
 } from '@copycat/all/internal'
 import type { MemberAddress } from '@copycat/protocol'
 import { formatAddress } from '@copycat/protocol/internal'
+import type { Transport } from '@copycat/transport'
 import { TcpTransport, type TcpTransportOptions } from '@copycat/transport-tcp'
 import { definedOptions, silentLogger } from '@copycat/utils'
 import { type Command, Option } from 'commander'
@@ -54,40 +58,45 @@ export function addConnectionOptions(command: Command): void {
 /** How to reach a cluster: options for its clients. */
 export interface Connection {
   readonly members: readonly MemberAddress[]
-  readonly transport: TcpTransport
+  readonly transport: Transport
   readonly clusterId?: string
 }
 
 /**
  * The addresses to ask, and the transport to do it with.
- * @returns as `origin`, a phrase that tells the user which cluster this is and why it was chosen.
+ * @returns as `origin`, a phrase that tells the user which cluster this is and why it was chosen; and as `directory`, that of
+ * the local cluster if it is that one.
  * @throws {ConfigurationError} as the transport does.
  * @throws {CommandFailure} if a file cannot be read.
  */
 export function openConnection(
   options: ConnectionOptions,
   env: Environment,
-): { readonly connection: Connection; readonly origin: string } {
+): { readonly connection: Connection; readonly origin: string; readonly directory: SharedDirectory | undefined } {
   const given = readSettings(connectionSettings(options), env)
-  const directory = given.members === undefined ? findLocalDirectory(given) : undefined
-  const settings = { ...(directory !== undefined && readLocalCluster(directory)), ...given }
-  const { members = [defaultMember], clusterId } = settings
-  const transport = new TcpTransport({
+  const path = given.dataDir === undefined ? findLocalDirectory() : resolve(given.dataDir)
+  const local = given.members === undefined ? readLocalCluster(path) : undefined
+  const directory = local && new SharedDirectory(path)
+  const settings = { ...local, ...given }
+  const { members = [directory === undefined ? defaultMember : localMember(directory.listening?.port)], clusterId } = settings
+  const tcp = new TcpTransport({
     ...(settings.secret !== undefined && { secrets: secretsOf(settings) }),
     ...(options.tls === true && { tls: tlsOptions(options) }),
     logger: silentLogger,
   })
-  return { connection: { members, transport, ...(clusterId !== undefined && { clusterId }) }, origin: originOf(given, directory) }
+  const transport = directory === undefined ? tcp : new LocalClusterTransport(directory, tcp)
+  const connection = { members, transport, ...(clusterId !== undefined && { clusterId }) }
+  return { connection, origin: originOf(given, path, local !== undefined), directory }
 }
 
-function originOf({ members, sources, dataDir }: Settings, localCluster: string | undefined): string {
+function originOf({ members, sources, dataDir }: Settings, path: string, hasLocalCluster: boolean): string {
   if (members !== undefined) {
     const source = sources.members === 'members' ? '--members' : sources.members
     return `the cluster at ${members.map(formatAddress).join(', ')}, which ${source} names`
   }
   const unset = 'neither --members nor COPYCAT_MEMBERS is set'
-  if (localCluster !== undefined) return `the local cluster in ${localCluster}, because ${unset}`
-  const searched = dataDir === undefined ? `${resolve()} or above` : `${resolve(dataDir)} (${sources.dataDir})`
+  if (hasLocalCluster) return `the local cluster in ${path}, because ${unset}`
+  const searched = dataDir === undefined ? path : `${path} (${sources.dataDir})`
   return `the default address ${defaultMember}, because ${unset} and there is no local cluster in ${searched}`
 }
 
@@ -98,15 +107,6 @@ function originOf({ members, sources, dataDir }: Settings, localCluster: string 
 export function connectionSettings({ members, clusterId, client, secretFile }: ConnectionOptions): EnvironmentOptions {
   const secret = secretFile === undefined ? undefined : textOf(secretFile).trimEnd()
   return definedOptions({ members, clusterId, client, secret }) as EnvironmentOptions
-}
-
-/** The directory of the cluster that `openCopycat` runs in development. Like git, this also looks above the current directory. */
-function findLocalDirectory({ dataDir }: Settings): string | undefined {
-  if (dataDir !== undefined) return readLocalCluster(dataDir) && resolve(dataDir)
-  for (let directory = resolve(); ; directory = dirname(directory)) {
-    if (readLocalCluster(join(directory, localDirectory)) !== undefined) return join(directory, localDirectory)
-    if (dirname(directory) === directory) return undefined
-  }
 }
 
 /** The certificates that the options name. */

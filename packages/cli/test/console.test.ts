@@ -56,7 +56,8 @@ describe('a command whose cluster does not answer', () => {
     const env = { COPYCAT_DATA_DIR: temporaryPath(), COPYCAT_CLUSTER_ID: '0'.repeat(32) }
     expect(await errorsOf(['status'], env)).toContain(`there is no local cluster in ${env.COPYCAT_DATA_DIR}`)
     mkdirSync(env.COPYCAT_DATA_DIR)
-    writeFileSync(path.join(env.COPYCAT_DATA_DIR, 'local.json'), JSON.stringify({ port: 1, secret: 'x'.repeat(32) }))
+    writeFileSync(path.join(env.COPYCAT_DATA_DIR, 'local.json'), JSON.stringify({ secret: 'x'.repeat(32) }))
     expect(await errorsOf(['status'], env)).toContain(`the local cluster in ${env.COPYCAT_DATA_DIR}, because neither`)
+    expect(await errorsOf(['resources'], env)).toContain('Nobody will answer, because no process is running the local cluster')
   })
 })

@@ -77,6 +77,8 @@ export function runSnippet(root: string, file: string, timeout: number): Promise
       // A snippet of a README lies in a scratch folder. What it stores, such as `.copycat`, must go away with that folder.
       {
         cwd: file.includes('.readme-') ? path.dirname(file) : root,
+        // A snippet stands for a user's program, which does not run under a test runner.
+        env: { ...process.env, VITEST: '' },
         stdio: ['ignore', 'pipe', 'pipe'],
         timeout,
         killSignal: 'SIGKILL',

@@ -17,6 +17,7 @@ import {
   withoutAsyncContext,
 } from '@copycat/utils'
 import { IdleConnections } from './idle-connections.ts'
+import { handleStopSignals } from './stop-signals.ts'
 
 /** Options of {@link drainOnSignals}. */
 export interface SignalDrainOptions extends ClientDrainOptions {
@@ -45,14 +46,6 @@ const optionRules: OptionRules<SignalDrainOptions> = Object.freeze({
   logger: true,
 })
 
-/** The handled signals, with their conventional exit codes (128 + signal number). */
-const exitCodes: Readonly<Record<string, number>> = Object.freeze({ SIGINT: 130, SIGTERM: 143 })
-
-/**
- * A second signal within this many milliseconds is ignored, because npm forwards the signal that the terminal has already sent.
- */
-const sameSignal = 1_000
-
 /** Milliseconds between two checks for idle connections. A request in transit has this long to arrive. */
 const idleInterval = 250
 
@@ -72,10 +65,10 @@ const resourceNames: Readonly<Record<string, string>> = Object.freeze({
 let drainsInFlight = 0
 
 /**
- * Drains a replica or a client when the process gets SIGTERM or SIGINT, and then ends the process with exit code 0. A second
- * signal ends it at once, with exit code 143 for SIGTERM and 130 for SIGINT. When the replica or client fails permanently, the
- * process shuts down in the same way with exit code 1, so that its supervisor starts it again; but not when the member was
- * removed on purpose.
+ * Drains a replica or a client when the process is asked to stop, and then exits with code 0. That means SIGTERM and SIGINT, and
+ * also SIGHUP and SIGUSR2 unless the application listens for them. A second signal exits at once, with 128 plus its number. When
+ * the replica or client fails permanently, the process shuts down in the same way with exit code 1, so that its supervisor
+ * restarts it, except if the member was removed on purpose.
  * @param copycat need not be open yet: the opening is aborted then, and rejects with `COPYCAT_CLOSED`.
  * @returns a listener; after its `close()`, signals have their usual effect again.
  * @throws {ConfigurationError}
@@ -86,13 +79,12 @@ export function drainOnSignals(
 ): Listener {
   checkOptions(options, optionRules)
   const shutdown = new Shutdown(copycat, { ...options, ...(options.before && { before: bindAsyncContext(options.before) }) })
-  const signalled = (signal: string): void => shutdown.signalled(signal)
-  const failures = withoutAsyncContext(() => {
-    for (const signal of Object.keys(exitCodes)) process.on(signal, signalled)
-    return options.exit === false ? undefined : copycat.onFailure?.((failure) => shutdown.failed(failure))
-  })
+  const removeListeners = handleStopSignals({ isRequested: true, drain: () => shutdown.begin() })
+  const failures = withoutAsyncContext(() =>
+    options.exit === false ? undefined : copycat.onFailure?.((failure) => shutdown.failed(failure)),
+  )
   const close = (): void => {
-    for (const signal of Object.keys(exitCodes)) process.removeListener(signal, signalled)
+    removeListeners()
     failures?.close()
     shutdown.cancel()
   }
@@ -106,7 +98,7 @@ class Shutdown {
   private readonly logger: Logger
   private readonly context = new SystemContext()
   private readonly idleConnections = new IdleConnections()
-  private begunAt: number | undefined
+  private running: Promise<void> | undefined
   private isCancelled = false
 
   constructor(copycat: Pick<Copycat, 'drain'>, options: SignalDrainOptions) {
@@ -116,16 +108,15 @@ class Shutdown {
     this.logger = loggerOf(options.logger ?? console, 'shutdown')
   }
 
-  signalled(signal: string): void {
-    if (this.begunAt === undefined) void this.run()
-    else if (this.context.monotonic() - this.begunAt >= sameSignal) process.exit(exitCodes[signal])
+  begin(): Promise<void> {
+    return (this.running ??= this.run())
   }
 
   failed(failure: Error): void {
     // Do not exit after a removal: a supervisor would restart the member, which would then rejoin or crash in a loop.
     if (CopycatError.is(failure, 'COPYCAT_REMOVED')) return
     this.report('Copycat has failed and cannot recover, so the process exits', failure)
-    if (this.begunAt === undefined) void this.run()
+    void this.begin()
   }
 
   /** Stops handling the shutdown: a drain that has begun continues, but no longer exits the process. */
@@ -136,7 +127,6 @@ class Shutdown {
 
   private async run(): Promise<void> {
     const { timeout } = this.options
-    this.begunAt = this.context.monotonic()
     drainsInFlight += 1
     const closing = setInterval(() => this.idleConnections.close(), idleInterval).unref()
     await this.before().catch((error: unknown) => this.report('the function `before` has failed', error))

@@ -40,7 +40,7 @@ async function installPrograms(
   }
   for (const [file, program] of namedPrograms(markdown)) await writeFile(path.join(directory, file), program)
   return (file, variables) => {
-    const env = { ...process.env, ...variables }
+    const env = { ...process.env, VITEST: '', ...variables }
     const child = spawn(process.execPath, [file], { cwd: directory, env, stdio: ['ignore', 'pipe', 'pipe'] })
     const instance: Instance = { process: child, lines: '' }
     for (const stream of [child.stdout, child.stderr])

@@ -14,6 +14,7 @@ const doors = [
   'packages/raft/src/base/development.ts',
   'packages/replica/src/drain-on-signals.ts',
   'packages/replica/src/idle-connections.ts',
+  'packages/replica/src/stop-signals.ts',
   'packages/replica/src/thread/*.ts',
   'packages/resources-jobs/src/calendar/zone-offsets.ts',
   'packages/serializer/src/manifest/*.ts',

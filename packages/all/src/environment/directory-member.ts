@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { ReadOnlyFileSystem, StorageMismatchError } from '@copycat/storage'
 import { readIdentity } from '@copycat/storage/internal'
 import { checksumTable } from '@copycat/utils'
-import type { Placement } from './placement.ts'
+import type { Placement, TemporaryPlacement } from './placement.ts'
 import type { Settings } from './settings.ts'
 
 /** Milliseconds to wait for the file `identity`. The process that has locked a new directory writes it a moment later. */
@@ -15,7 +15,7 @@ const identityTimeout = 2_000
  * @throws (rejects) {StorageMismatchError} with advice.
  */
 export async function checkDirectoryMember(
-  { placement, settings }: { readonly placement: Placement; readonly settings: Settings },
+  { placement, settings }: { readonly placement: Placement | TemporaryPlacement; readonly settings: Settings },
   owner?: number,
 ): Promise<void> {
   if (placement.kind !== 'member') return

@@ -1,27 +1,56 @@
-import { randomBytes, randomInt } from 'node:crypto'
+import { randomBytes } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
-import { createServer } from 'node:net'
-import { join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Member } from '@copycat/protocol'
 import { NodeFileSystem } from '@copycat/storage'
-import { makeDirectoryDurably, publishFile } from '@copycat/storage/internal'
+import { type LockOwner, makeDirectoryDurably, publishFile } from '@copycat/storage/internal'
 import { ConfigurationError, CopycatError } from '@copycat/utils'
 import { checkOwnDirectory } from './own-directory.ts'
 
 /** The directory of the local cluster: the single-member cluster that a process runs when nothing is configured. */
-export const localDirectory = '.copycat'
+const localDirectory = '.copycat'
 
-/** How the processes of this machine reach a local cluster. Its secret keeps other projects and other users out. */
+/** What the processes of a local cluster share. The secret keeps other projects and other users out. */
 export interface LocalCluster {
-  readonly members: readonly Member[]
   readonly secret: string
 }
 
-/** The port range for local clusters: below the ephemeral ports of Linux, macOS and Windows, and above those of most services. */
-const [firstPort, lastPort] = [20_000, 32_000]
+/** The only member of a local cluster. @param port with 0, the member picks a free port, as it does at each start. */
+export function localMember(port = 0): Member {
+  return { id: 1, host: '127.0.0.1', port }
+}
 
-/** The file with the port and the secret. */
+/**
+ * The directory of the project's local cluster, which may not exist yet. A script can run in any subfolder, so this looks upwards
+ * for an existing cluster, as far as the nearest `package.json`. Outside of a project, it only looks in `start`.
+ */
+export function findLocalDirectory(start: string = resolve()): string {
+  let existing: string | undefined
+  for (let folder = start; ; folder = dirname(folder)) {
+    const directory = join(folder, localDirectory)
+    if (existsSync(directory)) existing ??= directory
+    if (existsSync(join(folder, 'package.json'))) return existing ?? directory
+    if (dirname(folder) === folder) return join(start, localDirectory)
+  }
+}
+
+/**
+ * Says why nobody will answer for the local cluster in `directory`, and what to do about it.
+ * @param owner the process that holds the directory's lock, if any.
+ * @returns undefined if that process can be reached.
+ */
+export function unreachableReason(directory: string, owner: LockOwner | undefined): string | undefined {
+  if (owner === undefined)
+    return `no process is running the local cluster in ${directory}. Start your application or \`copycat server\` first`
+  if (owner.sharesLoopback) return undefined
+  return (
+    `process ${owner.pid} runs the local cluster in ${directory} from another container or machine (${owner.host}), where it `
+    + 'only listens on 127.0.0.1. Stop that process, give this one its own dataDir, or connect both with COPYCAT_MEMBERS'
+  )
+}
+
+/** The file with the secret. */
 export function localFile(directory: string): string {
   return join(directory, 'local.json')
 }
@@ -39,14 +68,14 @@ export function readLocalCluster(directory: string): LocalCluster | undefined {
   checkOwnDirectory(directory)
   const file = localFile(directory)
   if (!existsSync(file)) return undefined
-  const { port, secret } = parsed(readFileSync(file, 'utf8'))
-  if (typeof port === 'number' && typeof secret === 'string') return { members: [{ id: 1, host: '127.0.0.1', port }], secret }
-  const rule = `must have a file local.json like { "port": ${firstPort}, "secret": "at least 16 random bytes" }`
+  const { secret } = parsed(readFileSync(file, 'utf8'))
+  if (typeof secret === 'string') return { secret }
+  const rule = 'must have a file local.json like { "secret": "at least 16 random bytes" }'
   throw new ConfigurationError('dataDir', directory, rule)
 }
 
 /**
- * Reads the local cluster of a directory, or picks a random port and secret and stores them. Processes that call this at the same
+ * Reads the local cluster of a directory, or picks a random secret and stores it. Processes that call this at the same
  * time get the same result.
  * @throws (rejects) {ConfigurationError} if the directory belongs to a member of another kind of cluster, or cannot be written.
  */
@@ -99,21 +128,9 @@ async function create(directory: string): Promise<void> {
   try {
     if (existsSync(localFile(directory))) return
     if (!existsSync(join(directory, '.gitignore'))) await writeGitignore(directory)
-    await write(localFile(directory), `${JSON.stringify({ port: await freePort(), secret: randomBytes(32).toString('hex') })}\n`)
+    await write(localFile(directory), `${JSON.stringify({ secret: randomBytes(32).toString('hex') })}\n`)
   } finally {
     await lock.release()
-  }
-}
-
-async function freePort(): Promise<number> {
-  for (let attempt = 1; ; attempt++) {
-    const port = randomInt(firstPort, lastPort)
-    const isFree = await new Promise<boolean>((resolve) => {
-      const server = createServer().once('error', () => resolve(false))
-      server.listen({ host: '127.0.0.1', port, exclusive: true }, () => server.close(() => resolve(true)))
-    })
-    // After 20 attempts, return a busy port anyway: the member then reports why it cannot listen.
-    if (isFree || attempt === 20) return port
   }
 }
 

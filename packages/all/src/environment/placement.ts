@@ -4,7 +4,7 @@ import { hostname as systemHostname, networkInterfaces } from 'node:os'
 import { resolve } from 'node:path'
 import type { Member } from '@copycat/protocol'
 import { ConfigurationError } from '@copycat/utils'
-import { hasMemberData, localDirectory, localFile } from './local-cluster.ts'
+import { findLocalDirectory, hasMemberData, localFile } from './local-cluster.ts'
 import { isLoopback, membersNamed } from './member-list.ts'
 import { type Environment, type Settings, variables } from './settings.ts'
 
@@ -23,6 +23,16 @@ const orchestratorVariables: readonly string[] = [
   'RAILWAY_REPLICA_ID',
   'VERCEL',
 ]
+
+/** The variables that vitest, Jest and `node --test` set for their test files. */
+const testRunnerVariables: readonly string[] = ['VITEST', 'JEST_WORKER_ID', 'NODE_TEST_CONTEXT']
+
+/** A cluster of one in memory, for a test file. */
+export interface TemporaryPlacement {
+  readonly kind: 'temporary'
+  /** The variable that shows that this is a test. */
+  readonly variable: string
+}
 
 /** A voter of a configured cluster. */
 export interface MemberPlacement {
@@ -51,6 +61,21 @@ export interface ProcessFacts {
   readonly role?: 'auto' | 'client' | undefined
   /** The host name to look for in the list of members. @default the host name of this machine */
   readonly hostname?: string
+}
+
+/**
+ * Gives a test its own cluster unless it names one. It would otherwise join the development server, whose workers would run the
+ * test's jobs for real.
+ */
+export function temporaryPlacementOf({ members, dataDir }: Settings, env: Environment): TemporaryPlacement | undefined {
+  const variable = testRunnerOf(env)
+  if (variable === undefined || members !== undefined || dataDir !== undefined) return undefined
+  // A stray variable must never give a deployed program a cluster that forgets everything.
+  return env['NODE_ENV'] === 'production' ? undefined : { kind: 'temporary', variable }
+}
+
+function testRunnerOf(env: Environment): string | undefined {
+  return testRunnerVariables.find((name) => (env[name] ?? '') !== '')
 }
 
 /**
@@ -87,7 +112,7 @@ export function placementOf(settings: Settings, { env, role, hostname = systemHo
  * and all would get the same lock.
  */
 function localPlacement(settings: Settings, env: Environment): Placement {
-  const dataDir = resolve(settings.dataDir ?? localDirectory)
+  const dataDir = settings.dataDir === undefined ? findLocalDirectory() : resolve(settings.dataDir)
   const sign = signOfDeployment(settings, env, dataDir)
   if (sign === undefined) return { kind: 'local', dataDir }
   const advice =
@@ -102,16 +127,18 @@ function signOfDeployment(settings: Settings, env: Environment, dataDir: string)
   const { sources } = settings
   const mode = env['NODE_ENV']
   if (mode === 'production') return 'NODE_ENV is production'
-  // `dataDir` and `restore` do not indicate a deployment if they are given as options, or if the directory already has a
-  // local cluster. As environment variables they otherwise do.
+  // `dataDir` and `restore` do not indicate a deployment if they are given as options, in a test, or if the directory already
+  // has a local cluster. As environment variables they otherwise do.
+  const isTest = testRunnerOf(env) !== undefined
   const isHarmless = (name: keyof typeof variables): boolean =>
     name === 'ignoreHashesBefore'
-    || ((name === 'dataDir' || name === 'restore') && (sources[name] !== variables[name] || existsSync(localFile(dataDir))))
+    || ((name === 'dataDir' || name === 'restore')
+      && (sources[name] !== variables[name] || isTest || existsSync(localFile(dataDir))))
   const names = Object.keys(variables) as (keyof typeof variables)[]
   const given = names.find((name) => settings[name] !== undefined && !isHarmless(name))
   if (given !== undefined) return `${sources[given]} is set`
   const orchestrator = orchestratorVariables.find((name) => env[name] !== undefined)
-  return orchestrator === undefined || mode === 'development' || mode === 'test' ? undefined : `${orchestrator} is set`
+  return orchestrator === undefined || isTest || mode === 'development' || mode === 'test' ? undefined : `${orchestrator} is set`
 }
 
 function ownEntry({ memberId, sources }: Settings, members: readonly Member[], hostname: string): Member | undefined {

@@ -16,7 +16,10 @@ export interface EnvironmentOptions {
   readonly members?: string | readonly Member[]
   /** `COPYCAT_ID`: which member this process is. @default the member with the host name of this machine; without one, a client */
   readonly memberId?: number
-  /** `COPYCAT_DATA_DIR`: where a member stores its data. It must outlive the process. @default `.copycat` without `members` */
+  /**
+   * `COPYCAT_DATA_DIR`: where a member stores its data. It must outlive the process.
+   * @default without `members`, `.copycat` beside the project's `package.json`; under a test runner, a cluster in memory
+   */
   readonly dataDir?: string
   /** `COPYCAT_SECRET`: at least 16 random bytes, the same for all members. It keeps strangers out, but encrypts nothing. */
   readonly secret?: string

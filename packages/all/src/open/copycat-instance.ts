@@ -16,7 +16,7 @@ export interface CopycatInstance extends Copycat, Pick<CopycatClient, 'onStateCh
   drain(options?: ClientDrainOptions): Promise<void>
   /**
    * Releases one reference: each call of `openCopycat` counts as one. The last `close` closes Copycat, and a later
-   * `openCopycat` opens it anew. After SIGTERM or SIGINT, it waits for the running jobs first.
+   * `openCopycat` opens it anew. After a signal to stop, it waits for the running jobs first.
    */
   close(): Promise<void>
 }

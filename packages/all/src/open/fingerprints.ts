@@ -22,6 +22,7 @@ const importPrefix = /\(0,\s*|[\w$]*(?:__TURBOPACK_|__WEBPACK_|__vite_ssr_|__vi_
  * Identifies the cluster that a call of `openCopycat` asks for: by its directory if it is local, else by its member addresses.
  */
 export function clusterKey({ placement }: Request): string {
+  if (placement.kind === 'temporary') return placement.kind
   if (placement.kind === 'local') return placement.dataDir
   return placement.members
     .map(({ host, port }) => `${host}:${port}`)
@@ -36,7 +37,7 @@ export function optionFingerprints({ options, settings: { sources: _, ...setting
     ...defaults,
     ...Object.fromEntries(given),
     ...settings,
-    dataDir: placement.kind === 'client' ? undefined : placement.dataDir,
+    dataDir: 'dataDir' in placement ? placement.dataDir : undefined,
     resources: (options.resources ?? []).map(resourceKey).toSorted(),
   }
   const withoutCode = (_key: string, value: unknown): unknown => (typeof value === 'function' ? 'function' : value)

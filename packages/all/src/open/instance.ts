@@ -10,6 +10,7 @@ import type {
 } from '@copycat/core'
 import type { Health } from '@copycat/protocol'
 import type { CopycatReplica, ReplicaServer } from '@copycat/replica'
+import { handleStopSignals } from '@copycat/replica/internal'
 import {
   AbortedError,
   checkDuration,
@@ -30,7 +31,6 @@ import { withSource } from '../environment/settings.ts'
 import type { CopycatInstance } from './copycat-instance.ts'
 import { RoleRunner } from './role-runner.ts'
 import { planOf, type Request } from './plan.ts'
-import { handleSignals } from './signals.ts'
 
 type Opened = CopycatReplica | CopycatClient
 
@@ -73,7 +73,8 @@ export class Instance implements CopycatInstance {
     this.opening = runner.then((prepared) => this.open(prepared))
     this.opening.catch((error: unknown) => this.notOpened(error))
     if (request.options.handleSignals === false) return
-    this.removeSignalListeners = handleSignals({
+    this.removeSignalListeners = handleStopSignals({
+      isRequested: false,
       quiesce: () => this.quiesce(),
       drain: () => this.drain().catch((error: unknown) => this.logger.error('the drain has failed', error)),
     })
@@ -88,8 +89,7 @@ export class Instance implements CopycatInstance {
   }
 
   get connection(): CopycatInstance['connection'] {
-    const { members, transport } = this.runner!.plan.client
-    return { members, transport }
+    return this.runner!.connection
   }
 
   get isOpen(): boolean {

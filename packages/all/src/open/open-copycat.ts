@@ -1,6 +1,6 @@
 import { copycatVersion } from '@copycat/raft/internal'
 import { bindAsyncContext, ConfigurationError, withoutAsyncContext } from '@copycat/utils'
-import { placementOf } from '../environment/placement.ts'
+import { placementOf, temporaryPlacementOf } from '../environment/placement.ts'
 import { readSettings } from '../environment/settings.ts'
 import type { CopycatInstance } from './copycat-instance.ts'
 import { clusterKey, codeFingerprints, optionFingerprints } from './fingerprints.ts'
@@ -25,7 +25,8 @@ const registryKey = Symbol.for('copycat.instances')
 /**
  * Opens Copycat with all built-in resources, TCP and files. The environment decides what the process becomes:
  *
- * - Without any variable, it is a cluster of one in the directory `.copycat`. That is refused in production.
+ * - Without any variable, it is a cluster of one in the project's directory `.copycat`. That is refused in production.
+ * - Under vitest, Jest or `node --test`, each test file gets a cluster in memory instead, which lasts until it is closed.
  * - With `COPYCAT_MEMBERS`, `COPYCAT_SECRET` and `COPYCAT_DATA_DIR`, it is a voter if its host name is in the list or
  *   `COPYCAT_ID` is set. Otherwise it is a client.
  * - Of the processes that share a directory, one runs the member. The others are clients, and one takes over when it ends.
@@ -77,7 +78,8 @@ function requestOf(given: OpenCopycatOptions): Request {
   const { recovery } = given
   const options = { ...given, ...(typeof recovery === 'function' && { recovery: bindAsyncContext(recovery) }) }
   const settings = readSettings(options, env)
-  return { options, settings, placement: placementOf(settings, { env, role: options.role }) }
+  const placement = temporaryPlacementOf(settings, env) ?? placementOf(settings, { env, role: options.role })
+  return { options, settings, placement }
 }
 
 function register(request: Request, registry: Map<string, Registered>, key: string): Instance {

@@ -48,7 +48,8 @@ export interface OpenCopycatOptions
   readonly openTimeout?: number
   /**
    * Whether SIGTERM and SIGINT stop the workers. If the application has no listener for the signal, Copycat then drains, and the
-   * signal ends the process. Otherwise calls keep working until the application closes Copycat. @default true
+   * signal ends the process. Otherwise calls keep working until the application closes Copycat. SIGHUP (a closed terminal) and
+   * SIGUSR2 (nodemon) drain too, but have no effect on Copycat if the application listens for them. @default true
    */
   readonly handleSignals?: boolean
   /** Milliseconds that running jobs get after a signal, and the default `timeout` of `drain`. @default 10_000 */

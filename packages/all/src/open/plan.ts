@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto'
 import type { RaftClientOptions } from '@copycat/client'
 import type { ResourceType } from '@copycat/core'
 import type { Member } from '@copycat/protocol'
@@ -6,9 +7,10 @@ import { Storage } from '@copycat/storage'
 import { TcpTransport } from '@copycat/transport-tcp'
 import { ConfigurationError, definedOptions, loggerOf, type LoggerTarget, warningLogger } from '@copycat/utils'
 import { allResources } from '../all-resources.ts'
-import { createIgnoredDirectory, ensureLocalCluster, type LocalCluster, readLocalCluster } from '../environment/local-cluster.ts'
+import { createIgnoredDirectory, ensureLocalCluster, localMember, readLocalCluster } from '../environment/local-cluster.ts'
+import { LocalClusterTransport } from '../environment/local-cluster-transport.ts'
 import { isLoopback } from '../environment/member-list.ts'
-import type { Placement } from '../environment/placement.ts'
+import type { Placement, TemporaryPlacement } from '../environment/placement.ts'
 import { secretsOf, type Settings, variables } from '../environment/settings.ts'
 import { SharedDirectory } from '../environment/shared-directory.ts'
 import type { OpenCopycatOptions } from './options.ts'
@@ -17,7 +19,7 @@ import type { OpenCopycatOptions } from './options.ts'
 export interface Request {
   readonly options: OpenCopycatOptions
   readonly settings: Settings
-  readonly placement: Placement
+  readonly placement: Placement | TemporaryPlacement
 }
 
 /** The transport and the options from which this process opens its client or member. */
@@ -25,7 +27,9 @@ export interface Plan {
   readonly transport: TcpTransport
   readonly client: RaftClientOptions
   /** Absent: the process never runs a member. */
-  readonly member?: { readonly options: AnyReplicaOptions; readonly directory: SharedDirectory }
+  readonly member?: AnyReplicaOptions
+  /** Absent for a client of a configured cluster, and for a temporary cluster. */
+  readonly directory?: SharedDirectory
 }
 
 /** Options of `openCopycat` that must not be passed on to `CopycatReplica`, in addition to those in {@link variables}. */
@@ -37,21 +41,26 @@ const ownOptions = ['tls', 'secrets', 'insecure', 'role', 'waitForCluster', 'han
  */
 export async function planOf(request: Request): Promise<Plan> {
   const { options, settings, placement } = request
-  const { members, secret = settings.secret }: Partial<LocalCluster> & Pick<LocalCluster, 'members'> =
-    placement.kind === 'local' ? await localClusterOf(placement.dataDir, options) : placement
+  const isConfigured = placement.kind === 'member' || placement.kind === 'client'
+  const members = isConfigured ? placement.members : [localMember()]
+  const secret = await secretOf(request)
+  const directory = 'dataDir' in placement ? new SharedDirectory(placement.dataDir) : undefined
   const logger = options.logger ?? warningLogger()
   const transport = transportOf({ ...settings, ...definedOptions({ secret }) } as Settings, options, members, logger)
   const { sessionTimeout, callTimeout, recovery, name, serializer, connectTimeout, requestTimeout } = options
   const { clusterId, bootstrap, join, restore, ignoreHashesBefore } = settings
   // In development, compilers often block the event loop, so warn only about stalls long enough to end the session.
-  const { stallThreshold = placement.kind === 'local' ? (sessionTimeout ?? 5_000) : undefined } = options
+  const { stallThreshold = isConfigured ? undefined : (sessionTimeout ?? 5_000) } = options
   const shared = { stallThreshold, sessionTimeout, callTimeout, recovery, name, serializer, connectTimeout, requestTimeout }
-  const client = definedOptions({ ...shared, members, clusterId, transport, logger }) as RaftClientOptions
-  if (placement.kind === 'client' || options.role === 'client') return { transport, client }
+  const clientTransport = placement.kind === 'local' ? new LocalClusterTransport(directory!, transport) : transport
+  const client = definedOptions({ ...shared, members, clusterId, transport: clientTransport, logger }) as RaftClientOptions
+  const plan = { transport, client, ...(directory !== undefined && { directory }) }
+  // Nobody else could run a temporary cluster, so there even a script with the role `client` runs the member.
+  if (placement.kind === 'client' || (options.role === 'client' && placement.kind !== 'temporary')) return plan
   const place =
-    placement.kind === 'local'
-      ? { memberId: 1, upgradeAfter: options.upgradeAfter ?? 0, bootstrap: 'local' }
-      : { memberId: placement.memberId, listen: placement.listen, bootstrap }
+    placement.kind === 'member'
+      ? { memberId: placement.memberId, listen: placement.listen, bootstrap }
+      : { memberId: 1, upgradeAfter: options.upgradeAfter ?? 0, bootstrap: 'local' }
   const tuning = Object.entries(options).filter(([option]) => !ownOptions.includes(option) && !(option in variables))
   const replica = definedOptions({
     ...Object.fromEntries(tuning),
@@ -64,17 +73,20 @@ export async function planOf(request: Request): Promise<Plan> {
     restore,
     ignoreHashesBefore,
     transport,
-    storage: new Storage({ directory: placement.dataDir }),
+    storage: new Storage(directory === undefined ? { level: 'MEMORY' } : { directory: directory.path }),
     resources: await resourcesOf(options),
     openTimeout: options.openTimeout ?? Infinity,
   }) as AnyReplicaOptions
-  await createIgnoredDirectory(placement.dataDir)
-  return { transport, client, member: { options: replica, directory: new SharedDirectory(placement.dataDir) } }
+  if (directory !== undefined) await createIgnoredDirectory(directory.path)
+  return { ...plan, member: replica }
 }
 
-async function localClusterOf(directory: string, { role }: OpenCopycatOptions): Promise<LocalCluster> {
-  const local = role === 'client' ? readLocalCluster(directory) : await ensureLocalCluster(directory)
-  if (local !== undefined) return local
+async function secretOf({ options, settings, placement }: Request): Promise<string | undefined> {
+  if (placement.kind === 'temporary') return settings.secret ?? randomBytes(32).toString('hex')
+  if (placement.kind !== 'local') return settings.secret
+  const directory = placement.dataDir
+  const local = options.role === 'client' ? readLocalCluster(directory) : await ensureLocalCluster(directory)
+  if (local !== undefined) return local.secret
   const rule = `must list the members for a client, unless the application was started here before (${directory} has no cluster)`
   throw new ConfigurationError(variables.members, undefined, rule)
 }
@@ -107,16 +119,23 @@ async function resourcesOf({ resources = [], thread }: OpenCopycatOptions): Prom
 
 /**
  * The log line that says whether this process is a member or a client, and why.
- * @param owner pid of the process that runs the member, if another one does.
+ * @param owner the process that runs the member, such as 'process 7 (server.js)', if another one does.
  */
-export function describePlace({ options, placement }: Request, owner?: number): string {
+export function describePlace({ options, placement }: Request, owner?: string): string {
   if (placement.kind === 'client') return `is a client, because ${placement.reason}`
+  if (placement.kind === 'temporary')
+    return `runs a temporary cluster in memory, because ${placement.variable} is set; to keep or share its data, set dataDir`
   const { dataDir } = placement
-  if (options.role === 'client') return `is a client of the local cluster in ${dataDir}, because its option role is 'client'`
   if (owner !== undefined) {
     const member = placement.kind === 'member' ? `member ${placement.memberId}` : 'the member'
-    return `is a client, because process ${owner} runs ${member} in ${dataDir}; it adds no member, but can take over later`
+    const role =
+      options.role === 'client'
+        ? `is a client of ${owner}, which runs the local cluster in ${dataDir}, because its option role is 'client'`
+        : `is a client, because ${owner} runs ${member} in ${dataDir}; it adds no member, but can take over later`
+    if ((options.resources ?? []).length === 0) return role
+    return `${role}. The handlers of your resources run in ${owner}, so edits to them only apply once that process restarts`
   }
+  if (options.role === 'client') return `is a client of the local cluster in ${dataDir}, because its option role is 'client'`
   if (placement.kind === 'member')
     return `is member ${placement.memberId}, because ${placement.reason}; its data is in ${dataDir}`
   return `runs alone, with its data in ${dataDir}; to add instances, set COPYCAT_MEMBERS, COPYCAT_SECRET and COPYCAT_DATA_DIR`

@@ -1,11 +1,16 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { CopycatClient } from '@copycat/core'
 import type { Health } from '@copycat/protocol'
-import { CopycatReplica } from '@copycat/replica'
+import { type AnyReplicaOptions, CopycatReplica } from '@copycat/replica'
 import { StorageLockedError } from '@copycat/storage'
+import type { LockOwner } from '@copycat/storage/internal'
+import { TransportError } from '@copycat/transport'
 import { ClosedError, ConfigurationError, CopycatError, type Logger, TimeoutError } from '@copycat/utils'
 import { checkDirectoryMember } from '../environment/directory-member.ts'
-import { localFile } from '../environment/local-cluster.ts'
+import { localMember, unreachableReason } from '../environment/local-cluster.ts'
 import { withSource } from '../environment/settings.ts'
+import type { SharedDirectory } from '../environment/shared-directory.ts'
+import type { CopycatInstance } from './copycat-instance.ts'
 import { describePlace, type Plan, type Request } from './plan.ts'
 import { isOutdatedCode, Standby } from './standby.ts'
 
@@ -17,6 +22,9 @@ const announceDelay = 2_000
 
 /** Milliseconds after which a member says what it is waiting for, once for each reason. */
 const waitingDelay = 4_000
+
+/** Milliseconds that a client allows for a standby to take over, before it concludes that nobody runs the local cluster. */
+const takeoverDelay = 500
 
 /** What a {@link RoleRunner} tells its owner. */
 export interface RoleEvents {
@@ -34,7 +42,7 @@ export interface RoleEvents {
 export class RoleRunner {
   /** The member that this process runs, once it is open. */
   replica: CopycatReplica | undefined
-  readonly plan: Plan
+  private readonly plan: Plan
   private readonly request: Request
   private readonly logger: Logger
   private readonly events: RoleEvents
@@ -51,7 +59,15 @@ export class RoleRunner {
     this.plan = plan
     this.logger = logger
     this.events = events
-    this.current = plan.member === undefined ? new CopycatClient(plan.client) : new CopycatReplica(plan.member.options)
+    this.current = plan.member === undefined ? new CopycatClient(plan.client) : new CopycatReplica(plan.member)
+  }
+
+  /** A local or temporary cluster has no fixed port, so this names the one that its member uses now. */
+  get connection(): CopycatInstance['connection'] {
+    const { members, transport } = this.plan.client
+    const { kind } = this.request.placement
+    if (kind === 'member' || kind === 'client') return { members, transport }
+    return { members: [localMember(this.replica?.server.address.port ?? this.plan.directory?.listening?.port)], transport }
   }
 
   /** Resolves, once the cluster is found, with the replica or client that handles the application's calls. */
@@ -59,7 +75,7 @@ export class RoleRunner {
     try {
       const owner = await this.openMember()
       if (owner !== undefined) await checkDirectoryMember(this.request, owner)
-      if (this.replica === undefined) await this.openClient(owner)
+      if (this.replica === undefined) await this.openClient(await this.findOwner(owner))
     } catch (error) {
       throw this.explained(this.openingFailure ?? error)
     }
@@ -110,8 +126,8 @@ export class RoleRunner {
   private async openMember(): Promise<number | undefined> {
     const { current: replica, plan, request } = this
     if (!(replica instanceof CopycatReplica)) return undefined
-    const { directory } = plan.member!
-    const owner = await directory.owner({ wait: false })
+    const { directory } = plan
+    const owner = await directory?.owner({ wait: false })
     if (owner !== undefined) return owner.pid
     let line: string | undefined = describePlace(request)
     const announce = (): void => {
@@ -126,14 +142,34 @@ export class RoleRunner {
     } catch (error) {
       if (CopycatError.is(error, 'COPYCAT_STORAGE_MISMATCH')) await checkDirectoryMember(request)
       if (!CopycatError.is(error, 'COPYCAT_STORAGE_LOCKED')) throw error
-      return error instanceof StorageLockedError ? error.pid : ((await directory.owner())?.pid ?? 0)
+      return error instanceof StorageLockedError ? error.pid : ((await directory?.owner())?.pid ?? 0)
     } finally {
       clearTimeout(timer)
       clearInterval(waiting)
     }
     announce()
-    this.run(replica)
+    await this.run(replica)
     return undefined
+  }
+
+  /**
+   * Names the process that runs the member, for the log line.
+   * @param pid the process that had the lock when this one tried to take it.
+   * @throws (rejects) {TransportError} if it is already certain that the local cluster will not answer.
+   */
+  private async findOwner(pid: number | undefined): Promise<string | undefined> {
+    const { placement, options } = this.request
+    const { directory, member } = this.plan
+    if (placement.kind !== 'local' || directory === undefined) return pid === undefined ? undefined : `process ${pid}`
+    // Without an owner, a standby starts the member itself, and a client that does not wait for its cluster can be patient.
+    const needsOwner = member === undefined && options.waitForCluster !== false
+    let owner: LockOwner | undefined = await directory.owner()
+    if (owner === undefined && needsOwner) owner = await delay(takeoverDelay).then(() => directory.owner({ wait: false }))
+    if (owner === undefined && !needsOwner) return pid === undefined ? undefined : `process ${pid}`
+    const reason = unreachableReason(directory.path, owner)
+    if (reason !== undefined) throw new TransportError('COPYCAT_TRANSPORT_CONNECT_FAILED', reason)
+    const { listening } = directory
+    return `process ${owner!.pid}${listening?.lock === owner!.id ? ` (${listening.program})` : ''}`
   }
 
   /** The server logs whom it waits for as info, which the default logger drops, and warns only much later. */
@@ -149,14 +185,14 @@ export class RoleRunner {
     this.events.announce(`is still opening; ${reason}`)
   }
 
-  private async openClient(owner: number | undefined): Promise<void> {
+  private async openClient(owner: string | undefined): Promise<void> {
     const { plan, request, logger } = this
     const mayWait = plan.member !== undefined || request.options.waitForCluster === false
     const { openTimeout = mayWait ? Infinity : clientOpenTimeout } = request.options
     this.events.announce(describePlace(request, owner))
     for (let left = openTimeout; ; left -= clientOpenTimeout) {
       if (this.isClosing) throw new ClosedError('Copycat was closed before it had opened', { outcome: 'not-applied' })
-      if (plan.member !== undefined) this.standby ??= this.standBy(plan.member)
+      if (plan.member !== undefined) this.standby ??= this.standBy(plan.member, plan.directory!)
       this.current = new CopycatClient({ ...plan.client, openTimeout: Math.min(left, clientOpenTimeout) })
       try {
         await this.current.open()
@@ -172,7 +208,8 @@ export class RoleRunner {
 
   private get adviceForClient(): string {
     const { placement, settings } = this.request
-    if (placement.kind === 'local') return `Start the application that runs the member in ${placement.dataDir}`
+    if (placement.kind === 'local' || placement.kind === 'temporary')
+      return 'Check that the application that runs the local cluster is running, and not paused in a debugger'
     const { members, secret, clusterId } = settings.sources
     const names = settings.clusterId === undefined ? `${members} and ${secret}` : `${members}, ${secret} and ${clusterId}`
     const advice = `Check that a majority of the members runs, and that ${names} are the same as theirs`
@@ -180,13 +217,13 @@ export class RoleRunner {
     return settings.dataDir === undefined ? advice : `${advice}. This process is a client, because ${placement.reason}`
   }
 
-  private standBy({ options, directory }: NonNullable<Plan['member']>): Standby {
+  private standBy(options: AnyReplicaOptions, directory: SharedDirectory): Standby {
     return new Standby(directory, this.logger, {
       isStarting: () => !this.hasOpened,
       open: (signal) => CopycatReplica.open({ ...options, signal }),
       tookOver: (replica) => {
         this.logger.info(`has taken over the member in ${directory.path}`)
-        this.run(replica)
+        void this.run(replica)
       },
       failed: (error) => {
         this.openingFailure = error
@@ -195,15 +232,16 @@ export class RoleRunner {
     })
   }
 
-  private run(replica: CopycatReplica): void {
-    const { directory } = this.plan.member!
+  private async run(replica: CopycatReplica): Promise<void> {
+    const { directory } = this.plan
     this.replica = replica
-    directory.recordStart()
+    directory?.recordStart()
     replica.onFailure((failure) => {
-      directory.recordFailure(failure)
+      directory?.recordFailure(failure)
       // `onFailure` also fires if only the replica's own session has ended, which a standby does not use.
       if (replica === this.current || replica.server.state === 'failed') this.events.failed(failure)
     })
+    if (this.request.placement.kind === 'local') await directory?.recordPort(replica.server.address.port)
   }
 
   private explained(error: unknown): unknown {
@@ -222,10 +260,6 @@ export class RoleRunner {
       const advice = `Put that code back, or delete ${placement.dataDir} to begin without its data`
       return new ConfigurationError('resources', undefined, rule, `option resources ${rule}. ${advice}. Cause: ${error.message}`)
     }
-    if (!CopycatError.is(error, 'COPYCAT_TRANSPORT_ADDRESS_IN_USE')) return withSource(error, settings)
-    const message =
-      `the port of the local cluster is in use, perhaps by a copy of ${placement.dataDir}. End that program, or write another `
-      + `port into ${localFile(placement.dataDir)}. Cause: ${error.message}`
-    return new ConfigurationError('dataDir', placement.dataDir, 'must have a port that no other program uses', message)
+    return withSource(error, settings)
   }
 }

@@ -130,7 +130,7 @@ describe('a process', () => {
 })
 
 describe('the local cluster', () => {
-  it('draws its port and secret once, also for callers at the same time, and hides them from git and other users', async () => {
+  it('draws its secret once, also for callers at the same time, and hides them from git and other users', async () => {
     const directory = join(newFolder(), '.copycat')
     const [first, ...others] = await Promise.all([1, 2, 3, 4].map(() => ensureLocalCluster(directory)))
     expect([...others, await ensureLocalCluster(directory)]).toEqual([first, first, first, first])

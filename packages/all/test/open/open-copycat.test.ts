@@ -125,15 +125,14 @@ describe('openCopycat', () => {
   })
 
   it('reports an opening that fails after it has returned', async () => {
-    const { open, dataDir, lines } = newProject()
-    await (await open()).close()
-    const { port } = JSON.parse(readFileSync(join(dataDir, 'local.json'), 'utf8')) as { port: number }
+    const { open, lines } = newProject()
+    const [port] = await freePorts(1)
     const stranger = createServer().listen(port, '127.0.0.1')
     onTestFinished(() => void stranger.close())
     await once(stranger, 'listening')
-    const copycat = await open({ waitForCluster: false })
+    const copycat = await open({ members: `127.0.0.1:${port}`, memberId: 1, waitForCluster: false })
     const failure = await new Promise<Error>((resolve) => void copycat.onFailure(resolve))
-    expect(failure.message).toMatch(/^the port of the local cluster is in use.*local\.json\. Cause: .*EADDRINUSE.*\d$/)
+    expect(failure.message).toMatch(/^the port of member 1 is in use.* Cause: .*EADDRINUSE.*\d$/)
     expect([(await copycat.health()).isLive, lines.at(-1)]).toEqual([false, 'error copycat: cannot open'])
     await expect(copycat.keys()).rejects.toBe(failure)
   })

@@ -57,7 +57,7 @@ describe.skipIf(process.platform === 'win32')('The local directory', () => {
 
   it.skipIf(process.geteuid?.() !== 0)('is refused if another user has put a secret into it (needs root)', async () => {
     const file = join(newFolder(), 'local.json')
-    writeFileSync(file, JSON.stringify({ port: 20_000, secret: 'known to the other user' }))
+    writeFileSync(file, JSON.stringify({ secret: 'known to the other user' }))
     chownSync(file, 65_534, 65_534)
     await expect(open(dirname(file))).rejects.toThrow(`${file} belongs to another user`)
   })

@@ -59,7 +59,7 @@ export async function runServer(cli: Cli, flags: ServerFlags): Promise<void> {
       await waitForDirectory(shared, owner, logger, terminal.signal)
     }
     if (terminal.signal.aborted) return
-    await Promise.race([serve(replica, shared, logger), ended]).catch(async (error: unknown) => {
+    await Promise.race([serve(replica, shared, placement.kind === 'local', logger), ended]).catch(async (error: unknown) => {
       isIdle = options.join === true && CopycatError.is(error instanceof CommandFailure ? error.cause : error, 'COPYCAT_REMOVED')
       if (!isIdle) throw withSource(error, settings)
       // The member was removed. Stay alive and idle: after an exit or a failed probe, a supervisor's restart would rejoin it.
@@ -85,12 +85,13 @@ async function waitForDirectory(directory: SharedDirectory, owner: number, logge
 }
 
 /** Opens the replica and watches it. Rejects if it cannot open or fails later, and never resolves. */
-async function serve(replica: CopycatReplica, directory: SharedDirectory, logger: Logger): Promise<void> {
+async function serve(replica: CopycatReplica, directory: SharedDirectory, isLocal: boolean, logger: Logger): Promise<void> {
   await replica.open()
   directory.recordStart()
   replica.onFailure((failure) => directory.recordFailure(failure))
   const { server } = replica
   const { id, host, port } = server.address
+  if (isLocal) await directory.recordPort(port)
   logger.info(`member ${id} is open at ${host}:${port}`)
   await new Promise((_, reject) => {
     server.onStateChange((state) => {

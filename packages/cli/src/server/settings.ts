@@ -4,6 +4,7 @@ import {
   ensureLocalCluster,
   type Environment,
   type EnvironmentOptions,
+  localMember,
   type Placement,
   placementOf,
   readSettings,
@@ -82,14 +83,14 @@ export async function serverSettings(flags: ServerFlags, common: ConnectionOptio
     metricsPort: flags.metricsPort ?? metricsPort,
   }
   if (placement.kind === 'local') {
-    const { members, secret } = await ensureLocalCluster(placement.dataDir)
+    const { secret } = await ensureLocalCluster(placement.dataDir)
     const transport = { ...access.transport, secrets: { ...access.transport.secrets, members: [secret] } }
     return {
       ...rest,
       ...access,
       transport,
       settings,
-      replica: { upgradeAfter: 0, ...replica, bootstrap: 'local', memberId: 1, members },
+      replica: { upgradeAfter: 0, ...replica, bootstrap: 'local', memberId: 1, members: [localMember()] },
     }
   }
   const { memberId, members, listen } = placement

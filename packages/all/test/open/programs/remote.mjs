@@ -1,6 +1,6 @@
 // An application that does what its test asks. The variable OPTIONS has options for `openCopycat`, as JSON.
 import { setTimeout as delay } from 'node:timers/promises'
-import { DistributedJobQueue, DistributedLock, DistributedMap, openCopycat } from '@copycat/all'
+import { DistributedJobQueue, DistributedLock, DistributedMap, drainOnSignals, openCopycat } from '@copycat/all'
 import { resources } from './tickets.mjs'
 
 const { hasTickets, ...options } = JSON.parse(process.env.OPTIONS ?? '{}')
@@ -70,7 +70,9 @@ const commands = {
       for (;;) await written.put('loop', 1)
     })()
   },
-  listen: () => void process.once('SIGTERM', () => console.log('own listener')),
+  listen: (signal) => void process.once(signal ?? 'SIGTERM', () => console.log('own listener')),
+  drainOnSignals: () => void drainOnSignals(copycat),
+  port: () => copycat.connection.members[0].port,
   async close() {
     await copycat.close()
     setImmediate(() => process.disconnect())

@@ -1,0 +1,111 @@
+import { execFile } from 'node:child_process'
+import { once } from 'node:events'
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:net'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { crc32 } from 'node:zlib'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { Program } from './processes.ts'
+import { useProjects } from './project.ts'
+
+const newProject = useProjects()
+const timeout = 120_000
+
+describe('on a laptop', { timeout }, () => {
+  it('tests do not reach the development server', async () => {
+    const project = newProject()
+    const server = await project.open()
+    await server.ask('work')
+    await promisify(execFile)(process.execPath, ['--test', 'mails.node-test.mjs'], { cwd: project.folder, env: {} })
+    expect(server.stdout).toBe('ready\n')
+  })
+
+  it('a copy of a running project never reaches the original, and runs beside it', async () => {
+    const [original, copy] = [newProject(), newProject()]
+    const first = await original.open()
+    await first.ask('put', 'who', 'original')
+    const filter = (path: string): boolean => !/lock\.\w+$/.test(path)
+    cpSync(join(original.folder, '.copycat'), join(copy.folder, '.copycat'), { recursive: true, filter })
+    const script = copy.start({}, { role: 'client' })
+    expect(await script.ended).toBe(1)
+    expect(script.stderr).toMatch(/no process is running the local cluster in .*Start your application/)
+    const patient = copy.start({}, { role: 'client', waitForCluster: false })
+    await patient.prints(/^ready$/m)
+    const written = patient.ask('put', 'who', 'copy')
+    const second = await copy.open()
+    await written
+    expect([await first.ask('get', 'who'), await second.ask('get', 'who')]).toEqual(['original', 'copy'])
+  })
+
+  it('a client follows the member to a new port when another program has taken the old one', async () => {
+    const project = newProject()
+    const [first, script] = [await project.open(), await project.open({}, { role: 'client' })]
+    const port = await first.ask<number>('port')
+    await first.kill('SIGKILL')
+    const stranger = createServer((connection) => connection.destroy()).listen(port, '127.0.0.1')
+    onTestFinished(() => void stranger.close())
+    await once(stranger, 'listening')
+    const second = await project.open()
+    await script.ask('put', 'a', 1)
+    expect(await script.ask('port')).toBe(await second.ask('port'))
+  })
+
+  it("a script in a subfolder joins the project's cluster, and says which process runs its handlers", async () => {
+    const project = newProject()
+    const subfolder = join(project.folder, 'scripts')
+    mkdirSync(subfolder)
+    writeFileSync(join(project.folder, 'package.json'), '{}')
+    const server = await project.open({}, { hasTickets: true })
+    const script = new Program(subfolder, '../remote.mjs', { OPTIONS: '{ "hasTickets": true }' })
+    await script.prints(/^ready$/m)
+    expect([await server.ask('ticket'), await script.ask('ticket')]).toEqual([1, 2])
+    expect(existsSync(join(subfolder, '.copycat'))).toBe(false)
+    expect(script.stderr).toContain(`handlers of your resources run in process ${server.child.pid} (remote.mjs), so edits`)
+  })
+
+  it('a second container on the same folder fails instead of waiting', async () => {
+    const project = newProject()
+    const server = await project.open()
+    // Stop the owner, so that it does not notice that its lock now places it in another network.
+    server.child.kill('SIGSTOP')
+    const lock = join(project.folder, '.copycat/lock')
+    const owner = JSON.stringify({
+      ...(JSON.parse(readFileSync(lock, 'utf8').slice(0, -9)) as object),
+      networkNamespace: 'other',
+    })
+    writeFileSync(lock, `${owner} ${crc32(owner).toString(16).padStart(8, '0')}`)
+    const second = project.start()
+    expect(await second.ended).toBe(1)
+    expect(second.stderr).toContain(`process ${server.child.pid} runs the local cluster in ${project.folder}`)
+    expect(second.stderr).toContain('from another container or machine')
+  })
+})
+
+describe.each(['SIGUSR2', 'SIGHUP'] as const)('%s, from nodemon or a closed terminal,', { timeout }, (signal) => {
+  it.each([
+    ['by default', 'role', signal],
+    ['with drainOnSignals', 'drainOnSignals', 0],
+  ])('lets the running job finish %s', async (_name, first, end) => {
+    const project = newProject()
+    const program = await project.open({}, { drainTimeout: 60_000 })
+    for (const [command, argument] of [[first], ['holdJobs'], ['add', 0], ['work']] as const) await program.ask(command, argument)
+    await program.prints(/job began/)
+    program.child.kill(signal)
+    await expect.poll(() => program.ask('health'), { timeout }).toMatchObject({ problems: [{ message: 'Copycat drains' }] })
+    await program.ask('resumeJobs')
+    expect([await program.ended, program.stdout]).toEqual([end, 'ready\njob began\njob ended\n'])
+    expect(existsSync(join(project.folder, '.copycat/lock'))).toBe(false)
+  })
+
+  it('is left to an application that listens for it', async () => {
+    const program = await newProject().open()
+    for (const [command, argument] of [['drainOnSignals'], ['listen', signal], ['work']] as const)
+      await program.ask(command, argument)
+    program.child.kill(signal)
+    await program.prints(/own listener/)
+    await program.ask('add', 0)
+    await program.prints(/job ended/)
+    expect(await program.ask('health')).toMatchObject({ isReady: true })
+  })
+})

@@ -1,0 +1,54 @@
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { AdminClient } from '@copycat/client'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { findLocalDirectory } from '../../src/environment/local-cluster.ts'
+import { placementOf, temporaryPlacementOf } from '../../src/environment/placement.ts'
+import { readSettings } from '../../src/environment/settings.ts'
+import { DistributedMap, openCopycat } from '../../src/index.ts'
+
+describe('under a test runner', () => {
+  it.each([
+    [{ VITEST: 'true' }, 'temporary'],
+    [{ JEST_WORKER_ID: '1' }, 'temporary'],
+    [{ NODE_TEST_CONTEXT: 'child-v8', KUBERNETES_SERVICE_HOST: 'ci' }, 'temporary'],
+    [{ VITEST: 'true', COPYCAT_DATA_DIR: 'data' }, 'local'],
+    [{ VITEST: 'true', COPYCAT_MEMBERS: '127.0.0.1:1' }, 'client'],
+    [{ VITEST: '', NODE_ENV: 'test' }, 'local'],
+  ])('%j gives a %s cluster', (env, kind) => {
+    const settings = readSettings({}, env)
+    expect((temporaryPlacementOf(settings, env) ?? placementOf(settings, { env })).kind).toBe(kind)
+  })
+
+  it('a production process never gets a temporary cluster', () => {
+    expect(temporaryPlacementOf(readSettings({}, {}), { VITEST: 'true', NODE_ENV: 'production' })).toBeUndefined()
+  })
+
+  it.each(['auto', 'client'] as const)('the role %s has a cluster until the last close, and leaves no file', async (role) => {
+    const logger = { info: vi.fn(), warn: vi.fn() }
+    const options = { role, logger, handleSignals: false }
+    const [first, second] = [await openCopycat(options), await openCopycat(options)]
+    await first.create('/a', DistributedMap)
+    await using admin = new AdminClient(first.connection)
+    expect(await admin.reports()).toMatchObject([{ report: { state: 'leader' } }])
+    await first.close()
+    expect(await second.keys()).toEqual(['/a'])
+    await second.close()
+    await using next = await openCopycat(options)
+    expect([await next.keys(), existsSync(findLocalDirectory()), logger.warn.mock.calls]).toEqual([[], false, []])
+    expect(String(logger.info.mock.calls)).toContain('runs a temporary cluster in memory, because VITEST is set')
+  })
+})
+
+it.each([
+  [['shop/package.json'], 'shop'],
+  [['shop/package.json', 'shop/scripts/.copycat'], 'shop/scripts'],
+  [['shop/package.json', 'package.json', '.copycat'], 'shop'],
+])('with %j, a script in shop/scripts/old uses the cluster in %s', (files, expected) => {
+  const root = mkdtempSync(join(tmpdir(), 'copycat-project-'))
+  onTestFinished(() => rmSync(root, { recursive: true }))
+  mkdirSync(join(root, 'shop/scripts/old'), { recursive: true })
+  for (const file of files) writeFileSync(join(root, file), '')
+  expect(findLocalDirectory(join(root, 'shop/scripts/old'))).toBe(join(root, expected, '.copycat'))
+})
