@@ -254,6 +254,23 @@ describe('ReplicatedState', () => {
     expect([hashes.covers(2), hashes.isDue]).toEqual([true, true])
   })
 
+  it('R19: checks a hash that a busy leader reports only in its next hash entry', () => {
+    const { blocks } = new History([[{ type: 'register', session: 0 }]])
+    const reportLater = (difference: number): Server => {
+      const server = start()
+      apply(server, blocks)
+      const { index, hash } = server.state.hash()
+      for (const [at, hashes] of [[], [{ index, hash: (hash + difference) >>> 0 }]].entries()) {
+        expect(server.state.hashes.covers(index)).toBe(false)
+        const body = encodeControlRecord({ kind: 'stateHash', format: hashFormat, hashes })
+        apply(server, [{ ...blocks.at(-1)!, kind: 'control', firstIndex: index + 1 + at, count: 1, body }])
+      }
+      return server
+    }
+    expect(reportLater(0).state.hashes.covers(1)).toBe(true)
+    expect(() => reportLater(1)).toThrow(expect.objectContaining({ code: 'COPYCAT_DIVERGED', index: 1 }))
+  })
+
   it('copies nothing for a snapshot that was aborted', () => {
     const server = start()
     const { blocks } = new History([[{ type: 'register', session: 0 }], [{ type: 'keepAlive', session: 0 }]])

@@ -3,6 +3,7 @@ import { budgets } from './budgets.ts'
 import { bullmq } from './bullmq.ts'
 import { definedResources } from './defined-resources.ts'
 import { disk } from './disk.ts'
+import { edits } from './edits.ts'
 import { elections } from './elections.ts'
 import { jobAttempts } from './job-attempts.ts'
 import { jobs } from './jobs.ts'
@@ -32,6 +33,7 @@ export const mutants: readonly Mutant[] = Object.freeze([
   ...replication,
   ...membership,
   ...upgrades,
+  ...edits,
   ...sessions,
   ...reads,
   ...storage,

@@ -6,6 +6,7 @@ export type FaultHint =
   | 'members'
   | 'growth'
   | 'upgrade'
+  | 'edits'
   | 'crash'
   | 'power-loss'
   | 'restart'

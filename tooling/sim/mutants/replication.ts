@@ -390,16 +390,6 @@ export const replication: readonly Mutant[] = [
     ],
   },
   {
-    name: 'R19',
-    row: 'R19',
-    bug: 'A member whose state differs from a logged hash goes on.',
-    caughtBy: [],
-    test: { file: 'raft/test/integrity/logged-hashes.test.ts', title: 'R19:' },
-    edits: [
-      { file: 'replicated-state/src/logged-hashes.ts', replace: 'throw new DivergenceError(index, mismatch)', by: 'return' },
-    ],
-  },
-  {
     name: 'R20',
     row: 'R20',
     bug: 'A leader sends to a silent follower without end.',

@@ -17,7 +17,9 @@ describe('coverage points', () => {
     for (const profile of profileNames) {
       const without = coveragePoints.filter((point) => !pointsOf(profile).includes(point))
       expect(without.length > 0, profile).toBe(
-        ['overload', 'transactions', 'jobs', 'bullmq', 'quiet', 'quotas', 'partial', 'membership', 'upgrade'].includes(profile),
+        ['overload', 'transactions', 'jobs', 'bullmq', 'quiet', 'quotas', 'partial', 'membership', 'upgrade', 'edits'].includes(
+          profile,
+        ),
       )
     }
   })

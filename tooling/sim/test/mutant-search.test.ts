@@ -96,8 +96,9 @@ describe('mutantOptions', () => {
         const { depth, faults, rates } = mutantOptions(seed, profile)
         expect(faults.includes('loss') && depth === 'stream').toBe(false)
         expect(faults.includes('corruptChunk') && depth === 'message').toBe(false)
-        // A quiet run has its faults at planned times, not at rates.
-        expect(Object.keys(rates).sort()).toEqual(profile.includes('quiet') ? [] : [...faults].sort())
+        // The faults of a quiet run, and the deploy of an edit, come at planned times, not at rates.
+        const drawn = faults.filter((fault) => fault !== 'edit' && fault !== 'handover')
+        expect(Object.keys(rates).sort()).toEqual(profile.includes('quiet') ? [] : drawn.sort())
       }
     }
   })

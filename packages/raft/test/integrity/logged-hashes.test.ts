@@ -145,7 +145,7 @@ describe('an edit without a new revision', () => {
     expect(warnings).toEqual([expect.stringMatching(/ran 'book' .* This server continues/)])
   })
 
-  it('is noticed by a rejected write that lies beyond the sample of a large state', async () => {
+  it('R19: is noticed by a rejected write that lies beyond the sample of a large state', async () => {
     await open(1)
     await Promise.all(Array.from({ length: 5_000 }, (_, at) => client.submit(new Book(`b${at}`, 1))))
     await client.submit(new Book('b4999', 6))
@@ -164,7 +164,7 @@ describe('an edit without a new revision', () => {
     expect(await client.submit(new Ids())).toEqual(expect.arrayContaining(acknowledged))
   })
 
-  it('is harmless if a snapshot holds the entries that it affects, even for a new member', async () => {
+  it('R19: is harmless if a snapshot holds the entries that it affects, even for a new member', async () => {
     await open()
     const acknowledged = await book('b', 10, (at) => at)
     for (const id of all) await server(id).cluster.backup('backup')

@@ -12,6 +12,7 @@ import { BullMQWorkload } from '../bullmq/bullmq-workload.ts'
 import { JobWorkload } from '../job-queue/job-workload.ts'
 import { QuietWorkload } from '../quiet/quiet-workload.ts'
 import { QuotaWorkload } from '../quotas/quota-workload.ts'
+import { EditWorkload } from '../edits/edit-workload.ts'
 import { ResourceWorkload } from '../resources/resource-workload.ts'
 import { OutsideWorld, RestoreWorkload } from '../restores/restore-workload.ts'
 import { StoreWorkload } from '../store/store-workload.ts'
@@ -37,6 +38,7 @@ export function runWithResult(job: Job, hooks: Pick<RunHooks, 'hasChart'> = {}):
 function workloadOf({ options }: Job, ports: WorkloadPorts): Workload {
   if (options.profile === 'transactions') return new ResourceWorkload(options, ports, ['bank'])
   if (options.profile === 'bullmq') return new BullMQWorkload(options, ports)
+  if (options.profile === 'edits') return new EditWorkload(options, ports)
   if (options.profile === 'quiet') return new QuietWorkload(options, ports)
   if (options.profile === 'quotas') return new QuotaWorkload(options, ports)
   if (options.profile === 'jobs') return new JobWorkload(options, ports)

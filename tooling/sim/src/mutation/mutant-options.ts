@@ -85,6 +85,7 @@ const emphases: Readonly<Record<FaultHint, Emphasis>> = {
   jobs: {},
   bullmq: {},
   quiet: {},
+  edits: {},
   quotas: {},
   transactions: { shape: { profile: 'transactions', sessionTimeout: 1_500, healedMillis: 24_000, loops: 1, thinkMillis: 600 } },
   // Segments are cut from the log as a whole, and only a server that was away needs a snapshot.
@@ -114,6 +115,7 @@ const hurry = 2
 export function mutantOptions(seed: number, hints: readonly FaultHint[]): RunOptions {
   // The runs of these profiles are short as they are.
   if (hints.includes('upgrade')) return drawOptions(seed, 'upgrade')
+  if (hints.includes('edits')) return drawOptions(seed, 'edits')
   if (hints.includes('jobs')) return drawOptions(seed, 'jobs')
   if (hints.includes('bullmq')) return drawOptions(seed, 'bullmq')
   if (hints.includes('quiet')) return drawOptions(seed, 'quiet')

@@ -9,6 +9,7 @@ export {
   streamFaultClasses,
 } from './faults/fault-classes.ts'
 export type { FaultClass, PlannedFault, StagedFaultClass } from './faults/fault-classes.ts'
+export { editPhases, editScenario } from './faults/edited-deploy.ts'
 export { drawPlan } from './faults/fault-plan.ts'
 export { withRestores } from './faults/restores.ts'
 export { profileNames } from './faults/run-options.ts'

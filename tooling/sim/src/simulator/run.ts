@@ -138,6 +138,7 @@ export class Run {
       hasLostWrites: (server) => this.hasLostWrites(server),
       garbage: (server, random) => this.sendGarbage(server, random),
       isBootstrapped: () => this.isBootstrapped,
+      fail: (invariant, text) => this.fail(invariant, text),
       setBuggify: (isOn) => {
         this.places.isBuggified = isOn
       },
@@ -369,7 +370,7 @@ export class Run {
       {
         transport: (context) => this.network.transport(context, { depth: this.options.depth }),
         machine: (server) => this.workload.machine(`member ${server.id}`, server.id, server.release),
-        stopped: (server, error) => this.supervisor.gaveUp(server, error),
+        stopped: (server, error) => this.nemesis.explains(server, error) || this.supervisor.gaveUp(server, error),
         logger: (server) => this.logger(server.process.name),
         clusterId: () => this.servers.find(({ clusterId }) => clusterId !== undefined)?.clusterId,
       },

@@ -62,7 +62,7 @@ export class SimServer {
   private hasKeptDisk = false
   /** Whether the server starts with `join: true`, as it must after its removal. */
   isJoining = false
-  /** Which of the two code releases the server starts with. Only the fault `release` changes it. */
+  /** Which of the two code releases the server starts with. The faults `release` and `edit` change it. */
   release: 1 | 2 = 1
   /** Whether the server was ever started with code release 2. */
   wasUpdated = false

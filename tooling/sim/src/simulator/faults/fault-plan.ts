@@ -1,4 +1,5 @@
 import { SeededRandom } from '../../env/index.ts'
+import { drawEditPlan, editPhases } from './edited-deploy.ts'
 import type { FaultClass, PlannedFault } from './fault-classes.ts'
 import { drawQuietPlan } from './quiet-plan.ts'
 import type { RunOptions } from './run-options.ts'
@@ -53,8 +54,18 @@ const usualLongest = 4_000
  * others.
  */
 export function drawPlan(options: RunOptions): PlannedFault[] {
-  const { seed, profile, faultMillis, faultFreeMillis, faults, rates } = options
+  const { seed, profile, faults, rates } = options
   if (profile === 'quiet') return drawQuietPlan(seed, options.servers).filter(({ fault }) => faults.includes(fault))
+  if (profile !== 'edits') return drawAtRandom(options)
+  const early = drawAtRandom({
+    ...options,
+    faultMillis: editPhases.faultsUntil,
+    faults: faults.filter((fault) => fault in rates),
+  })
+  return [...early, ...drawEditPlan(seed, options.servers).filter(({ fault }) => faults.includes(fault))]
+}
+
+function drawAtRandom({ seed, profile, faultMillis, faultFreeMillis, faults, rates }: RunOptions): PlannedFault[] {
   const plan: PlannedFault[] = []
   for (const fault of faults) {
     const random = SeededRandom.of(seed, 'plan', profile, fault)

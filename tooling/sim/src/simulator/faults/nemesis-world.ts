@@ -26,6 +26,8 @@ export interface NemesisWorld {
   hasLostWrites(server: SimServer): void
   /** Sends random bytes to a server's port. @returns whether a client could send them. */
   garbage(server: SimServer, random: SeededRandom): boolean
+  /** Reports a violated invariant, and ends the run. */
+  fail(invariant: string, text: string): void
   setBuggify(isOn: boolean): void
   /** Whether every server has run as a member of the cluster at least once. */
   isBootstrapped(): boolean

@@ -35,6 +35,11 @@ export class Nemesis {
     return this.windows.counts
   }
 
+  /** Reacts to a server that has stopped by itself, if the deploy of an edited class explains that. @returns whether it does. */
+  explains(server: SimServer, error: unknown): boolean {
+    return this.staged.deploy.stopped(server, error)
+  }
+
   /** Schedules all faults of the plan. */
   start(plan: readonly PlannedFault[]): void {
     for (const planned of plan) {

@@ -19,6 +19,7 @@ import type { FaultClass } from './fault-classes.ts'
  * - `membership`: members join, lose and get votes, are removed and come back, also all initial members.
  * - `partial`: for half a minute, a part of the cluster is broken, and a majority is connected.
  * - `upgrade`: members with two releases, rollbacks, and the upgrade to a new revision; restores, and clocks that jump.
+ * - `edits`: a class is edited without a new revision, and deployed to a minority, a majority or all members.
  * - `long`: ten minutes with faults.
  */
 export const profileNames = [
@@ -41,6 +42,7 @@ export const profileNames = [
   'partial',
   'membership',
   'upgrade',
+  'edits',
   'long',
 ] as const
 

@@ -1,5 +1,6 @@
 import { defaultLatency, SeededRandom } from '../../env/index.ts'
 import { dataDirectory, type SimServer } from '../cluster/sim-server.ts'
+import { EditedDeploy } from './edited-deploy.ts'
 import type { FaultClass, PlannedFault, StagedFaultClass } from './fault-classes.ts'
 import type { FaultWindows } from './fault-windows.ts'
 import { FullDisks } from './full-disks.ts'
@@ -22,6 +23,7 @@ const maxWait: Readonly<Record<CrashPoint, number>> = { crashAtTruncation: 300_0
  */
 export class StagedFaults {
   readonly update: RollingUpdate
+  readonly deploy: EditedDeploy
   private readonly world: NemesisWorld
   private readonly windows: FaultWindows
   private readonly network: NetworkFaults
@@ -44,6 +46,7 @@ export class StagedFaults {
     this.random = SeededRandom.of(world.seed, 'staged')
     this.operator = new Operator(world, windows, leader)
     this.update = new RollingUpdate(world, windows, this.operator)
+    this.deploy = new EditedDeploy(world, windows)
     this.snapshots = new SnapshotFaults(world, windows, network, leader)
     this.lateReads = new LateReads(world, windows, network, this.operator, leader)
     this.fullDisks = new FullDisks(world, windows, leader)
@@ -97,6 +100,10 @@ export class StagedFaults {
         return this.operator.endSession(planned)
       case 'release':
         return this.update.step(planned)
+      case 'edit':
+        return this.deploy.update(planned)
+      case 'handover':
+        return this.deploy.handOver(this.leader(), planned)
       case 'memberChange':
         return this.operator.changeMembers(planned)
     }

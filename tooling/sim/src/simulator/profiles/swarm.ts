@@ -8,6 +8,7 @@ import {
 } from '../faults/fault-classes.ts'
 import type { ProfileName, RunOptions } from '../faults/run-options.ts'
 import { diskOptions, snapshotOptions } from './storage-profiles.ts'
+import { editsOptions } from './edits-profile.ts'
 import { jobsOptions, workerOptions } from './jobs-profile.ts'
 import { quietOptions } from './quiet-profile.ts'
 import { quotasOptions } from './quotas-profile.ts'
@@ -52,6 +53,7 @@ export function drawOptions(seed: number, profile: ProfileName): RunOptions {
     return { ...workerOptions(drawAll(seed, 'resources'), SeededRandom.of(seed, 'swarm-bullmq')), profile }
   if (profile === 'quotas') return quotasOptions(drawAll(seed, 'resources'), SeededRandom.of(seed, 'swarm-quotas'))
   const drawn = drawAll(seed, profile)
+  if (profile === 'edits') return editsOptions(drawn, SeededRandom.of(seed, 'swarm-edits'))
   if (profile === 'quiet') return quietOptions(drawn, SeededRandom.of(seed, 'swarm-quiet'))
   if (profile === 'snapshots') return snapshotOptions(drawn, SeededRandom.of(seed, 'swarm-snapshots'))
   if (profile === 'disk') return withOldCopy(diskOptions(drawn, SeededRandom.of(seed, 'swarm-disk')))
