@@ -42,7 +42,8 @@ jobs:
           - pnpm sim determinism
           - pnpm -F explore start
           - pnpm -F fuzz start --minutes 10
-          - pnpm build && pnpm vitest run .long.test.
+          # The test of the Compose template skips itself without a Docker engine. The last command keeps that from going unnoticed.
+          - pnpm build && pnpm vitest run .long.test. && docker compose ls
           - pnpm build && pnpm --filter check consumers
           - pnpm run release --dry-run
     steps:

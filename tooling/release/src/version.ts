@@ -9,7 +9,6 @@ const constant = path.join(root, 'packages/raft/src/base/version.ts')
 const others = [
   'packages/docs/manual/operations/kubernetes.md',
   'packages/examples/templates/README.md',
-  'packages/examples/templates/cluster/Dockerfile',
   'packages/examples/templates/cluster/kubernetes.yaml',
 ].map((name) => path.join(root, name))
 

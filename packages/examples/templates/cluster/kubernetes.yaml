@@ -46,7 +46,14 @@ spec:
     spec:
       # Longer than a member needs to hand its leadership over and to close.
       terminationGracePeriodSeconds: 30
-      securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000 }
+      automountServiceAccountToken: false
+      # Together with the container's security context, this meets the pod security level `restricted`.
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        fsGroup: 1000
+        seccompProfile: { type: RuntimeDefault }
       affinity:
         podAntiAffinity:
           # Two members on one node would fail together.
@@ -56,7 +63,9 @@ spec:
                 matchLabels: { app: copycat }
       containers:
         - name: copycat
+          # Built with the Dockerfile of the service template.
           image: copycat:0.3.0
+          command: [copycat]
           args: [server, --config, /etc/copycat/copycat.json, --probe-port, '8080', --metrics-port, '9464']
           env:
             # The members, by the names of their pods: copycat-0 is member 1. The list may only grow at its end.
@@ -92,11 +101,17 @@ spec:
           resources:
             requests: { cpu: 250m, memory: 1Gi }
             limits: { memory: 1Gi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /data }
+            - { name: tmp, mountPath: /tmp }
             # Kubernetes updates these files in a running pod, and the member reads them again. That fails with variables or a subPath.
             - { name: settings, mountPath: /etc/copycat, readOnly: true }
       volumes:
+        - { name: tmp, emptyDir: {} }
         - name: settings
           projected:
             sources:

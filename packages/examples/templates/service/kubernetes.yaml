@@ -1,4 +1,4 @@
-# Three instances of a service that has Copycat inside. It needs three nodes, and the Secret `shop`.
+# A service that has Copycat inside: three members, and any number of clients. It needs three nodes, and the Secret `shop`.
 apiVersion: v1
 kind: Service
 metadata:
@@ -27,7 +27,7 @@ metadata:
   name: shop
 spec:
   serviceName: shop-members
-  # At least as many as COPYCAT_MEMBERS lists. Further pods are clients.
+  # Exactly as many as COPYCAT_MEMBERS lists. For more instances, scale the Deployment below.
   replicas: 3
   # The first time, all instances must meet.
   podManagementPolicy: Parallel
@@ -39,11 +39,20 @@ spec:
     matchLabels: { app: shop }
   template:
     metadata:
-      labels: { app: shop }
+      labels: { app: shop, service: shop }
+      # For a Prometheus that finds pods by annotations. The Prometheus Operator needs a PodMonitor for the port `metrics`.
+      annotations: { prometheus.io/scrape: 'true', prometheus.io/port: '9464' }
     spec:
-      # Longer than an instance needs to finish its requests and jobs.
+      # Longer than the preStop delay plus the time that an instance needs to finish its requests and jobs.
       terminationGracePeriodSeconds: 30
-      securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000 }
+      automountServiceAccountToken: false
+      # Together with the container's security context, this meets the pod security level `restricted`.
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        fsGroup: 1000
+        seccompProfile: { type: RuntimeDefault }
       affinity:
         podAntiAffinity:
           # Two instances on one node would fail together. For a trial on a single node, delete this.
@@ -70,6 +79,11 @@ spec:
           ports:
             - { name: http, containerPort: 8000 }
             - { name: copycat, containerPort: 5001 }
+            - { name: metrics, containerPort: 9464 }
+          # Requests keep arriving for a moment after a pod is deleted, until every node has removed it from the Service.
+          lifecycle:
+            preStop:
+              sleep: { seconds: 5 }
           livenessProbe:
             httpGet: { path: /live, port: http }
             initialDelaySeconds: 10
@@ -81,8 +95,16 @@ spec:
           resources:
             requests: { cpu: 250m, memory: 1Gi }
             limits: { memory: 1Gi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /data }
+            - { name: backups, mountPath: /backups }
+            - { name: tmp, mountPath: /tmp }
+      volumes:
+        - { name: tmp, emptyDir: {} }
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -90,13 +112,81 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: { storage: 10Gi }
+    # If you can, give this one a storageClassName whose disks do not fail together with those of `data`.
+    - metadata:
+        name: backups
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: { storage: 10Gi }
 ---
-# For the users of the service. It leads only to instances that are ready.
+# For the users of the service. It leads to the members and clients that are ready.
 apiVersion: v1
 kind: Service
 metadata:
   name: shop
 spec:
-  selector: { app: shop }
+  selector: { service: shop }
   ports:
     - { name: http, port: 80, targetPort: http }
+---
+# Further instances. They serve requests and run jobs, but have no vote and no volume, so they can run on any node.
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: shop-clients
+spec:
+  # Without `replicas`, this starts with one pod, and `kubectl apply` does not undo `kubectl scale` or an autoscaler.
+  selector:
+    matchLabels: { app: shop-clients }
+  template:
+    metadata:
+      labels: { app: shop-clients, service: shop }
+      annotations: { prometheus.io/scrape: 'true', prometheus.io/port: '9464' }
+    spec:
+      terminationGracePeriodSeconds: 30
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        seccompProfile: { type: RuntimeDefault }
+      containers:
+        - name: shop
+          image: shop:1
+          # The same as in the StatefulSet. These pods are clients because COPYCAT_MEMBERS does not list their names.
+          env:
+            - name: COPYCAT_MEMBERS
+              value: shop-{0..2}.shop-members
+            - name: COPYCAT_CLUSTER_ID
+              value: ''
+            - name: COPYCAT_SECRET
+              valueFrom:
+                secretKeyRef: { name: shop, key: members }
+            - name: NODE_OPTIONS
+              value: --max-old-space-size=512
+          ports:
+            - { name: http, containerPort: 8000 }
+            - { name: metrics, containerPort: 9464 }
+          lifecycle:
+            preStop:
+              sleep: { seconds: 5 }
+          livenessProbe:
+            httpGet: { path: /live, port: http }
+            initialDelaySeconds: 10
+            timeoutSeconds: 5
+          readinessProbe:
+            httpGet: { path: /ready, port: http }
+            periodSeconds: 2
+            timeoutSeconds: 2
+          resources:
+            requests: { cpu: 250m, memory: 1Gi }
+            limits: { memory: 1Gi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: tmp, mountPath: /tmp }
+      volumes:
+        - { name: tmp, emptyDir: {} }

@@ -1,9 +1,19 @@
 import { createServer } from 'node:http'
 import { DistributedJobQueue, DistributedMap, drainOnSignals, livenessHandler, openCopycat, readinessHandler } from '@copycat/all'
+import { collectMetrics } from '@copycat/metrics'
+import { register } from 'prom-client'
+import { startBackups } from './backups.mjs'
+
+collectMetrics({ register })
 
 // The environment says what this process becomes. It does not wait for the cluster, so that the probes can answer meanwhile.
 const copycat = await openCopycat({ thread: 'worker', waitForCluster: false })
 const name = () => (copycat.server === undefined ? 'a client' : `member ${copycat.server.memberId}`)
+
+/** A shutdown during start-up cancels the calls that are still waiting for the cluster. That is not a failure. */
+function ignoreShutdown(error) {
+  if (error.code !== 'COPYCAT_CLOSED') throw error
+}
 
 /** Opens what all instances share, and starts the workers of this one. */
 async function openShop() {
@@ -12,6 +22,7 @@ async function openShop() {
   chores
     .waitUntilCreated()
     .then(() => chores.schedule('report', { cron: '0 3 * * *', timeZone: 'Europe/Lisbon' }, 'the sales report'))
+    .catch(ignoreShutdown)
     .catch(console.error)
   await chores.work(({ data }) => console.log('writing', data))
 
@@ -21,6 +32,7 @@ async function openShop() {
   /** @type {DistributedMap<string, string>} */
   const settings = await copycat.create('/settings', DistributedMap)
   const localSettings = await settings.local()
+  startBackups(copycat).catch(ignoreShutdown).catch(console.error)
   console.log(`${name()} is ready`)
   return { mails, settings, localSettings }
 }
@@ -48,6 +60,7 @@ const probes = new Map([
   ['/ready', readinessHandler(copycat)],
 ])
 
+const host = process.env.LISTEN_HOST ?? '127.0.0.1'
 const server = createServer((request, response) => {
   if (probes.has(request.url)) return probes.get(request.url)(request, response)
   void answer(request)
@@ -56,9 +69,20 @@ const server = createServer((request, response) => {
       return [503, 'that has failed']
     })
     .then(([status, text]) => response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8' }).end(`${text}\n`))
-}).listen(Number(process.env.PORT ?? 8000), process.env.LISTEN_HOST ?? '127.0.0.1')
+}).listen(Number(process.env.PORT ?? 8000), host)
+
+// Metrics name your queues and clients, so they have a port of their own that the users of the service cannot reach.
+if (process.env.METRICS_PORT) {
+  const metrics = createServer((_request, response) => {
+    register.metrics().then(
+      (text) => response.writeHead(200, { 'content-type': register.contentType, connection: 'close' }).end(text),
+      (error) => response.destroy(error),
+    )
+  })
+  metrics.listen(Number(process.env.METRICS_PORT), host).unref()
+}
 
 // On SIGTERM, the requests end first, then the running jobs, and then the process.
 drainOnSignals(copycat, { before: () => new Promise((closed) => server.close(closed)) })
 const opening = openShop()
-await opening
+await opening.catch(ignoreShutdown)

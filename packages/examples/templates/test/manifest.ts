@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import path from 'node:path'
 import { placementOf, readSettings } from '@copycat/all/internal'
-import { StatefulSet } from 'kubernetes-models/apps/v1'
+import { Deployment, StatefulSet } from 'kubernetes-models/apps/v1'
 import { PodDisruptionBudget } from 'kubernetes-models/policy/v1'
 import { ConfigMap, type IContainer, Service } from 'kubernetes-models/v1'
 import { parseAllDocuments } from 'yaml'
@@ -13,7 +13,9 @@ export interface Manifest {
   readonly set: StatefulSet
   readonly container: IContainer
   /** The fourth object, whose kind depends on the template. */
-  readonly last: never
+  readonly fourth: never
+  /** The Deployment of clients, which only the service has. */
+  readonly clients: Deployment | undefined
 }
 
 export function manifestOf(template: 'cluster' | 'service'): Manifest {
@@ -25,14 +27,15 @@ export function manifestOf(template: 'cluster' | 'service'): Manifest {
     budget: new PodDisruptionBudget(documents[1]),
     set: members,
     container: members.spec!.template.spec!.containers[0]!,
-    last: documents[3]!,
+    fourth: documents[3]!,
+    clients: documents[4] === undefined ? undefined : new Deployment(documents[4]),
   }
 }
 
 // The rest of this file is about the cluster of its own.
 const cluster = manifestOf('cluster')
 export const set: StatefulSet = cluster.set
-export const settings: ConfigMap = new ConfigMap(cluster.last)
+export const settings: ConfigMap = new ConfigMap(cluster.fourth)
 export const container: IContainer = cluster.container
 export const variables: Readonly<Record<string, string>> = Object.fromEntries(
   container.env!.map(({ name, value }) => [name, value!]),

@@ -1,11 +1,12 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { promisify } from 'node:util'
 import { freePorts } from '@copycat-tooling/chaos'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { ask, installService } from './installed-service.ts'
 import { patiently } from './pods.ts'
 import { instruction, type Start, starts, template } from './supervisors.ts'
 
@@ -16,8 +17,7 @@ const image = path.join(scratch, 'image')
 /** Takes the steps of the README, and then those of the Dockerfile. */
 beforeAll(async () => {
   const project = path.join(scratch, 'shop')
-  cpSync(template, project, { recursive: true })
-  await run('npm', ['run', 'install-into', project], { cwd: path.resolve(template, '../../../..') })
+  await installService(project)
   expect(instruction('COPY')).toBe('. .')
   const ignored = readFileSync(path.join(project, '.dockerignore'), 'utf8').trim().split('\n')
   cpSync(project, image, { recursive: true, filter: (file) => !ignored.includes(path.relative(project, file)) })
@@ -40,13 +40,6 @@ function launch([program, ...args]: readonly string[], variables: object, lines:
   return child
 }
 
-/** @returns the status and the text of the answer. */
-async function ask(port: number, request: string): Promise<string> {
-  const [method, url] = request.split(' ') as [string, string]
-  const response = await fetch(`http://127.0.0.1:${port}${url}`, { method })
-  return `${response.status} ${(await response.text()).trim()}`
-}
-
 describe('The template of a service', { timeout: 300_000 }, () => {
   it.each(starts)('works as %s starts it, and keeps its state when instances are killed', async (file, instances) => {
     const ports = await freePorts(6)
@@ -60,6 +53,8 @@ describe('The template of a service', { timeout: 300_000 }, () => {
           .join(),
         COPYCAT_ID: at + 1,
         COPYCAT_DATA_DIR: variables['COPYCAT_DATA_DIR']!.replace(volume.path, path.join(scratch, file, volume.name)),
+        BACKUP_DIR: path.join(scratch, file, 'backups'),
+        METRICS_PORT: '',
       }
       return launch(command, { ...variables, ...local, LISTEN_HOST: '127.0.0.1', PORT: ports[at] }, lines)
     }
@@ -84,6 +79,52 @@ describe('The template of a service', { timeout: 300_000 }, () => {
     for (const at of [0, 1, 2]) await expectAnswer(at, 'GET /', `200 Ahoy from member ${at + 1}`)
     again[0]!.kill('SIGTERM')
     expect(await once(again[0]!, 'exit')).toEqual([0, null])
+  })
+
+  it.each([
+    ['member', { COPYCAT_ID: 1, COPYCAT_DATA_DIR: path.join(scratch, 'alone') }],
+    ['client', {}],
+  ])('exits cleanly when a %s gets SIGTERM before it has found the others', async (_role, variables) => {
+    const [[port, ...others], lines] = [await freePorts(4), [] as string[]]
+    const members = others.map((other) => `127.0.0.1:${other}`).join()
+    const child = launch(['node', 'service.mjs'], { ...variables, COPYCAT_MEMBERS: members, PORT: port }, lines)
+    await expect.poll(() => ask(port!, 'GET /live'), patiently).toMatch(/^200/)
+    child.kill('SIGTERM')
+    expect(await once(child, 'close')).toEqual([0, null])
+    expect(lines.filter((line) => /error/i.test(line))).toEqual([])
+  })
+
+  it('keeps the newest 14 backups and files of other names, and reports the age of the last one', async () => {
+    const [port, metricsPort, memberPort] = await freePorts(3)
+    const backups = mkdtempSync(path.join(scratch, 'backups-'))
+    const old = Array.from({ length: 14 }, (_, day) => `shop-2020-01-${day + 10}T023000.000Z.backup`)
+    const unfinished = 'shop-2020-01-01T023000.000Z.backup.tmp'
+    for (const name of [...old, unfinished, 'before-the-upgrade.backup']) writeFileSync(path.join(backups, name), '')
+    const variables = {
+      COPYCAT_MEMBERS: `127.0.0.1:${memberPort}`,
+      COPYCAT_ID: 1,
+      COPYCAT_DATA_DIR: path.join(scratch, 'backed-up'),
+      PORT: port,
+      METRICS_PORT: metricsPort,
+      BACKUP_DIR: backups,
+    }
+    const age = async (): Promise<string | undefined> =>
+      /^shop_backup_age_seconds (.+)$/m.exec(await ask(metricsPort!, 'GET /metrics'))?.[1]
+    const runUntil = async (cron: string, expected: RegExp): Promise<void> => {
+      const child = launch(['node', 'service.mjs'], { ...variables, BACKUP_CRON: cron }, [])
+      await expect.poll(age, patiently).toMatch(expected)
+      child.kill('SIGTERM')
+      expect(await once(child, 'close')).toEqual([0, null])
+    }
+    await runUntil('0 0 29 2 *', /^\+Inf$/)
+    await runUntil('* * * * * *', /^\d\d?(\.|$)/)
+    const [other, ...kept] = readdirSync(backups).sort()
+    expect([other, kept.length, kept.includes(old[0]!), kept.includes(unfinished)]).toEqual([
+      'before-the-upgrade.backup',
+      14,
+      false,
+      false,
+    ])
   })
 
   it('runs alone with `npm start`, and prints no warning', async () => {
@@ -111,9 +152,14 @@ describe('The template of a service', { timeout: 300_000 }, () => {
     await once(npm, 'close')
   })
 
-  it.skipIf(!existsSync('/usr/bin/systemd-analyze'))('has a unit in which systemd finds no fault', async () => {
-    const unit = path.join(scratch, 'shop@1.service')
-    cpSync(path.join(template, 'shop@.service'), unit)
-    expect((await run('systemd-analyze', ['verify', unit])).stderr).not.toContain('shop@')
-  })
+  it.skipIf(!existsSync('/usr/bin/systemd-analyze'))(
+    'has a unit in which systemd finds no fault, and little exposure',
+    async () => {
+      const unit = path.join(scratch, 'shop@1.service')
+      cpSync(path.join(template, 'shop@.service'), unit)
+      expect((await run('systemd-analyze', ['verify', unit])).stderr).not.toContain('shop@')
+      // Fails above an exposure of 2.0, on a scale to 10.
+      await run('systemd-analyze', ['security', '--offline=true', '--threshold=20', unit])
+    },
+  )
 })

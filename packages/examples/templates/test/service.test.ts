@@ -19,6 +19,13 @@ describe.each(starts)('service/%s', (_file, instances) => {
     expect(new Set(instances.map(({ volume }) => volume.name)).size).toBe(3)
   })
 
+  it('writes backups to another volume', () => {
+    for (const { variables, volume, backupPath } of instances) {
+      expect(variables['BACKUP_DIR']).toBe(backupPath)
+      expect(backupPath).not.toBe(volume.path)
+    }
+  })
+
   it('waits longer than the 17 seconds that a drain may take', () => {
     for (const { graceSeconds } of instances) expect(graceSeconds).toBeGreaterThan(17)
   })

@@ -18,6 +18,8 @@ export interface Start {
   readonly hostname: string
   /** Where its lasting volume is mounted, and the name of that volume. */
   readonly volume: { readonly name: string; readonly path: string }
+  /** Where its volume for backups is mounted. */
+  readonly backupPath: string
   /** The port at which the supervisor expects HTTP. */
   readonly port: number
   /** Seconds between SIGTERM and SIGKILL. */
@@ -28,24 +30,31 @@ interface ComposeService {
   readonly hostname: string
   readonly environment: Variables
   readonly ports: readonly [string]
-  readonly volumes: readonly [string]
+  readonly volumes: readonly [string, string]
   readonly stop_grace_period: string
 }
 
 const read = (file: string): string => readFileSync(path.join(template, file), 'utf8')
-const variablesOf = (text: string): Variables =>
-  Object.fromEntries(text.split(' ').map((pair) => pair.split('=') as [string, string]))
+
+/** @param lines finds the lists of `NAME=value` in the text. */
+function variablesOf(text: string, lines: RegExp): Variables {
+  const pairs = [...text.matchAll(lines)].flatMap(([, list]) => list!.split(' '))
+  return Object.fromEntries(pairs.map((pair) => pair.split('=') as [string, string]))
+}
 
 /** What follows an instruction of the Dockerfile. */
 export const instruction = (name: string): string => new RegExp(`^${name} (.+)$`, 'm').exec(read('Dockerfile'))![1]!
 
-const image = { command: JSON.parse(instruction('CMD')) as string[], variables: variablesOf(instruction('ENV')) }
+const image = {
+  command: JSON.parse(instruction('CMD')) as string[],
+  variables: variablesOf(read('Dockerfile'), /^ENV (?!PATH=)(.+)$/gm),
+}
 const secret = 'what the user has made with openssl'
 
 function compose(id: number): Start {
   const text = read('compose.yaml')
     .replace(/\$\{COPYCAT_SECRET:\?.*\}/, secret)
-    .replace('${COPYCAT_CLUSTER_ID:-}', "''")
+    .replaceAll(/\$\{\w+:-\}/g, "''")
   const { services, volumes } = parse(text, { merge: true }) as { services: Record<string, ComposeService>; volumes: object }
   const [host, service] = Object.entries(services)[id - 1]!
   const [name, mount] = service.volumes[0].split(':') as [string, string]
@@ -56,6 +65,7 @@ function compose(id: number): Start {
     host,
     hostname: service.hostname,
     volume: { name, path: mount },
+    backupPath: service.volumes[1].split(':')[1]!,
     port: Number(service.ports[0].split(':').at(-1)),
     graceSeconds: Number.parseInt(service.stop_grace_period),
   }
@@ -64,14 +74,15 @@ function compose(id: number): Start {
 function systemd(id: number): Start {
   const unit = read('shop@.service').replaceAll('%i', String(id)).replaceAll('%S', '/var/lib')
   const setting = (name: string): string => new RegExp(`^${name}=(.+)$`, 'm').exec(unit)![1]!
-  const directory = `/var/lib/${setting('StateDirectory')}`
+  const [data, backups] = setting('StateDirectory').split(' ') as [string, string]
   const file = { COPYCAT_MEMBERS: 'machine-{1..3}', COPYCAT_SECRET: secret }
   return {
     command: setting('ExecStart').replace('/opt/shop/', '').split(' '),
-    variables: { ...variablesOf(setting('Environment')), ...file },
+    variables: { ...variablesOf(unit, /^Environment=(.+)$/gm), ...file },
     host: `machine-${id}`,
     hostname: 'any-name',
-    volume: { name: setting('StateDirectory'), path: directory },
+    volume: { name: data, path: `/var/lib/${data}` },
+    backupPath: `/var/lib/${backups}`,
     port: 8000,
     graceSeconds: Number(setting('TimeoutStopSec')),
   }
@@ -86,15 +97,18 @@ function kubernetes(id: number): Start {
     name,
     value ?? sources[`${secretKeyRef?.name}/${secretKeyRef?.key}`]!,
   ])
-  const claim = spec.volumeClaimTemplates![0]!.metadata!.name!
+  const [data, backups] = spec.volumeClaimTemplates!.map((claim) =>
+    container.volumeMounts!.find(({ name }) => name === claim.metadata!.name)!,
+  )
   return {
     command: image.command,
     variables: { ...image.variables, ...Object.fromEntries(own) },
     host: `${pod}.${spec.serviceName}`,
     hostname: pod,
-    volume: { name: `${claim}-${pod}`, path: container.volumeMounts!.find(({ name }) => name === claim)!.mountPath },
+    volume: { name: `${data!.name}-${pod}`, path: data!.mountPath },
+    backupPath: backups!.mountPath,
     port: container.ports!.find(({ name }) => name === container.readinessProbe!.httpGet!.port)!.containerPort,
-    graceSeconds: spec.template.spec!.terminationGracePeriodSeconds!,
+    graceSeconds: spec.template.spec!.terminationGracePeriodSeconds! - container.lifecycle!.preStop!.sleep!.seconds,
   }
 }
 

@@ -1,0 +1,48 @@
+import { mkdir, readdir, rm } from 'node:fs/promises'
+import { hostname } from 'node:os'
+import { join, resolve } from 'node:path'
+import { DistributedAtomicValue, DistributedJobQueue } from '@copycat/all'
+import { Gauge } from 'prom-client'
+
+const directory = resolve(process.env.BACKUP_DIR || 'backups')
+const cron = process.env.BACKUP_CRON || '30 2 * * *'
+
+/** How many backups the directory keeps. */
+const retention = 14
+
+/** Takes a backup of the whole cluster every night, and reports the age of the last one as a metric. */
+export async function startBackups(copycat) {
+  // Any member may take the next backup, so the record of the last one is kept in the cluster.
+  /** @type {DistributedAtomicValue<{ time: number, host: string, file: string }>} */
+  const last = await copycat.create('/last-backup', DistributedAtomicValue)
+  const localLast = await last.local()
+  new Gauge({
+    name: 'shop_backup_age_seconds',
+    help: 'Time since the last backup of the cluster; +Inf before the first one',
+    collect() {
+      this.set((Date.now() - (localLast.get()?.time ?? -Infinity)) / 1_000)
+    },
+  })
+
+  // Clients have neither the data nor a volume for backups.
+  if (copycat.server === undefined) return
+  const backups = await copycat.create('/backups', DistributedJobQueue)
+  await backups.work(async () => {
+    const time = Date.now()
+    const file = join(directory, `shop-${new Date(time).toISOString().replaceAll(':', '')}.backup`)
+    await mkdir(directory, { recursive: true, mode: 0o700 })
+    await copycat.server.cluster.backup(file)
+    await last.set({ time, host: hostname(), file })
+    console.log('wrote the backup', file)
+    await deleteOldBackups()
+  })
+  await backups.waitUntilCreated()
+  await backups.schedule('nightly', { cron, timeZone: 'UTC' }, 'backup')
+}
+
+/** Also deletes the .tmp files that a crash has left behind, once they are as old. Files with other names stay. */
+async function deleteOldBackups() {
+  const names = (await readdir(directory)).filter((name) => /^shop-[\dT.-]+Z\.backup(\.tmp)?$/.test(name)).sort()
+  const oldestKept = names.filter((name) => name.endsWith('.backup')).at(-retention) ?? ''
+  for (const name of names) if (name < oldestKept) await rm(join(directory, name), { force: true })
+}

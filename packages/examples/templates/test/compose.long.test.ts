@@ -1,0 +1,128 @@
+import { execFile, spawnSync } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import { appendFileSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import path from 'node:path'
+import { promisify } from 'node:util'
+import { expect, it, onTestFinished } from 'vitest'
+import { ask, installService } from './installed-service.ts'
+
+// The template runs unchanged, so it takes the ports 8001 to 8004 of this machine.
+
+const hasDocker = spawnSync('docker', ['compose', 'ls'], { timeout: 60_000 }).status === 0
+const skipped = hasDocker ? '' : ' (SKIPPED: `docker compose` finds no Docker engine on this machine)'
+
+const ids = [1, 2, 3]
+const patiently = { timeout: 180_000, interval: 1_000 }
+
+/** What the test reads of `copycat status --json --timeout 20000`. */
+interface Status {
+  readonly clusterId: string
+  readonly leader: number
+  readonly members: readonly { readonly type: string; readonly health: string }[]
+}
+
+/** A copy of the template. Its random name keeps the test away from the volumes of a real project called shop. */
+class Project {
+  readonly name = `shop-test-${randomBytes(4).toString('hex')}`
+  readonly scratch = mkdtempSync(path.join(tmpdir(), 'copycat-compose-'))
+  readonly folder = path.join(this.scratch, this.name)
+
+  /** Runs `docker` in the project. @returns its standard output. */
+  async docker(command: string, variables: Readonly<Record<string, string>> = {}): Promise<string> {
+    const options = { cwd: this.folder, env: { ...process.env, ...variables }, maxBuffer: 64 << 20 }
+    return (await promisify(execFile)('docker', command.split(' '), options)).stdout
+  }
+
+  /** Waits until all three instances are ready and vote. */
+  async whole(): Promise<Status> {
+    for (const id of ids) await expectAnswer(id, 'GET /ready', /^200/)
+    let status!: Status
+    const members = async (): Promise<string[]> => {
+      status = JSON.parse(await this.docker('compose exec -T shop-1 copycat status --json --timeout 20000')) as Status
+      return status.members.map(({ type, health }) => `${health} ${type}`)
+    }
+    await expect.poll(members, patiently).toEqual(ids.map(() => 'ready voter'))
+    return status
+  }
+
+  /** Waits until the cluster has recorded a backup that began after this call. @returns its file. */
+  async nextBackup(): Promise<string> {
+    const now = Date.now()
+    let last!: { readonly time: number; readonly file: string }
+    const time = async (): Promise<number> => {
+      last = JSON.parse(await this.docker('compose exec -T shop-1 copycat get /last-backup --json')) as typeof last
+      return last.time
+    }
+    await expect.poll(time, patiently).toBeGreaterThan(now)
+    return last.file
+  }
+}
+
+function expectAnswer(id: number, request: string, answer: RegExp | string): Promise<void> {
+  return expect.poll(() => ask(8000 + id, request), patiently).toMatch(answer)
+}
+
+async function startProject(): Promise<Project> {
+  const project = new Project()
+  onTestFinished(async ({ task }) => {
+    try {
+      if (task.result?.state === 'fail') process.stderr.write(await project.docker('compose logs --tail 100'))
+      await project.docker('compose --profile tools down --volumes --rmi local --remove-orphans --timeout 1')
+    } finally {
+      rmSync(project.scratch, { recursive: true })
+    }
+  }, 180_000)
+  await installService(project.folder)
+  // The schedule is the only setting that differs from the README, because the test cannot wait for the night.
+  const variables = `COPYCAT_SECRET=${randomBytes(32).toString('hex')}\nBACKUP_CRON='*/20 * * * * *'\n`
+  writeFileSync(path.join(project.folder, '.env'), variables)
+  await project.docker('compose up --build --detach')
+  return project
+}
+
+it.skipIf(!hasDocker)(
+  `compose.yaml survives a killed leader and a deleted volume, and restores its own backup${skipped}`,
+  { timeout: 1_800_000 },
+  async () => {
+    const project = await startProject()
+    const { clusterId, leader } = await project.whole()
+    appendFileSync(path.join(project.folder, '.env'), `COPYCAT_CLUSTER_ID=${clusterId}\n`)
+    expect(await ask(8001, 'PUT /greeting?text=Ahoy')).toBe('200 changed')
+
+    // Kill the leader. The other two take writes and run jobs.
+    const survivor = (leader % 3) + 1
+    await project.docker(`compose kill shop-${leader}`)
+    await expectAnswer(survivor, 'POST /mails?to=ada', /^202 job \d+$/)
+    await expect.poll(() => project.docker('compose logs'), patiently).toContain('sending a mail to ada')
+
+    // Delete its volume. It gets the data from the others.
+    await project.docker(`compose rm --force shop-${leader}`)
+    await project.docker(`volume rm ${project.name}_data-${leader}`)
+    await project.docker(`compose up --detach shop-${leader}`)
+    expect(await project.whole()).toMatchObject({ clusterId })
+    await expectAnswer(leader, 'GET /', `200 Ahoy from member ${leader}`)
+
+    // Wait for a backup that has the next write, and copy it out of the container.
+    expect(await ask(8000 + leader, 'PUT /greeting?text=Saved')).toBe('200 changed')
+    const file = await project.nextBackup()
+    expect(await ask(8001, 'PUT /greeting?text=Lost')).toBe('200 changed')
+    await project.docker('compose cp shop-1:/backups .')
+    expect(readdirSync(path.join(project.folder, 'backups'))).toContain(path.basename(file))
+
+    // Delete all three volumes, and restore as the README describes.
+    await project.docker('compose down')
+    await project.docker(`volume rm ${ids.map((id) => `${project.name}_data-${id}`).join(' ')}`)
+    expect(await project.docker('compose run --rm -T shop-1 ls /backups')).toContain(path.basename(file))
+    await project.docker('compose up --detach', { COPYCAT_CLUSTER_ID: '', COPYCAT_RESTORE: file })
+    const restored = await project.whole()
+    expect(restored.clusterId).not.toBe(clusterId)
+    for (const id of ids) await expectAnswer(id, 'GET /', `200 Saved from member ${id}`)
+    await expectAnswer(2, 'POST /mails?to=grace', /^202 job \d+$/)
+    await expect.poll(() => project.docker('compose logs'), patiently).toContain('sending a mail to grace')
+
+    // The console can be reached from outside its container.
+    await project.docker('compose run --rm --detach --service-ports console', { COPYCAT_CLUSTER_ID: restored.clusterId })
+    await expectAnswer(4, 'GET /', 'Copycat console')
+  },
+)
