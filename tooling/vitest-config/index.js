@@ -11,10 +11,10 @@ const conditions = ['@copycat/source', ...defaultServerConditions.filter((condit
 const leftOut = { fast: ['**/*.slow.test.ts', '**/*.long.test.ts'], slow: ['**/*.long.test.ts'] }
 
 /** `.ci/run` names a folder in `TEST_REPORTS`, and adds up the reports that all runs of vitest leave there. */
-export const reporting =
+export const reporters =
   process.env.TEST_REPORTS === undefined
-    ? {}
-    : { reporters: ['default', ['json', { outputFile: path.join(process.env.TEST_REPORTS, `${randomUUID()}.json`) }]] }
+    ? []
+    : [['json', { outputFile: path.join(process.env.TEST_REPORTS, `${randomUUID()}.json`) }]]
 
 /**
  * Test settings of every package: workspace packages resolve to their sources, nothing has to be built first.
@@ -36,9 +36,6 @@ export function vitestConfig(test = {}) {
       // change global state takes a process for each file instead.
       pool: 'threads',
       isolate: false,
-      // turbo already runs a package on each processor. More workers would starve the tests that wait for real time-outs.
-      ...(process.env.TURBO_HASH === undefined ? {} : { maxWorkers: 1 }),
-      ...reporting,
       ...test,
     },
   })

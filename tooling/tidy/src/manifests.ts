@@ -33,7 +33,7 @@ function packageFindings(one: Package): Finding[] {
   if ((manifest.description ?? '') === '') findings.push(fault(`${place}/package.json`, 'has no description'))
   const node = replicaPackages.has(folder) ? engines.replica : engines.other
   if (manifest.engines?.node !== node) findings.push(fault(`${place}/package.json`, `engines.node must be '${node}'`))
-  // `pnpm test` reports success where the script is missing.
+  // turbo reports success where the script is missing.
   for (const script of ['build', 'test', 'lint', 'typecheck'])
     if (manifest.scripts?.[script] === undefined) findings.push(fault(`${place}/package.json`, `has no script ${script}`))
   if (one.readme === undefined) findings.push(fault(place, 'has no README.md'))
