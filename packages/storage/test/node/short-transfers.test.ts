@@ -3,10 +3,14 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { NodeFileSystem } from '@copycat/storage'
-import { expect, it, onTestFinished, vi } from 'vitest'
+import { afterAll, expect, it, onTestFinished, vi } from 'vitest'
 
 /** The system takes and returns at most so many bytes at a time. */
 const most = 1_000
+
+// Test files share their modules, and only this one must get a file system that uses the mock.
+vi.hoisted(() => void vi.resetModules())
+afterAll(() => void vi.resetModules())
 
 vi.mock('node:fs', async (original) => {
   const fs = await original<typeof fileSystem>()
