@@ -383,7 +383,7 @@ importers:
         specifier: workspace:*
         version: link:../replicated-state
       '@copycat/state-machine':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../state-machine
       '@copycat/transport':
         specifier: workspace:^
@@ -522,14 +522,11 @@ importers:
   packages/define-resource:
     dependencies:
       '@copycat/core':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../core
       '@copycat/protocol':
         specifier: workspace:^
         version: link:../protocol
-      '@copycat/serializer':
-        specifier: workspace:^
-        version: link:../serializer
       '@copycat/state-machine':
         specifier: workspace:^
         version: link:../state-machine
@@ -555,6 +552,9 @@ importers:
       '@copycat/resource-manager':
         specifier: workspace:*
         version: link:../resource-manager
+      '@copycat/serializer':
+        specifier: workspace:*
+        version: link:../serializer
       '@copycat/testing':
         specifier: workspace:*
         version: link:../testing
@@ -1116,7 +1116,7 @@ importers:
         specifier: workspace:^
         version: link:../client
       '@copycat/core':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../core
       '@copycat/executor':
         specifier: workspace:^

@@ -115,3 +115,13 @@ describe.each(readdirSync(golden))('of release %s', { timeout: 60_000 }, (releas
     expect(await replica.exists('/log/map')).toBe(false)
   })
 })
+
+it('the data directory and a backup in the format of 0.3.0 are refused, and left as they are', async () => {
+  const [refused, directory] = [path.join(import.meta.dirname, 'format-1'), newPath()]
+  const refusal = /was written by Copycat 0\.3\.0 or earlier \(format 1\)/
+  cpSync(path.join(refused, 'data'), directory, { recursive: true })
+  await expect(open(directory)).rejects.toThrow(refusal)
+  for (const folder of ['log', 'snapshots'])
+    expect(readdirSync(path.join(directory, folder))).toEqual(readdirSync(path.join(refused, 'data', folder)))
+  await expect(open(newPath(), path.join(refused, 'backup.snap'))).rejects.toThrow(refusal)
+})

@@ -18,11 +18,18 @@ export const ManagerTag: Readonly<
     | 'transaction'
     | 'verify'
     | 'readAll'
-    | 'unavailableReason',
+    | 'unavailableReason'
+    | 'outcome'
+    | 'verdict'
+    | 'preparedTransaction'
+    | 'preparedCreate',
     number
   >
 > = Object.freeze({
-  /** Command: string path, string type, varint version. Result: a {@link Creation}. */
+  /**
+   * Command: string path, string type, varint version; u8 1 for an empty defined resource that is about to be restored. Result:
+   * a {@link Creation}.
+   */
   create: 1,
   /** Command: string path; u8 1 if the deletion is forced. Result: u8 1 if there was a resource, else 0. */
   delete: 2,
@@ -49,6 +56,20 @@ export const ManagerTag: Readonly<
    * proceed.
    */
   unavailableReason: 20,
+
+  // Only a leader writes the following, for defined resources. Servers reject them from clients, like any unknown tag.
+
+  /** In place of a `command`, or for a timer: u64 resource, and what its handlers did (`defined/outcome.ts`). */
+  outcome: 32,
+  /** In place of a condition of a transaction: u64 resource, varint base, u8 1 if the condition is met. */
+  verdict: 33,
+  /** In place of a `transaction`, with the same fields. Its parts may be outcomes and verdicts. */
+  preparedTransaction: 34,
+  /**
+   * In place of a `create`: string path, string type, and an outcome with the initial values. The outcome is left out if the
+   * leader knows a resource at the path.
+   */
+  preparedCreate: 35,
 } as const)
 
 /** Bytes before the operation of a resource: tag and resource. */

@@ -8,7 +8,7 @@ import { type Creation, decodeCreation, ManagerTag } from './manager-operations.
 import type { CallOptions, OperationClient } from './operation-client.ts'
 import { PendingCreation } from './pending-creation.ts'
 import type { ResourceId } from './resource-path.ts'
-import { type ResourceType, resourceTypeKey } from './resource-type.ts'
+import { lacksDefinition, type ResourceType, resourceTypeKey } from './resource-type.ts'
 
 /** Polling interval in milliseconds while waiting for all members to support a type. */
 const askInterval = 250
@@ -200,8 +200,11 @@ export function idOf(creation: Creation, path: string, type: ResourceType): Reso
   return creation.id
 }
 
-function writerOf(tag: number, path: string, { type, version }: ResourceType): (out: BufferOutput) => void {
-  return (out) => void out.writeUint8(tag).writeString(path).writeString(type).writeVarint(version)
+function writerOf(tag: number, path: string, type: ResourceType): (out: BufferOutput) => void {
+  return (out) => {
+    out.writeUint8(tag).writeString(path).writeString(type.type).writeVarint(type.version)
+    if (lacksDefinition(type)) out.writeUint8(1)
+  }
 }
 
 function closedBefore(path: string): ClosedError {

@@ -48,6 +48,11 @@ export function resourceTypeKey(type: { readonly type: string; readonly version:
   return `${type.type}/${type.version}`
 }
 
+/** Whether this type stands for a defined resource without having its definition. Replicas and restores use such types. */
+export function lacksDefinition(type: ResourceType): boolean {
+  return '~lacksDefinition' in type
+}
+
 /** @throws {ConfigurationError} naming `option` when `type` is not a class of resources. */
 export function checkResourceType(type: unknown, option: string): asserts type is ResourceType {
   if (typeof type !== 'function') throw new ConfigurationError(option, type, 'must be a resource class, such as DistributedMap')

@@ -1,6 +1,6 @@
-import type { LogIndex, SessionId } from '@copycat/utils'
+import type { SessionId } from '@copycat/utils'
 
-/** A stored value. It is frozen, so replace it to change it. Each read of bytes or of a date gives a new copy. */
+/** A stored value as a query sees it. It is a copy, so changing it would have no effect. */
 export type Frozen<T> = T extends Date | Uint8Array ? T : T extends object ? { readonly [K in keyof T]: Frozen<T[K]> } : T
 
 /** Which rows of a table to visit. */
@@ -23,10 +23,13 @@ export interface ReadonlyTable<V> {
   entries(range?: TableRange): Iterable<[key: string, value: Frozen<V>]>
 }
 
-/** A part of the state that may be large: values under keys. */
-export interface Table<V> extends ReadonlyTable<V> {
-  /** Stores a copy of the value. @throws {TypeError} when it is `undefined`, or no plain data. */
-  set(key: string, value: Frozen<V>): void
+/** A part of the state that may be large: values under keys. As in a `Map`, changing a row's object changes the row. */
+export interface Table<V> extends Omit<ReadonlyTable<V>, 'get' | 'entries'> {
+  get(key: string): V | undefined
+  /** See {@link ReadonlyTable.entries}. */
+  entries(range?: TableRange): Iterable<[key: string, value: V]>
+  /** Stores the value as it is when the handler returns. @throws {TypeError} when it is `undefined`, or no plain data. */
+  set(key: string, value: V): void
   /** @returns whether the key was there. */
   delete(key: string): boolean
 }
@@ -50,14 +53,15 @@ export interface NamedTimers {
 /** The first argument of a query. It works only until the handler returns. */
 export interface QueryContext<State, Code extends string = never> {
   readonly state: { readonly [K in keyof State]: State[K] extends Table<infer V> ? ReadonlyTable<V> : Frozen<State[K]> }
-  /** The cluster's time of day, in milliseconds since 1970. Use it in place of `Date.now()`. */
+  /**
+   * The cluster's time of day, in milliseconds since 1970, which timers follow too. From one command to the next it steps back
+   * only if the clocks of most members are set back.
+   */
   readonly now: number
   /** The caller's session. In `onSessionEnd` it is the session that has ended; in a timer and in a migration it is 0. */
   readonly session: SessionId
-  /** The log index of the command. It never decreases, and the commands of one transaction share it. */
-  readonly index: LogIndex
   /**
-   * Ends the handler and undoes its changes. The caller gets an `ApplicationError` with this code and the outcome `not-applied`.
+   * Ends the handler and drops its changes. The caller gets an `ApplicationError` with this code and the outcome `not-applied`.
    * @param message @default the code
    * @param data becomes `error.data`: plain data of at most 2,048 bytes.
    */
@@ -69,7 +73,7 @@ export interface CommandContext<State, Code extends string = never, Events = obj
   QueryContext<State, Code>,
   'state'
 > {
-  readonly state: { -readonly [K in keyof State]: State[K] extends Table<infer V> ? Table<V> : Frozen<State[K]> }
+  readonly state: { -readonly [K in keyof State]: State[K] }
   readonly timers: { readonly [Name in Timer]: NamedTimers }
   /** Sends a copy of the value to all who listen to this event. */
   emit<Name extends keyof Events>(

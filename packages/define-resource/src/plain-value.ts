@@ -1,13 +1,10 @@
 import { TooLargeError } from '@copycat/protocol'
-import { Serializer } from '@copycat/serializer'
 
 /** Deepest nesting of arrays and objects. It also stops a value that contains itself. */
 const maxDepth = 32
 
 /** Fixed overhead in bytes that `measure` counts for each nested value, in addition to the length of a string or byte array. */
 const partBytes = 16
-
-const serializer = /* @__PURE__ */ new Serializer()
 
 /** A value is not plain data. Callers that know where the value belongs put that name before the rule. */
 export class InvalidValueError extends TypeError {
@@ -19,64 +16,43 @@ export class InvalidValueError extends TypeError {
   }
 }
 
-/** What {@link measure} has found. */
-export interface Measure {
-  /** A deterministic size estimate in bytes. Unlike the real memory use, it is the same on all members. */
-  bytes: number
-  /** Whether the value holds bytes or dates, which cannot be frozen. */
-  isMutable: boolean
-}
-
 /**
  * Checks that a value is plain data: primitives, arrays, plain objects, bytes and dates.
  * @param maxBytes ends the walk early. A small value whose parts are shared can be huge when it is written out.
+ * @returns an estimate of its size in bytes, which stands for the work to encode it.
  * @throws {TypeError} for other values, and for `NaN`; {TooLargeError}
  */
-export function measure(value: unknown, maxBytes: number): Measure {
-  const found: Measure = { bytes: 0, isMutable: false }
-  const visit = (part: unknown, depth: number): void => {
-    found.bytes += partBytes + lengthOf(part)
-    if (found.bytes > maxBytes) throw new TooLargeError('a value is too large for one handler: split it')
-    if (typeof part !== 'object' || part === null) return
-    if (depth === maxDepth) throw new InvalidValueError(`must not be nested more than ${maxDepth} levels deep`)
-    if (isBytes(part) || isDate(part)) found.isMutable = true
-    else if (Array.isArray(part)) for (const item of part as unknown[]) visit(item, depth + 1)
-    else if (!isPlainObject(part))
-      throw notPlain(`an instance of ${String((part.constructor as { name?: unknown } | undefined)?.name)}`)
-    else {
-      for (const [name, field] of Object.entries(part)) {
-        found.bytes += name.length
-        visit(field, depth + 1)
-      }
-    }
-  }
-  visit(value, 0)
-  return found
+export function measure(value: unknown, maxBytes: number, depth: number = 0): number {
+  let bytes = partBytes + lengthOf(value)
+  if (bytes > maxBytes) throw new TooLargeError('a value is too large for one handler: split it')
+  if (typeof value !== 'object' || value === null) return bytes
+  if (depth === maxDepth) throw new InvalidValueError(`must not be nested more than ${maxDepth} levels deep`)
+  if (Array.isArray(value)) {
+    // Only `Array.prototype` itself is an array, in whatever realm.
+    if (!Array.isArray(Object.getPrototypeOf(value))) throw notPlainInstance(value)
+    for (const item of value as unknown[]) bytes += measure(item, maxBytes - bytes, depth + 1)
+    // `list[name] = x` would be lost. Counting the values is much cheaper than listing the keys.
+    if (Object.values(value).length !== value.length && Object.keys(value).some((key) => !/^(0|[1-9]\d*)$/.test(key)))
+      throw new InvalidValueError('must not hold an array with named properties: use a plain object')
+  } else if (isPlainObject(value)) {
+    for (const name of Object.keys(value)) bytes += name.length + measure(value[name as never], maxBytes - bytes, depth + 1)
+  } else if (!isBytes(value) && !isDate(value)) throw notPlainInstance(value)
+  return bytes
 }
 
-/** A deep copy of a value that {@link measure} has accepted. It shares nothing with the value, and is frozen where it can be. */
-export function frozenCopy<T>(value: T): T
-export function frozenCopy(value: unknown): unknown {
+/** A deep copy of a value that {@link measure} has accepted. */
+export function copyOf(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value
-  if (Array.isArray(value)) return Object.freeze(Array.from(value as unknown[], frozenCopy))
+  if (Array.isArray(value)) return [...(value as unknown[])].map(copyOf)
   if (isBytes(value)) return new Uint8Array(value)
   if (isDate(value)) return new Date(value.getTime())
-  return Object.freeze(Object.fromEntries(Object.entries(value).map(([name, field]) => [name, frozenCopy(field)])))
-}
-
-/** The form in which the state keeps a value. One with bytes or dates is serialized, so that no handler can change it. */
-export function storedForm(value: unknown, { isMutable }: Measure): unknown {
-  return isMutable ? serializer.encode(frozenCopy(value)) : frozenCopy(value)
-}
-
-/** Converts the result of {@link storedForm} back to the value that a handler reads. */
-export function valueOf(stored: unknown): unknown {
-  return isBytes(stored) ? frozenCopy(serializer.readObject(stored)) : stored
-}
-
-/** Bytes of a plain value when it is serialized. */
-export function serializedBytes(value: unknown): number {
-  return serializer.encode(value).length
+  const copy: Record<string, unknown> = {}
+  for (const name of Object.keys(value)) {
+    const field = copyOf(value[name as never])
+    if (name === '__proto__') Object.defineProperty(copy, name, { value: field, enumerable: true })
+    else copy[name] = field
+  }
+  return copy
 }
 
 /** Whether two plain values are equal. The order of fields does not count, and a missing field equals `undefined`. */
@@ -93,7 +69,7 @@ export function areEqual(a: unknown, b: unknown): boolean {
   )
 }
 
-export function isBytes(value: unknown): value is Uint8Array {
+function isBytes(value: unknown): value is Uint8Array {
   return ArrayBuffer.isView(value) && tagOf(value) === '[object Uint8Array]'
 }
 
@@ -107,6 +83,10 @@ function lengthOf(value: unknown): number {
   return 0
 }
 
+function notPlainInstance(value: object): TypeError {
+  return notPlain(`an instance of ${String((value.constructor as { name?: unknown } | undefined)?.name)}`)
+}
+
 function notPlain(kind: string): TypeError {
   return new InvalidValueError(`must be plain data, bytes or a date, but holds ${kind}. Use arrays, plain objects or a table()`)
 }
@@ -114,7 +94,7 @@ function notPlain(kind: string): TypeError {
 // Test runners may run code in another realm with its own `Date` and `Object`, so these functions do not compare prototypes.
 
 function isDate(value: object): value is Date {
-  return tagOf(value) === '[object Date]'
+  return Object.getPrototypeOf(value) !== Object.prototype && tagOf(value) === '[object Date]'
 }
 
 function isPlainObject(value: object): boolean {

@@ -29,7 +29,7 @@ describe('a resource with dates, bytes, a session hook and timers that throw', (
       },
     },
     commands: {
-      put: (c, name: string) => c.state.files.set(name, { at: new Date(c.now), bytes: Uint8Array.of(c.index) }),
+      put: (c, name: string) => c.state.files.set(name, { at: new Date(c.now), bytes: Uint8Array.of(c.session) }),
       removeLater: (c, name: string) => c.timers.remove.set(name, { at: c.now + 100 }),
       remove: (c, name: string) => c.state.files.delete(name),
     },

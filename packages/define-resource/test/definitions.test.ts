@@ -1,6 +1,7 @@
 import { ResourceClient } from '@copycat/core'
 import { ResourceManager } from '@copycat/resource-manager'
 import { StateMachineClient } from '@copycat/resource-manager/testing'
+import { VoidEntryError } from '@copycat/state-machine/internal'
 import * as v from 'valibot'
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
@@ -9,7 +10,7 @@ import { forged, send } from './clusters.ts'
 
 const nothing = (): void => {}
 const valid = { name: 'a', state: { rows: table() }, timers: { ring: nothing }, commands: { put: nothing } }
-const follows = defineResource(valid)
+const Valid = defineResource(valid)
 
 describe('defineResource', () => {
   it.each<[object, RegExp]>([
@@ -29,19 +30,16 @@ describe('defineResource', () => {
     [{ input: { put: {} } }, /must be a Standard Schema/],
     [{ errors: ['COPYCAT_NOT_LEADER'] }, /do not begin with COPYCAT_/],
     [{ allowedOverQuota: ['putt'] }, /must list names of commands/],
-    [{ migrate: nothing }, /or migrate would never run/],
-    [{ follows: valid }, /must be a result of defineResource/],
-    [{ follows, name: 'b' }, /must be 'a', as in revision 1/],
-    [{ follows, timers: {} }, /timers\.ring must have a handler/],
-    [{ follows, state: { rows: [] } }, /must keep this field a table/],
-    [{ follows, commands: {}, queries: { put: nothing } }, /must keep the kind/],
-    [{ follows, allowedOverQuota: ['put'] }, /add a command with a new name/],
+    [{ version: 0 }, /option version/],
+    [{ migrations: { 2: nothing } }, /from 2 up to the option version/],
+    [{ version: 2, migrations: { 1: nothing } }, /from 2 up to the option version/],
+    [{ version: 2, migrations: { 2: async () => {} } }, /^migrations\.2 must not be async/],
   ])('refuses %o', (change, message) => {
     expect(() => defineResource({ ...valid, ...change })).toThrow(message)
   })
 
   it('gives methods that refuse a second input', async () => {
-    const resource = await new ResourceClient(new StateMachineClient(new ResourceManager([follows]))).create('/a', follows)
+    const resource = await new ResourceClient(new StateMachineClient(new ResourceManager([Valid]))).create('/a', Valid)
     await expect(resource.put(undefined, 10 as never)).rejects.toThrow(/^put takes one input: pass an object/)
   })
 })
@@ -82,7 +80,8 @@ describe.each([
     manager.admit = (bytes, start, end) => (admitted.push(bytes.slice(start, end)), admit(bytes, start, end))
     await (await new ResourceClient(new StateMachineClient(manager)).create('/ids', Ids)).make({})
     const [behind, command] = [new ResourceManager([Ids]), admitted.at(-1)!]
-    behind.attach({ publish: nothing, lastApplied: () => 0 })
-    expect(behind.admit(command, 0, command.length)).toMatchObject({ code: 'COPYCAT_OVERLOADED' })
+    // That leader logs the call as it is. By the time it is applied, the resource exists.
+    expect(behind.admit(command, 0, command.length)).toBeUndefined()
+    expect(() => manager.command(command, 0, command.length, { index: 9, time: 2_000_000 }, 1)).toThrow(VoidEntryError)
   })
 })

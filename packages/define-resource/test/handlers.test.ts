@@ -1,8 +1,10 @@
 import { runInNewContext } from 'node:vm'
-import { DeterminismGuard, StateMachineExecutor } from '@copycat/executor'
+import { StateMachineTester } from '@copycat/executor/testing'
+import { ResourceManager } from '@copycat/resource-manager'
 import { HaltError, runToEnd } from '@copycat/state-machine'
 import { describe, expect, it } from 'vitest'
 import { type CommandContext, defineResource, event, type Table, table } from '../src/index.ts'
+import { forged } from './clusters.ts'
 import { Machine, thrownBy } from './machines.ts'
 
 type Context = CommandContext<{ n: number; box: { list: number[] }; rows: Table<unknown> }, 'NO', { note: unknown }, 'ring'>
@@ -37,19 +39,20 @@ function machineOf(run: (c: Context) => unknown): Machine {
   )
 }
 
-it('awkward values and keys are the same after a restart from a snapshot, and still frozen', () => {
+it('awkward values and keys are the same after a restart from a snapshot', () => {
   const rows: unknown = JSON.parse(
     '{"__proto__": {"__proto__": [1], "valueOf": 0}, "\\ufeffkey": "\\ufeff\\ud83d", "keys": {"b": -0, "\\udc00": 1, "2": 2}}',
   )
-  const machine = machineOf((c) => (c.state.rows.get('__proto__') as { __proto__: number[] }).__proto__.push(2))
+  const machine = machineOf((c) => c.state.rows.get('__proto__'))
   machine.command('fill', rows)
-  const hash = machine.executor.stateHash()
+  const hash = machine.manager.stateHash()
   machine.restart()
-  expect([JSON.stringify(machine.query('rows')), machine.executor.stateHash()]).toEqual([
+  expect([JSON.stringify(machine.query('rows')), machine.manager.stateHash()]).toEqual([
     JSON.stringify(Object.fromEntries(Object.entries(rows as object).sort(([a], [b]) => (a < b ? -1 : 1)))),
     hash,
   ])
-  expect(thrownBy(() => machine.command('run'))).toMatchObject({ message: expect.stringContaining('not extensible') as unknown })
+  machine.command('run')
+  expect(machine.manager.stateHash()).toBe(hash)
 })
 
 it('a command and a query can return the whole state, if it has no table', () => {
@@ -82,8 +85,29 @@ describe('a command that makes a mistake', () => {
       /mine/,
       'MINE',
     ],
-    ['a change in place', (c) => (c.state.box.list as number[]).push(2), /not extensible.*frozen: replace/],
-    ['an assignment in place', (c) => Object.assign(c.state.box, { list: [] }), /read only.*frozen: replace/],
+    ['a stack overflow', recurse, /Maximum call stack/],
+    [
+      'a stack overflow inside the state',
+      function deeper(c): unknown {
+        return [c.state.box, ...c.state.rows.entries({ prefix: 'x' }), deeper(c)]
+      },
+      /Maximum call stack/,
+    ],
+    ['too many arguments', () => Math.max(...Array<number>(500_000).fill(1)), /Maximum call stack/],
+    [
+      'an error that would stop a member',
+      () => {
+        throw new HaltError('halt')
+      },
+      /halt/,
+    ],
+    [
+      'a Set put in place',
+      (c) => Object.assign(c.state.box, { list: new Set() }),
+      /state\.box must be plain data.*instance of Set/,
+    ],
+    ['a name as index', (c) => Object.assign(c.state.box.list, { a: 1 }), /state\.box must not hold an array with named/],
+    ['more than fits into an entry', (c) => c.state.rows.set('a', 'x'.repeat(9_000_000)), /maxEntrySize/, 'COPYCAT_TOO_LARGE'],
     ['a class', (c) => (c.state.box = new URL('a:b') as never), /: state\.box must be plain data.*instance of URL/],
     [
       'a Map',
@@ -98,7 +122,7 @@ describe('a command that makes a mistake', () => {
     ['an unknown code', (c) => c.fail('ON' as 'NO'), /not in the errors/],
     ['too much data in an error', (c) => c.fail('NO', 'no', 'x'.repeat(3_000)), /at most 2048 bytes/],
     ['an await', async (c) => void (await Promise.resolve(), (c.state.n += 1)), /changeAndRun has returned a promise/],
-    ['an unknown field', (c) => Object.assign(c.state, { m: 1 }), /not extensible/],
+    ['an unknown field', (c) => Object.assign(c.state, { m: 1 }), /state\.m cannot be added/],
     ['half a character as key', (c) => c.state.rows.set('😀'.slice(1), 1), /well-formed/],
     ['a row read as a property', (c) => Reflect.get(c.state.rows, 'old') as unknown, /rows is a table, not an object: use/],
     ['a row written as a property', (c) => Object.assign(c.state.rows, { a: 1 }), /rows is a table/],
@@ -122,32 +146,40 @@ describe('a command that makes a mistake', () => {
     const machine = machineOf(run)
     machine.command('fill', { old: 1 })
     machine.command('ringSoon')
-    const before = [...machine.executor.snapshot()]
+    const before = [...machine.manager.snapshot()]
     const error = thrownBy(() => machine.command('changeAndRun'))
     expect(error).toMatchObject({ code, outcome: 'not-applied', message: expect.stringMatching(message) as unknown })
-    expect([...machine.executor.snapshot()]).toEqual(before)
-  })
-
-  it('stops the member if another member may not fail in the same way', () => {
-    expect(thrownBy(() => machineOf(recurse).command('run'))).toBeInstanceOf(HaltError)
-    const machine = machineOf(recurse)
-    machine.command('ringSoon')
-    expect(thrownBy(() => machine.advance(10))).toBeInstanceOf(HaltError)
-    const Clock = defineResource({ name: 'clock', state: { at: 0 }, commands: { set: (c) => (c.state.at = Date.now()) } })
-    const guarded = Object.assign(new Machine(Clock), {
-      executor: new StateMachineExecutor(Clock.stateMachine(), { determinismGuard: new DeterminismGuard() }),
-    })
-    expect(() => guarded.command('set')).toThrow(/used Date\.now.*Use c\.now/)
+    expect([...machine.manager.snapshot()]).toEqual(before)
   })
 })
 
-describe('a timer', () => {
-  it('has its own name among the operations that a divergence lists', () => {
-    const machine = machineOf(() => undefined)
-    machine.command('ringSoon')
-    machine.advance(10)
-    expect(machine.executor.stateParts()[0].operations.map(([name]) => name)).toEqual(['ringSoon', 'timers.ring'])
+it('a handler may read the clock and draw random numbers, also in a tester', () => {
+  const Ids = defineResource({
+    name: 'ids',
+    state: { last: '' },
+    commands: { next: (c) => (c.state.last = `${Date.now()} ${crypto.randomUUID()}`) },
+    queries: { last: (c) => c.state.last },
   })
+  const machine = new Machine(Ids)
+  expect(machine.command('next')).toBe(machine.query('last'))
+  const session = new StateMachineTester(Ids.stateMachine()).register()
+  expect(session.submit(Ids.command('next'))).toBe(session.submit(Ids.query('last')))
+})
+
+it('a member without the definition reads a snapshot, and has the same hash and summary', () => {
+  const machine = machineOf((c) => c.state.box.list.push(2))
+  machine.command('fill', { a: 1, b: { at: new Date(1) } })
+  machine.command('ringSoon')
+  const other = new ResourceManager([])
+  other.install(machine.manager.snapshot())
+  // The hash in the snapshot would be taken on trust, so change the resource on both.
+  for (const manager of [machine.manager, other]) manager.advance(2_000_000, 9)
+  const list = { prefix: '', after: '', limit: 9 }
+  expect([other.stateHash(), other.listResources(list)]).toEqual([
+    machine.manager.stateHash(),
+    machine.manager.listResources(list),
+  ])
+  expect(machine.counts).toEqual({ n: 0, rows: 2, timers: 1 })
 })
 
 describe('a query', () => {
@@ -161,12 +193,21 @@ describe('a query', () => {
   })
 
   it('needs the permission to write if it runs commands on trial first', () => {
-    const { executor } = machineOf(() => undefined)
-    const accessOf = (name: string): string => {
-      const bytes = Buffer.from(String.fromCharCode(name.length) + name)
-      return executor.accessOf(bytes, 0, bytes.length).access
-    }
-    expect(['ask', 'ask.after', 'run', 'defined.migrate'].map(accessOf)).toEqual(['read', 'write', 'write', 'read'])
+    const machine = machineOf(() => undefined)
+    const operations = [
+      forged('ask', {}, 'query'),
+      forged('ask.after', {}, 'query'),
+      forged('run', {}),
+      forged('defined.migrate', {}),
+    ]
+    const needed = operations
+      .map((operation) => machine.encode(operation))
+      .map((bytes) => machine.manager.accessOf(bytes, 0, bytes.length))
+    expect(needed).toMatchObject(['read', 'write', 'write', 'read'].map((access) => ({ access })))
+  })
+
+  it('fails alone if it overflows the stack', () => {
+    expect(thrownBy(() => machineOf(recurse).query('ask'))).toMatchObject({ code: 'COPYCAT_APPLICATION' })
   })
 
   it('reads the rows of a table by prefix and by page', () => {
@@ -180,25 +221,21 @@ describe('a query', () => {
 })
 
 describe('stored values', () => {
-  it('may be bytes and dates, which no handler can change in place, and come back from a snapshot', () => {
-    const machine = machineOf((c) => {
-      const { at, bytes } = c.state.rows.get('file') as { at: Date; bytes: Uint8Array }
-      at.setTime(0)
-      bytes.fill(0)
-    })
+  it('may be bytes and dates, and come back from a snapshot', () => {
+    const machine = machineOf(() => undefined)
     const rows = { file: { at: new Date(5), bytes: Buffer.of(1) }, raw: Buffer.of(2), big: 2n ** 70n, half: '\ud800' }
     machine.command('fill', rows)
-    machine.command('run')
-    const hash = machine.executor.stateHash()
+    const hash = machine.manager.stateHash()
     machine.restart()
-    expect([machine.query('rows'), machine.executor.stateHash()]).toEqual([rows, hash])
+    expect([machine.query('rows'), machine.manager.stateHash()]).toEqual([rows, hash])
   })
 
-  it('are copies, also of objects from another realm', () => {
+  it('are taken when the handler returns, also from another realm', () => {
     const mine = runInNewContext('({ list: [1], at: new Date(5) })') as { list: number[] }
     const machine = machineOf((c) => (c.state.rows.set('a', mine), mine.list.push(2)))
     machine.command('run')
-    expect(machine.query('rows')).toEqual({ a: { list: [1], at: new Date(5) } })
+    mine.list.push(3)
+    expect(machine.query('rows')).toEqual({ a: { list: [1, 2], at: new Date(5) } })
   })
 
   it('are installed in slices, and count as memory', () => {
@@ -206,11 +243,60 @@ describe('stored values', () => {
       for (let row = 0; row < 2_000; row++) c.state.rows.set(String(row), 'x'.repeat(500))
       for (let row = 0; row < 2_000; row++) c.timers.ring.set(String(row), { after: 1_000 })
     })
-    expect(runToEnd(machine.executor.countMemory())).toBeLessThan(25_000)
+    expect(runToEnd(machine.manager.countMemory(false))).toBeLessThan(25_000)
     machine.command('run')
-    expect(runToEnd(machine.executor.countMemory())).toBeGreaterThan(2_000 * 1_200)
-    expect([...machine.executor.installInSlices([...machine.executor.snapshot()])].length).toBeGreaterThan(25)
-    expect(machine.executor.summary.counts).toEqual({ n: 0, rows: 2_000, timers: 2_000 })
+    expect(runToEnd(machine.manager.countMemory(false))).toBeGreaterThan(2_000 * 1_200)
+    expect([...machine.manager.installInSlices([...machine.manager.snapshot()])].length).toBeGreaterThan(25)
+    expect(machine.counts).toEqual({ n: 0, rows: 2_000, timers: 2_000 })
+  })
+})
+
+describe.each(['', "'use strict';"])('a change in place, in code that begins with "%s"', (mode) => {
+  function machineFor(change: string, read: string): Machine {
+    const compile = (body: string) => runInNewContext(`(function (c) { ${mode} ${body} })`) as () => unknown
+    const machine = new Machine(
+      defineResource({
+        name: 'values',
+        state: { list: [], user: { age: 1 }, rows: table(), due: new Date(0), bits: new Uint8Array(2) },
+        commands: { init: (c) => c.state.rows.set('a', { n: 1 }), change: compile(change) },
+        queries: { read: compile(`return ${read}`) },
+      }),
+    )
+    machine.command('init')
+    return machine
+  }
+
+  it.each<[string, string, unknown]>([
+    ['c.state.list.push(1); c.state.list.push(2)', 'c.state.list', [1, 2]],
+    ['c.state.user.age++', 'c.state.user', { age: 2 }],
+    ['c.state.user.city = "Rome"; delete c.state.user.age', 'c.state.user', { city: 'Rome' }],
+    ['c.state.rows.get("a").n += 1', 'c.state.rows.get("a")', { n: 2 }],
+    ['for (const [, row] of c.state.rows.entries()) row.n = 5', 'c.state.rows.get("a")', { n: 5 }],
+    ['const row = { n: 0 }; c.state.rows.set("b", row); row.n = 7', '[c.state.rows.size, c.state.rows.get("b")]', [2, { n: 7 }]],
+    ['const row = c.state.rows.get("a"); c.state.rows.delete("a"); row.n = 7', '[...c.state.rows.entries()]', []],
+    ['c.state.due.setUTCDate(9)', 'c.state.due.getUTCDate()', 9],
+    ['c.state.bits[0] = 7', '[...c.state.bits]', [7, 0]],
+  ])('lasts: %s', (change, read, expected) => {
+    const machine = machineFor(change, read)
+    machine.command('change')
+    machine.restart()
+    expect(machine.query('read')).toEqual(expected)
+  })
+
+  it.each([
+    ['c.state.extra = 1', /state\.extra cannot be added/],
+    ['delete c.state.user', /state\.user cannot be added or deleted/],
+    ['c.state = {}', /c\.state cannot be replaced/],
+    ['c.state.rows.b = 1', /rows is a table/],
+    ['c.state.rows = 1', /rows cannot be replaced/],
+  ])('throws: %s', (change, message) => {
+    expect(() => machineFor(change, '0').command('change')).toThrow(message)
+  })
+
+  it('is dropped if the handler fails, and has no effect in a query', () => {
+    const machine = machineFor('c.state.user.age++; throw new Error("no")', 'c.state.user.age++')
+    expect(() => machine.command('change')).toThrow('no')
+    expect([machine.query('read'), machine.query('read')]).toEqual([1, 1])
   })
 })
 
@@ -226,10 +312,10 @@ describe('a timer that throws', () => {
     machine.advance(3_600_000)
     machine.restart()
     expect([machine.errors.length, machine.problems]).toEqual([1, ['COPYCAT_TIMER_FAILED']])
-    expect(machine.executor.reported![0]!.message).toMatch(/the timer ring with the key .soon. throws/)
+    expect(machine.manager.problems(Infinity)[0]!.message).toMatch(/the timer ring with the key .soon. keeps failing/)
     machine.command('fill', { needed: 1 })
     machine.advance(300_000)
-    expect([machine.problems, machine.executor.summary.counts]).toEqual([[], { n: 1, rows: 0 }])
+    expect([machine.problems, machine.counts]).toEqual([[], { n: 1, rows: 0 }])
   })
 
   it('is no problem any more when a command has set it anew', () => {
@@ -237,7 +323,27 @@ describe('a timer that throws', () => {
     machine.command('ringSoon')
     machine.advance(10)
     machine.command('ringSoon')
-    expect([machine.problems, machine.executor.scheduled().length]).toEqual([[], 1])
+    expect([machine.problems, machine.counts]).toMatchObject([[], { timers: 1 }])
+  })
+
+  it('is retried on time although the clock is set back', () => {
+    const machine = machineOf(needsRow)
+    machine.command('ringSoon')
+    machine.advance(10)
+    machine.command('fill', { needed: 1 })
+    machine.cluster.setTimeOfDay(machine.cluster.timeOfDay - 500_000)
+    machine.advance(1_000)
+    expect(machine.counts).toEqual({ n: 1, rows: 0 })
+  })
+
+  it.each<[string, (c: Context) => unknown, RegExp]>([
+    ['overflows the stack', recurse, /Maximum call stack/],
+    ['writes more than fits into an entry', (c) => c.state.rows.set('a', 'x'.repeat(9_000_000)), /maxEntrySize/],
+  ])('may be one that %s', (_name, run, message) => {
+    const machine = machineOf(run)
+    machine.command('ringSoon')
+    machine.advance(10)
+    expect([machine.problems, String(machine.errors)]).toEqual([['COPYCAT_TIMER_FAILED'], expect.stringMatching(message)])
   })
 })
 
@@ -247,7 +353,7 @@ describe('over quota', () => {
   it('a command that is allowed may delete, but not grow the state', () => {
     const [shrinking, growing] = [machineOf((c) => c.state.rows.delete('a')), machineOf(grow)]
     shrinking.command('fill', { a: 1 })
-    shrinking.isOverQuota = growing.isOverQuota = true
+    shrinking.cluster.isOverQuota = growing.cluster.isOverQuota = true
     expect(shrinking.command('free')).toBe(true)
     expect(thrownBy(() => growing.command('free'))).toMatchObject({ code: 'COPYCAT_QUOTA', outcome: 'not-applied' })
     expect(growing.query('rows')).toEqual({})
@@ -256,10 +362,10 @@ describe('over quota', () => {
   it('Z63: a timer that would grow the state waits for space', () => {
     const machine = machineOf(grow)
     machine.command('ringSoon')
-    machine.isOverQuota = true
+    machine.cluster.isOverQuota = true
     machine.advance(10_000)
     expect([machine.query('rows'), machine.errors, machine.problems]).toEqual([{}, [], []])
-    machine.isOverQuota = false
+    machine.cluster.isOverQuota = false
     machine.advance(20_000)
     expect(machine.query('rows')).toHaveProperty('large')
   })
@@ -286,8 +392,8 @@ describe('onSessionEnd', () => {
     )
     thrownBy(() => machine.command(command))
     machine.restart()
-    machine.endSession()
+    machine.cluster.endSession(machine.session, 'closed')
     machine.advance(1)
-    expect([machine.executor.summary.counts, [...machine.executor.owningSessions!]]).toEqual([{ left }, []])
+    expect(machine.counts).toEqual({ left })
   })
 })

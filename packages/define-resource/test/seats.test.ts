@@ -13,7 +13,7 @@ async function twoClients() {
 }
 
 describe('the seats in a cluster', () => {
-  it('Z60: undoes the writes and timers of a command that fails, and returns its code and data', async () => {
+  it('Z60: drops the writes and timers of a command that fails, and returns its code and data', async () => {
     const { cluster, ada, bob, freed } = await twoClients()
     await ada.hold({ seats: ['7B'], ms: 1_000 })
     const error: unknown = await bob.hold({ seats: ['7A', '7B'], ms: 500 }).catch((thrown: unknown) => thrown)
@@ -53,7 +53,7 @@ describe('the seats in a cluster', () => {
     const { ada, bob } = await twoClients()
     await ada.hold({ seats: ['7A'], ms: 60_000 })
     const timer = forged('defined.timer', { name: 'expire', key: '7A', owner: 0, attempts: 0, failedSince: 0 })
-    await expect(send(bob, timer)).rejects.toMatchObject({ code: 'COPYCAT_FORBIDDEN', outcome: 'not-applied' })
+    await expect(send(bob, timer)).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION', outcome: 'not-applied' })
     expect(await bob.held()).toEqual(['7A'])
   })
 })

@@ -39,7 +39,6 @@ const WithValibot = defineResource({
   commands: {
     add(c, { by }) {
       expectTypeOf(by).toEqualTypeOf<number>()
-      // @ts-expect-error values are frozen
       c.state.rows.get('a')!.tags[0] = 'x'
       // @ts-expect-error there is no such timer
       expectTypeOf(c.timers.tock)

@@ -1,181 +1,193 @@
-import { OutdatedCodeError } from '@copycat/state-machine'
+import type { ResourceType } from '@copycat/core'
 import type { TestCluster } from '@copycat/testing'
 import { describe, expect, it } from 'vitest'
-import { z } from 'zod'
 import { defineResource, table } from '../src/index.ts'
 import { openCluster, problemsOf } from './clusters.ts'
 import { Machine, thrownBy } from './machines.ts'
 import { Seats } from './seats.ts'
 
-const ShopV1 = defineResource({
-  name: 'shop',
-  state: { euros: 0 },
-  input: { place: z.number() },
-  commands: { place: (c, price) => (c.state.euros += price), clear: (c) => void (c.state.euros = 0) },
-})
-
-function shopV2(follows: typeof ShopV1 | 1) {
+function bookings(maxSeats: number) {
   return defineResource({
-    name: 'shop',
-    follows,
-    state: { euros: 0, cents: 0, fee: 50 },
-    input: { place: z.number().min(10) },
-    migrate: (c) => void (c.state.cents = Math.round(100 * c.state.euros)),
+    name: 'bookings',
+    state: { rows: table<number>() },
+    errors: ['TOO_MANY'],
     commands: {
-      place: (c, price) => (c.state.cents += Math.round(100 * price) + c.state.fee) / 100,
-      reset: (c) => void (c.state.cents = 0),
+      book: (c, seats: number) => (seats > maxSeats ? c.fail('TOO_MANY') : c.state.rows.set(`${c.state.rows.size}`, seats)),
     },
-    queries: { cents: (c) => c.state.cents },
+    queries: { count: (c) => c.state.rows.size },
   })
 }
-const Shop = shopV2(ShopV1)
 
-async function updateAll(cluster: TestCluster, ...resources: Parameters<TestCluster['update']>[1]): Promise<void> {
+const OldWallet = defineResource({
+  name: 'wallet',
+  state: { euros: 10, limit: 100 },
+  commands: { pay: (c, euros: number) => 100 * (c.state.euros -= euros) },
+  queries: { read: (c) => ({ cents: 100 * c.state.euros, limit: c.state.limit, version: 1 }) },
+})
+
+function wallet(migrate: (state: { euros: number; cents: number }) => unknown = (state) => (state.cents = 100 * state.euros)) {
+  return defineResource({
+    name: 'wallet',
+    version: 2,
+    state: { euros: 0, cents: 500, limit: 20 },
+    errors: ['POOR'],
+    migrations: { 2: (c) => void migrate(c.state) },
+    commands: { pay: (c, euros: number) => (c.state.cents < 100 * euros ? c.fail('POOR') : (c.state.cents -= 100 * euros)) },
+    queries: { read: (c) => ({ cents: c.state.cents, limit: c.state.limit, version: 2 }) },
+  })
+}
+const Wallet = wallet()
+
+async function updateAll(cluster: TestCluster, ...resources: ResourceType[]): Promise<void> {
   for (const id of cluster.members) await cluster.update(id, resources)
 }
 
-async function upgrade(cluster: TestCluster): Promise<unknown> {
-  return cluster.until(cluster.replica(await cluster.leader()).server.cluster.upgrade())
+async function lead(cluster: TestCluster, id: number): Promise<void> {
+  const leader = await cluster.leader()
+  if (leader !== id) await cluster.until(cluster.replica(leader).server.cluster.transferLeadership(id))
 }
 
-describe('a definition that follows another one', () => {
-  it('applies only after the switch, through an update, a rollback and a second update', async () => {
-    const { cluster } = await openCluster(ShopV1)
-    const old = await (await cluster.client()).create('/shop', ShopV1)
-    const shop = await (await cluster.client()).create('/shop', Shop)
-    let sum = 0
-    for (const release of [Shop, ShopV1, Shop]) {
-      for (const id of cluster.members) {
-        await cluster.update(id, [release])
-        expect(await cluster.until(old.place(1))).toBe(++sum)
-        await expect(cluster.until(shop.reset())).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION' })
-      }
-    }
-    await upgrade(cluster)
-    expect(await shop.cents()).toBe(900)
-    await expect(old.place(1)).rejects.toMatchObject({ code: 'COPYCAT_INVALID_INPUT' })
-    expect(await old.place(10)).toBe(19.5)
-    await expect(old.clear()).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION', outcome: 'not-applied' })
-    await updateAll(cluster, Shop)
-    expect(await cluster.until(shop.cents())).toBe(1_950)
-  })
+describe('a handler that is edited in place', () => {
+  const [Before, After] = [bookings(10), bookings(4)]
 
-  it('Z62: lets no input of the old schema reach the new handler while the switch is on its way', async () => {
-    const { cluster } = await openCluster(ShopV1)
-    await (await cluster.client()).create('/shop', ShopV1)
-    await updateAll(cluster, Shop)
-    const leader = await cluster.leader()
-    const old = await cluster.until(cluster.replica(leader).create('/shop', ShopV1))
-    const followers = cluster.members.filter((id) => id !== leader)
-    for (const id of followers) cluster.pause(id)
-    const switched = cluster.replica(leader).server.cluster.upgrade()
-    await cluster.advance(5)
-    const placed = old.place(1).catch((error: unknown) => error)
-    await cluster.advance(5)
-    for (const id of followers) cluster.resume(id)
-    await cluster.until(switched)
-    expect(await cluster.until(placed)).toMatchObject({ code: 'COPYCAT_INVALID_INPUT' })
-  })
-
-  it('migrates before a query in a transaction', async () => {
-    const { cluster } = await openCluster(ShopV1)
-    await (await (await cluster.client()).create('/shop', ShopV1)).place(3)
-    await updateAll(cluster, Shop)
-    await upgrade(cluster)
-    const client = await cluster.client()
-    const shop = await client.create('/shop', Shop)
-    expect(await cluster.until(client.transaction((t) => t.on(shop).cents()))).toBe(300)
-  })
-
-  it('may name only the number of the one before, and stops a member that still needs that one', () => {
-    const machine = new Machine(Shop, 1)
-    machine.submit(ShopV1.command('place', 2))
-    machine.switchTo(2)
-    const short = new Machine(shopV2(1))
-    short.executor.install([...machine.executor.snapshot()])
-    expect(short.command('place', 10)).toBe(12.5)
-    expect(thrownBy(() => new Machine(shopV2(1), 1).command('place', 10))).toBeInstanceOf(OutdatedCodeError)
-  })
-})
-
-describe('a migration that throws', () => {
-  const Broken = defineResource({
-    name: 'shop',
-    follows: ShopV1,
-    state: { euros: 0, cents: 0 },
-    migrate(c) {
-      c.state.euros = 0
-      throw new Error('a typing mistake')
-    },
-    commands: { place: (c, cents: number) => (c.state.cents += cents) },
-  })
-  const Unaware = defineResource({
-    name: 'shop',
-    follows: Broken,
-    state: { cents: 0 },
-    migrate: (c) => void (c.state.cents += 1),
-    commands: { place: (c, cents: number) => (c.state.cents += cents) },
-  })
-  const Repaired = defineResource({
-    name: 'shop',
-    follows: Unaware,
-    state: { euros: 0, cents: 0 },
-    repair: (c) => void (c.state.cents = 100 * c.state.euros),
-    commands: { place: (c, cents: number) => (c.state.cents += cents) },
-  })
-
-  it('is undone, and the resource refuses all calls until a repair has run in its place', () => {
-    const machine = new Machine(Repaired, 1)
-    machine.command('place', 2)
-    for (const revision of [2, 3]) {
-      machine.switchTo(revision)
-      expect(thrownBy(() => machine.command('place', 5))).toMatchObject({ code: 'COPYCAT_MIGRATION_FAILED' })
-      machine.restart()
-      expect(machine.problems).toEqual(['COPYCAT_MIGRATION_FAILED'])
-    }
-    machine.switchTo(4)
-    expect([machine.command('place', 5), machine.problems, machine.errors.length]).toEqual([206, [], 1])
-  })
-
-  it('is in the log and in the health of the members', async () => {
-    const { cluster, errors } = await openCluster(ShopV1)
-    const shop = await (await cluster.client()).create('/shop', ShopV1)
-    await updateAll(cluster, Broken)
-    await upgrade(cluster)
-    await expect(cluster.until(shop.place(1))).rejects.toThrow(/the migration to revision 2 has thrown/)
-    expect(await problemsOf(cluster)).toContain('COPYCAT_MIGRATION_FAILED')
-    expect(errors.join()).toMatch(/the migration of shop to revision 2 has thrown.*a typing mistake/)
-  })
-})
-
-describe('the seats', () => {
-  it('keep holds, sales and timers through an update, a rollback, a switch and restarts from snapshots', async () => {
-    const old = Seats.definition as Record<'commands' | 'queries', Record<never, never>>
-    const Counted = defineResource({
-      ...old,
-      name: 'seats',
-      follows: Seats,
-      errors: ['TAKEN', 'NOT_YOURS'],
-      state: { holds: table<number>(), sold: table<string>(), soldBefore: 0 },
-      migrate: (c) => void (c.state.soldBefore = c.state.sold.size),
-      queries: { ...old.queries, soldBefore: (c) => c.state.soldBefore },
-    })
-    const { cluster } = await openCluster(Seats)
-    const seats = await (await cluster.client()).create('/seats', Seats)
-    await seats.hold({ seats: ['1', '2', '3', 'late'], ms: 120_000 })
-    for (const [at, release] of [Counted, Seats, Counted].entries()) {
-      await updateAll(cluster, release)
-      await cluster.until(seats.book({ seat: String(at + 1), name: 'Ada' }))
-    }
-    await upgrade(cluster)
-    const counted = await (await cluster.client()).create('/seats', Counted)
-    expect(await counted.soldBefore()).toBe(3)
-    for (const id of cluster.members) await cluster.until(cluster.replica(id).server.cluster.backup(`backup-${id}`))
+  it('leaves the past alone when all members restart with it at once', async () => {
+    const { cluster, errors } = await openCluster(Before)
+    const resource = await (await cluster.client()).create('/bookings', Before)
+    await cluster.until(Promise.all(Array.from({ length: 100 }, (_, at) => resource.book(1 + (at % 10)))))
     for (const id of cluster.members) await cluster.kill(id)
-    await cluster.restart(...cluster.members)
-    for (const id of cluster.members) expect(cluster.replica(id).server.status.snapshotIndex).toBeGreaterThan(0)
-    expect(await cluster.until(Promise.all([seats.held(), seats.owner('2'), counted.soldBefore()]))).toEqual([['late'], 'Ada', 3])
-    await cluster.advance(120_000)
-    expect(await cluster.until(seats.held())).toEqual([])
+    await Promise.all(cluster.members.map((id) => cluster.update(id, [After])))
+    await expect(cluster.until(resource.book(5))).rejects.toMatchObject({ code: 'TOO_MANY' })
+    expect([await resource.count(), errors]).toEqual([100, []])
+  })
+
+  it('keeps what the old leader acknowledges during a rolling deploy', async () => {
+    const { cluster, errors } = await openCluster(Before)
+    const resource = await (await cluster.client()).create('/bookings', Before)
+    await lead(cluster, 1)
+    for (const id of [3, 2]) {
+      await cluster.update(id, [After])
+      await cluster.until(Promise.all(Array.from({ length: 100 }, () => resource.book(6))))
+    }
+    await cluster.update(1, [After])
+    for (const id of cluster.members)
+      expect(await cluster.until((await cluster.replica(id).create('/bookings', After)).count())).toBe(200)
+    expect(errors).toEqual([])
+  })
+})
+
+describe('a new version', () => {
+  it('sees the initial values with which each resource was created', async () => {
+    const { cluster } = await openCluster(OldWallet)
+    const client = await cluster.client()
+    const [paid, untouched] = [await client.create('/paid', Wallet), await client.create('/untouched', Wallet)]
+    await paid.pay(1)
+    await updateAll(cluster, Wallet)
+    const later = await cluster.until(client.create('/later', Wallet))
+    expect(
+      await cluster.until(Promise.all([paid.read(), client.transaction((t) => t.on(untouched).read()), later.read()])),
+    ).toEqual([
+      { cents: 900, limit: 100, version: 2 },
+      { cents: 1_000, limit: 100, version: 2 },
+      { cents: 500, limit: 20, version: 2 },
+    ])
+  })
+
+  it('migrates nothing while it runs only on followers, which forward their queries, so it can be rolled back', async () => {
+    const { cluster } = await openCluster(OldWallet)
+    await lead(cluster, 1)
+    await cluster.update(2, [Wallet])
+    const onFollower = await cluster.until(cluster.replica(2).create('/wallet', Wallet))
+    await cluster.advance(3_000)
+    expect(await onFollower.pay(1)).toBe(900)
+    for (const consistency of ['LINEARIZABLE', 'SERIALIZABLE'] as const)
+      expect(await cluster.until(onFollower.read(undefined, { consistency }))).toMatchObject({ cents: 900, version: 1 })
+    await cluster.update(2, [OldWallet])
+    await lead(cluster, 2)
+    expect(await cluster.until((await cluster.replica(2).create('/wallet', OldWallet)).pay(1))).toBe(800)
+  })
+
+  it('gets leadership back from a member that is older than the state, and no call fails meanwhile', async () => {
+    const { cluster } = await openCluster(OldWallet)
+    const resource = await cluster.replica(1).create('/wallet', Wallet)
+    await cluster.update(3, [Wallet])
+    await lead(cluster, 3)
+    expect(await cluster.until(resource.pay(1))).toBe(900)
+    const transferred = cluster.replica(3).server.cluster.transferLeadership(1)
+    const calls = Promise.all([resource.pay(1), resource.read()])
+    await cluster.until(transferred)
+    expect(await cluster.until(calls)).toMatchObject([800, { cents: 800, version: 2 }])
+    await cluster.advance(2_000)
+    expect(await cluster.leader()).toBe(3)
+  })
+
+  it('cannot be rolled back after its migration: calls fail and say why, and nothing is lost', async () => {
+    const { cluster } = await openCluster(Wallet)
+    const resource = await (await cluster.client()).create('/wallet', Wallet)
+    await updateAll(cluster, OldWallet)
+    for (const call of [() => resource.pay(1), () => resource.read()])
+      await expect(cluster.until<unknown>(call())).rejects.toThrow(/needs version 2 or later of the definition 'wallet'/)
+    await cluster.advance(1_000)
+    expect(await problemsOf(cluster)).toContain('COPYCAT_DEFINITION_MISSING')
+    await cluster.update(
+      cluster.members.find((id) => cluster.replica(id).server.state !== 'leader')!,
+      [Wallet],
+    )
+    expect(await cluster.until(resource.pay(1))).toBe(400)
+  })
+
+  it('keeps its migration even if the command that triggered it is refused', () => {
+    let runs = 0
+    const machine = new Machine(OldWallet)
+    machine.restart(wallet((state) => (state.cents = ++runs)))
+    expect(thrownBy(() => machine.command('pay', 1))).toMatchObject({ code: 'POOR' })
+    expect([machine.query('read'), runs]).toMatchObject([{ cents: 1 }, 1])
+  })
+
+  it('runs all missing migrations in order', () => {
+    const state = { log: [] as number[] }
+    const machine = new Machine(defineResource({ name: 'log', version: 2, state, commands: {} }))
+    const to = (version: number) => (c: { state: typeof state }) => void c.state.log.push(version)
+    const migrations = { 10: to(10), 2: to(2), 3: to(3) }
+    machine.restart(defineResource({ name: 'log', version: 10, state, migrations, commands: { read: (c) => c.state.log } }))
+    expect([machine.command('read'), machine.command('read')]).toEqual([
+      [3, 10],
+      [3, 10],
+    ])
+  })
+
+  it.each<[string, Parameters<typeof wallet>[0], RegExp]>([
+    ['throws', (state) => ((state.euros = 0), JSON.parse('{')), /to version 2 failed.*SyntaxError.*Correct it/],
+    ['does not fit into an entry', (state) => Object.assign(state, { euros: 'x'.repeat(9e6) }), /maxEntrySize.*set a timer/],
+  ])('whose migration %s changes nothing, and can be corrected in place or rolled back', (_name, migrate, message) => {
+    const machine = new Machine(OldWallet)
+    machine.restart(wallet(migrate))
+    const error = { code: 'COPYCAT_MIGRATION_FAILED', outcome: 'not-applied', message: expect.stringMatching(message) as unknown }
+    expect(thrownBy(() => machine.command('pay', 1))).toMatchObject(error)
+    machine.restart(OldWallet)
+    expect(machine.command('pay', 1)).toBe(900)
+    machine.restart(Wallet)
+    expect(machine.command('pay', 1)).toBe(800)
+  })
+})
+
+describe('members without the definition', () => {
+  it('hand over to the one that has it when a resource is created, and follow it through snapshots and timers', async () => {
+    const { cluster, errors } = await openCluster(OldWallet)
+    await lead(cluster, 1)
+    await cluster.update(3, [OldWallet, Seats])
+    const seats = await cluster.until((await cluster.client()).create('/seats', Seats))
+    await cluster.until(seats.hold({ seats: ['1', 'late'], ms: 30_000 }))
+    expect(await cluster.leader()).toBe(3)
+    await seats.book({ seat: '1', name: 'Ada' })
+    for (const id of [1, 2]) await cluster.until(cluster.replica(id).server.cluster.backup(`backup-${id}`))
+    await cluster.update(1, [OldWallet])
+    expect(cluster.replica(1).server.status.snapshotIndex).toBeGreaterThan(0)
+    // The timer comes due while no member can run it.
+    await cluster.kill(3)
+    await cluster.advance(35_000)
+    await cluster.restart(3)
+    await cluster.advance(3_000)
+    expect(await cluster.until(Promise.all([seats.held(), seats.owner('1')]))).toEqual([[], 'Ada'])
+    expect(errors).toEqual([])
   })
 })

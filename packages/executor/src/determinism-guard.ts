@@ -2,10 +2,10 @@ import { HaltError } from '@copycat/state-machine'
 
 type Ambient = (this: unknown, ...values: unknown[]) => unknown
 
-const clock = 'Use c.now in defineResource. In a class, use commit.timeOfDay for dates, commit.time for durations.'
+const clock = 'Use commit.timeOfDay for dates, commit.time for durations.'
 const chance =
   'Let the client draw the random value and send it in the command, or derive it from c.index (in a class: commit.index).'
-const later = 'Use c.timers in defineResource, or executor.schedule in a class.'
+const later = 'Use executor.schedule.'
 const outside = 'Handlers must not do I/O. Let the client do it and send the result in the command.'
 const locale = 'The result depends on the locale. Compare code units, or format on the client.'
 const zone = 'The result depends on the time zone. Use Date.UTC(), toISOString() and methods such as getUTCHours().'

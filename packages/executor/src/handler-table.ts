@@ -47,14 +47,12 @@ export interface Registration {
   /** Whether timers may run it. */
   readonly isScheduled: boolean
   /** Describes the handler for display. */
-  description: string
+  readonly description: string
   readonly supersedes: ((operation: Operation<unknown>) => EntryKey | undefined) | undefined
   /** A registration whose handler is the operation's transaction `check`. Without it, transactions cannot use the operation. */
   readonly check?: (Registration & { readonly announced: string }) | undefined
   /** Log index at which this server last ran the operation as a command, or 0. Only error messages use it. */
   lastIndex: LogIndex
-  /** What the class's `timerName` has returned for its latest run, if it has one. */
-  lastTimerName?: string
 }
 
 /**
@@ -90,8 +88,8 @@ export class HandlerTable {
   /** The names of the commands that have run on this server, each with the log index of its latest run. */
   get used(): StatePart['operations'] {
     return this.names.flatMap((name) => {
-      const { lastIndex, lastTimerName = name } = this.named.named(name)!
-      return lastIndex > 0 ? [[lastTimerName, lastIndex] as const] : []
+      const { lastIndex } = this.named.named(name)!
+      return lastIndex > 0 ? [[name, lastIndex] as const] : []
     })
   }
 
@@ -269,14 +267,6 @@ export class HandlerTable {
       lastIndex: 0,
     }
   }
-}
-
-/** Notes for error messages that a timer fires at `index`, and which one. */
-export function recordFiring(registration: Registration, operation: Operation<unknown>, index: LogIndex): void {
-  registration.lastIndex = index
-  if (registration.type.timerName === undefined) return
-  registration.lastTimerName = registration.type.timerName(operation)
-  registration.description = descriptionOf(registration.lastTimerName)
 }
 
 function descriptionOf(operation: string): string {

@@ -1,5 +1,6 @@
 import type { RecoveryStrategy } from '@copycat/client'
 import type { ResourceType } from '@copycat/core'
+import { lacksDefinition } from '@copycat/core/internal'
 import { UnknownResourceError } from '@copycat/protocol'
 import { checkClientName } from '@copycat/protocol/internal'
 import type { RaftServerOptions } from '@copycat/raft'
@@ -115,6 +116,8 @@ export function checkReplicaOptions(options: AnyReplicaOptions): void {
 export function checkIsListed(wanted: ResourceType, options: AnyReplicaOptions): void {
   // For a value that is not a resource type at all, the client has a better error.
   if (options.thread === 'worker' || typeof (wanted as Partial<ResourceType> | undefined)?.type !== 'string') return
+  // A restore creates a defined resource without its definition.
+  if (lacksDefinition(wanted)) return
   if (options.resources.some(({ type, version }) => type === wanted.type && version === wanted.version)) return
   throw new UnknownResourceError(
     `this replica cannot run ${wanted.type}/${wanted.version}: add ${wanted.name} to its \`resources\``,

@@ -1,4 +1,5 @@
 import type { Copycat, ResourceType } from '@copycat/core'
+import { lacksDefinition } from '@copycat/core/internal'
 import { submitAll } from './submit-all.ts'
 import { readBackup } from '@copycat/raft/recovery'
 import type { ResourceManagerOptions } from '@copycat/resource-manager'
@@ -11,7 +12,7 @@ export interface RestoreResourceOptions {
   readonly file: string
   /** Path of the resource in the backup. */
   readonly path: string
-  /** Must list the type of this resource. The types of other resources in the backup are not needed. */
+  /** Must list the type of this resource. A defined resource needs no type, and neither do the others in the backup. */
   readonly resources: readonly ResourceType[]
   /** The path of the resource to write in the running cluster. @default `path` */
   readonly to?: string
@@ -42,6 +43,9 @@ export interface RestoredResource {
  * `read` and `write`, and others see the resource fill. Values whose time to live has ended since are left out, and so are
  * ephemeral ones. It works for every resource whose state machine has the method `recreate`: maps, sets, queues, job queues,
  * atomic values and counters. The file and the resource must fit into memory.
+ *
+ * A resource from `defineResource` is restored with its version and its timers. That bypasses its handlers, so the client also
+ * needs the permission `admin`, the path must be free, and the resource rejects calls until it is complete.
  * @throws (rejects) {ConfigurationError} before anything is changed: the backup has no such resource, it cannot be restored, or
  * it exists without `merge`. As `readBackup` and as the commands do; then a part may have been written.
  */
@@ -60,6 +64,13 @@ export async function restoreResource(copycat: Copycat, options: RestoreResource
       path,
       'must name a resource with data',
       `'${path}' is a ${type.type}, which has no data that can be restored alone`,
+    )
+  if (lacksDefinition(type) && (await copycat.exists(to)))
+    throw new ConfigurationError(
+      'to',
+      to,
+      'must be a free path',
+      `'${to}' exists already, and a defined resource cannot be merged: delete it first, or restore to another path`,
     )
   if (!merge && (await copycat.exists(to)))
     throw new ConfigurationError(

@@ -1,16 +1,23 @@
 import { ManagerTag, operationHeaderBytes, operationResource, readTransaction } from '@copycat/core/internal'
 import type { QuotaTarget } from '@copycat/state-machine'
+import { type DefinedResources, needsHandler } from './defined-resources.ts'
 import { readCreate } from './manager-fields.ts'
 import type { ResourceTable } from './resource-table.ts'
 
 /** The resources whose memory a command may increase, for the quota check. `admit` must have accepted the command. */
-export function growthOf(resources: ResourceTable, bytes: Uint8Array, start: number, end: number): readonly QuotaTarget[] {
+export function growthOf(
+  resources: ResourceTable,
+  defined: DefinedResources,
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+): readonly QuotaTarget[] {
   switch (bytes[start]) {
     case ManagerTag.command:
-      return growthOfOperation(resources, bytes, start, end)
+      return growthOfOperation(resources, defined, bytes, start, end)
     case ManagerTag.transaction: {
       const { commands } = readTransaction(bytes, start, end)
-      const growths = commands.flatMap((part) => growthOfOperation(resources, bytes, part.start, part.end))
+      const growths = commands.flatMap((part) => growthOfOperation(resources, defined, bytes, part.start, part.end))
       // If one command is allowed over quota, the transaction's other commands may use the memory reserve. A transaction that
       // completes a job must be able to store its result, or a full queue would never drain.
       return growths.length < commands.length ? growths.map((growth) => ({ ...growth, mayUseReserve: true })) : growths
@@ -25,10 +32,19 @@ export function growthOf(resources: ResourceTable, bytes: Uint8Array, start: num
   }
 }
 
-function growthOfOperation(resources: ResourceTable, bytes: Uint8Array, start: number, end: number): readonly QuotaTarget[] {
+function growthOfOperation(
+  resources: ResourceTable,
+  defined: DefinedResources,
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+): readonly QuotaTarget[] {
   const resource = end - start < operationHeaderBytes ? undefined : resources.get(operationResource(bytes, start))
   // A command for a deleted resource only fails, so it adds no memory.
   if (resource === undefined) return []
-  const allowed = resources.load(resource).allowedOverQuota(bytes, start + operationHeaderBytes, end)
+  const at = start + operationHeaderBytes
+  const allowed = needsHandler(resource, bytes, at, end)
+    ? defined.isAllowedOverQuota(resource, bytes, at, end)
+    : resources.load(resource).allowedOverQuota(bytes, at, end)
   return allowed === true ? [] : [{ resource: resource.id, mayUseReserve: allowed === 'reserve' }]
 }

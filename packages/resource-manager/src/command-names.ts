@@ -3,7 +3,7 @@ import { ManagerTag, operationHeaderBytes, operationResource, readTransaction } 
 import { isWireName } from '@copycat/protocol/internal'
 import { runToEnd } from '@copycat/state-machine'
 import type { LogIndex } from '@copycat/utils'
-import { readCreate, readDeletion, readResourceDeletion } from './manager-fields.ts'
+import { readCreate, readDeletion, readPreparedCreate, readResourceDeletion } from './manager-fields.ts'
 import { readResources } from './manager-snapshot.ts'
 
 /** The description of a transaction lists at most this many of its commands. */
@@ -43,11 +43,17 @@ export class CommandNames {
         this.paths.set(index, path)
         return `create ${path} as ${key}`
       }
+      case ManagerTag.preparedCreate: {
+        const { path, type } = readPreparedCreate(command, 0, length)
+        this.paths.set(index, path)
+        return `create ${path} as ${type}/1`
+      }
       case ManagerTag.delete:
         return `delete ${readDeletion(command, 0, length).path}`
       case ManagerTag.deleteResource:
         return `delete ${this.pathOf(readResourceDeletion(command, 0, length).id)}`
-      case ManagerTag.transaction: {
+      case ManagerTag.transaction:
+      case ManagerTag.preparedTransaction: {
         const { commands } = readTransaction(command, 0, length)
         const named = commands.slice(0, maxParts).map(({ start, end }) => this.resourceCommand(command.subarray(start, end)))
         return `transaction: ${named.join(', ')}${commands.length > maxParts ? `, and ${commands.length - maxParts} more` : ''}`
@@ -58,6 +64,7 @@ export class CommandNames {
   }
 
   private resourceCommand(command: Uint8Array): string {
+    if (command[0] === ManagerTag.outcome) return `outcome ${this.pathOf(operationResource(command, 0))}`
     const name = command[0] === ManagerTag.command ? nameAt(command, operationHeaderBytes) : undefined
     if (name === undefined) throw new RangeError('this is no command of a resource')
     return `${name} ${this.pathOf(operationResource(command, 0))}`

@@ -26,8 +26,10 @@ export function fireLateTimers(
   position: Position,
   timersSet?: number,
 ): void {
-  if (start === end || (bytes[start] !== ManagerTag.command && bytes[start] !== ManagerTag.transaction)) return
-  const parts = bytes[start] === ManagerTag.command ? [{ start, end }] : partsOf(bytes, start, end)
+  const tag = start < end ? bytes[start] : undefined
+  const isSingle = tag === ManagerTag.command || tag === ManagerTag.outcome
+  if (!isSingle && tag !== ManagerTag.transaction && tag !== ManagerTag.preparedTransaction) return
+  const parts = isSingle ? [{ start, end }] : partsOf(bytes, start, end)
   for (const part of parts) {
     const length = part.end - part.start
     const resource = length < operationHeaderBytes ? undefined : resources.get(operationResource(bytes, part.start))

@@ -2,15 +2,37 @@ import { HeapBuffer } from '@copycat/buffer'
 import { isResourcePath, type ResourceId } from '@copycat/core'
 import { readForce, resourceTypeKey } from '@copycat/core/internal'
 import { UnknownOperationError } from '@copycat/protocol'
+import { isWireName } from '@copycat/protocol/internal'
 
 // Servers read the fields of the resource manager's operations with these functions. `ManagerTag` describes the formats.
 
-export function readCreate(bytes: Uint8Array, start: number, end: number): { path: string; key: string } {
+/** The fields of a `create`. */
+export interface CreateFields {
+  readonly path: string
+  readonly type: string
+  readonly key: string
+  /** Whether the client asks for an empty defined resource, in order to restore it. */
+  readonly isForRestore: boolean
+}
+
+export function readCreate(bytes: Uint8Array, start: number, end: number): CreateFields {
   return read(bytes, start, end, (input) => {
     const path = input.readString()
     if (!isResourcePath(path)) throw new RangeError('the path of the resource is invalid')
-    return { path, key: resourceTypeKey({ type: input.readString(), version: input.readVarint() }) }
+    const [type, version, isForRestore] = [input.readString(), input.readVarint(), readForce(input)]
+    if (isForRestore && !(isWireName(type) && version === 1)) throw new RangeError('the type of the resource is invalid')
+    return { path, type, key: resourceTypeKey({ type, version }), isForRestore }
   })
+}
+
+/** The fields of a `preparedCreate`. Its outcome lies between `outcomeStart` and `end`, and may be empty. */
+export function readPreparedCreate(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+): { path: string; type: string; outcomeStart: number } {
+  const input = HeapBuffer.wrap(bytes.subarray(start + 1, end))
+  return { path: input.readString(), type: input.readString(), outcomeStart: end - input.remaining }
 }
 
 export function readDeletion(bytes: Uint8Array, start: number, end: number): { path: string; force: boolean } {

@@ -26,6 +26,7 @@ export interface RestoredResource {
   readonly id: ResourceId
   readonly path: string
   readonly type: string
+  /** The version of the type, or 0 for a defined resource. */
   readonly version: number
   /** Undefined if a release with another `hashFormat` wrote the snapshot. */
   readonly hash: number | undefined
@@ -44,7 +45,7 @@ export interface RestoredResource {
  * little endian. A record never spans two chunks:
  * - the header: u8 version, u8 format of the hashes, u64 order of the next timer;
  * - a small, idle resource: u8 5, u64 id, string path, string type, varint version, varint oldest revision, u32 hash of the
- *   state, varint length, state;
+ *   state, varint length, state. A defined resource has the version 0, and the version of its definition as its revision;
  * - any other resource: u8 1, and the same fields up to the hash;
  * - each session that owns something there: u8 2, u64 session;
  * - each chunk of its state machine: u8 3, u32 length, bytes. A chunk that is too long for one record is cut into pieces. All but
@@ -75,7 +76,11 @@ function* chunksOf(nextTimer: number, capture: ResourceCapture): Generator<Uint8
         .writeUint8(isSmall ? kinds.idle : kinds.resource)
         .writeSafeInteger(resource.id)
         .writeString(resource.path)
-      out.writeString(resource.type.type).writeVarint(resource.type.version).writeVarint(captured.oldestRevision).writeInt32(hash)
+      out
+        .writeString(resource.type.type)
+        .writeVarint(resource.isDefined ? 0 : resource.type.version)
+        .writeVarint(captured.oldestRevision)
+        .writeInt32(hash)
       if (typeof captured.state === 'string') {
         out.writeVarint(captured.state.length).writeLatin1(captured.state)
       } else {

@@ -4,20 +4,33 @@ import type { ManagedResource } from './managed-resource.ts'
 /** Counts the resources of each type by the oldest code revision that they need, so that `health()` need not scan them all. */
 export class RevisionCounts {
   private readonly counts = new Map<string, Map<number, number>>()
+  /** The same for the versions of defined resources. */
+  private readonly versions = new Map<string, Map<number, number>>()
 
-  count({ type, oldestRevision }: ManagedResource, change: 1 | -1): void {
-    const key = resourceTypeKey(type)
-    const counts = this.counts.get(key) ?? new Map<number, number>()
-    this.counts.set(key, counts.set(oldestRevision, (counts.get(oldestRevision) ?? 0) + change))
+  count({ type, isDefined, oldestRevision }: ManagedResource, change: 1 | -1): void {
+    const [key, byType] = [resourceTypeKey(type), isDefined ? this.versions : this.counts]
+    const counts = byType.get(key) ?? new Map<number, number>()
+    byType.set(key, counts.set(oldestRevision, (counts.get(oldestRevision) ?? 0) + change))
   }
 
   /** The oldest code revision that any resource of this type needs. Undefined when there is no resource of the type. */
   oldest(key: string): number | undefined {
-    const held = [...(this.counts.get(key) ?? [])].filter(([, count]) => count > 0)
-    return held.length === 0 ? undefined : Math.min(...held.map(([revision]) => revision))
+    const held = heldOf(this.counts.get(key))
+    return held.length === 0 ? undefined : Math.min(...held)
+  }
+
+  /** The newest version that any resource has, for each defined type that has resources. */
+  newestVersions(): Map<string, number> {
+    const newest = Array.from(this.versions, ([key, counts]) => [key, Math.max(0, ...heldOf(counts))] as const)
+    return new Map(newest.filter(([, version]) => version > 0))
   }
 
   clear(): void {
     this.counts.clear()
+    this.versions.clear()
   }
+}
+
+function heldOf(counts: ReadonlyMap<number, number> | undefined): number[] {
+  return [...(counts ?? [])].filter(([, count]) => count > 0).map(([revision]) => revision)
 }

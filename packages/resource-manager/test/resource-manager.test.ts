@@ -208,7 +208,7 @@ describe('ResourceManager', () => {
     manager.attach({ publish: () => {}, unavailableReasons: () => new Map([['counter/1', 'member 3 lacks it']]) })
     const bytes = createBytes('/b', 'counter', 1)
     const refusal = manager.admit(bytes, 0, bytes.length)
-    expect(refusal?.message).toBe('member 3 lacks it')
+    expect(refusal).toMatchObject({ message: 'member 3 lacks it' })
     expect(CopycatError.is(refusal, 'COPYCAT_UNKNOWN_RESOURCE')).toBe(true)
   })
 

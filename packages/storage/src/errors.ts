@@ -31,7 +31,7 @@ export class StorageLockedError extends StorageError {
   }
 }
 
-/** The directory belongs to another member, or was written by a newer version. */
+/** The directory belongs to another member, or was written in another version of the format. */
 export class StorageMismatchError extends StorageError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'StorageMismatchError')
 

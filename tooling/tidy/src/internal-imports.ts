@@ -4,7 +4,7 @@ import type { Finding } from './finding.ts'
 import type { Package, TextFile, Workspace } from './workspace.ts'
 
 /** Resources and adapters. They use only what is public, which proves that others can write packages like them. */
-const extensions = /^(resources-.+|define-resource|transport-.+|.+-adapter|bullmq|keyv|express-session)$/
+const extensions = /^(resources-.+|transport-.+|.+-adapter|bullmq|keyv|express-session)$/
 
 /** pnpm publishes this range as the exact version. */
 const exactVersion = 'workspace:*'

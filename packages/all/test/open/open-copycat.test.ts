@@ -169,7 +169,6 @@ describe('a local cluster whose definition is edited in place', () => {
   const base = { name: 'stock', state: { n: 0 } }
   const Before = defineResource({ ...base, commands: { add: (c, n: number) => (c.state.n += n) } })
   const Edited = defineResource({ ...base, commands: { add: (c, n: number) => (c.state.n += Math.min(n, 5)) } })
-  const Following = defineResource({ ...base, follows: Before, commands: { add: (c, n: number) => (c.state.n += 2 * n) } })
   const warningsOf = ({ lines }: Project): string[] => lines.filter((line) => !line.startsWith('info'))
 
   async function add(project: Project, type: typeof Before, n: number): Promise<[number, CopycatInstance]> {
@@ -192,20 +191,8 @@ describe('a local cluster whose definition is edited in place', () => {
     expect([(await add(project, Edited, 10))[0], warningsOf(project)]).toEqual([15, []])
   })
 
-  it.each([
-    ['the same definition', Before],
-    ['one that follows it', Following],
-  ])('does not warn of %s', async (_name, type) => {
+  it('keeps what was acknowledged before the process was killed', async () => {
     const project = await killed()
-    expect([(await add(project, type, 0))[0], warningsOf(project)]).toEqual([10, []])
-  })
-
-  it('says why it has stopped to the caller of a handler that reads the clock, and runs the corrected one', async () => {
-    const project = newProject()
-    const Clock = defineResource({ ...base, commands: { add: (c, n: number) => (c.state.n += n) + Date.now() } })
-    const copycat = await project.open({ resources: [Clock] })
-    await expect((await copycat.create('/stock', Clock)).add(1)).rejects.toThrow(/'add' used Date\.now\(\).*Use c\.now/)
-    await copycat.close()
-    expect((await add(project, Edited, 0))[0]).toBe(1)
+    expect([(await add(project, Edited, 10))[0], warningsOf(project)]).toEqual([15, []])
   })
 })

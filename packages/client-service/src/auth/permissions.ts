@@ -227,7 +227,11 @@ export class Caller {
   }
 
   private check(needed: AccessNeeded, session: SessionId): ForbiddenError | undefined {
-    const { access, path, exists = false, lists = false, byId = false } = needed
+    const { access, path, exists = false, lists = false, byId = false, needsAdmin = false } = needed
+    if (needsAdmin && !this.permissions.some((permission) => permission.access.includes('admin'))) {
+      this.denied({ client: this.name ?? '', access: 'admin', path, session })
+      return this.refusal('administer', 'the cluster')
+    }
     if (this.allows(access, path, lists)) return undefined
     // To open a resource, a client first tries to create it and then reads it. That refusal is normal, and is not audited.
     const isOpening = access === 'create' && exists && this.allows('read', path)

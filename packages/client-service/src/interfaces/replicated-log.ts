@@ -7,6 +7,8 @@ export interface ReplicatedLog {
   readonly core: ReadState & { readonly currentTerm: Term; readonly configuration: Configuration }
   /** The most bytes in one call of `EntryAppender.add`, unless it is a single entry. */
   readonly maxBlockBytes: number
+  /** On the leader, the time of day that an entry would get if it were added now. */
+  timeOfDay(): number
 }
 
 /** Collects the entries that a leader appends in one turn of the event loop into a block. */

@@ -167,10 +167,11 @@ export class FollowerReads {
     if (!this.end(batch)) return
     for (const { bytes, frame, origin } of batch.reads) {
       this.inTurn(bytes, origin, () => {
-        if (this.isBehind(origin)) {
-          cover('follower-reads.overtaken')
-          origin.forwardFrame(bytes)
-        } else this.respond(origin, this.queries.answer(bytes, frame, origin.caller))
+        const isOvertaken = this.isBehind(origin)
+        if (isOvertaken) cover('follower-reads.overtaken')
+        const answer = isOvertaken ? undefined : this.queries.answer(bytes, frame, origin.caller)
+        if (answer === undefined) origin.forwardFrame(bytes)
+        else this.respond(origin, answer)
       })
     }
   }
@@ -198,7 +199,7 @@ export class FollowerReads {
     if (this.isBehind({ seen })) return encodeFailure(new NotLeaderError(undefined))
     seen.index = this.state.lastApplied
     const frame = checkQueryFrame(bytes, new DataView(bytes.buffer, bytes.byteOffset, bytes.length))
-    return this.queries.answer(bytes, frame, caller)
+    return this.queries.answer(bytes, frame, caller) ?? encodeFailure(new NotLeaderError(undefined))
   }
 
   /**

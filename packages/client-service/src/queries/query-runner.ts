@@ -9,6 +9,7 @@ import {
 import type { ReplicatedState } from '@copycat/replicated-state'
 import { resultOfError, maxTurnMillis } from '@copycat/replicated-state/internal'
 import { stopsServer } from '@copycat/state-machine'
+import { DeferredQueryError } from '@copycat/state-machine/internal'
 import {
   type Channel,
   type Context,
@@ -108,8 +109,11 @@ export class QueryRunner {
     return sequence === 0 || sequence <= (this.state.sessions.get(session)?.lastSequence ?? Infinity)
   }
 
-  /** Runs the queries on the present state. A query that the caller has no permission for gets an error as its result. */
-  answer(bytes: Uint8Array, frame: QueryFrame, caller: Caller): readonly Uint8Array[] {
+  /**
+   * Runs the queries on the present state. A query that the caller has no permission for gets an error as its result.
+   * @returns undefined if another member must answer, because this one lacks the right version of a definition.
+   */
+  answer(bytes: Uint8Array, frame: QueryFrame, caller: Caller): readonly Uint8Array[] | undefined {
     try {
       const session = this.state.sessions.live(frame.session)
       const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
@@ -128,7 +132,7 @@ export class QueryRunner {
       this.resultBytes = Math.max(32, (1.1 * answer.length) / frame.count)
       return [answer]
     } catch (error) {
-      return encodeFailure(this.resultOf(error))
+      return error instanceof DeferredQueryError ? undefined : encodeFailure(this.resultOf(error))
     }
   }
 
@@ -147,9 +151,9 @@ export class QueryRunner {
     return this.core.leaseUntil > this.context.monotonic() && this.state.lastApplied >= this.core.commitIndex
   }
 
-  private answerAs(bytes: Uint8Array, frame: QueryFrame, caller: Caller): readonly Uint8Array[] {
+  private answerAs(bytes: Uint8Array, frame: QueryFrame, caller: Caller): readonly Uint8Array[] | undefined {
     const answer = this.answer(bytes, frame, caller)
-    if (this.channel.hasSubscribers) {
+    if (answer !== undefined && this.channel.hasSubscribers) {
       const { consistency, maxStaleness = this.electionTimeout } = frame
       this.channel.publish({
         type: 'answered',
@@ -166,6 +170,7 @@ export class QueryRunner {
     try {
       return caller.refusalOf(this.state, bytes, start, end, session) ?? this.state.query(bytes, start, end, session)
     } catch (error) {
+      if (error instanceof DeferredQueryError) throw error
       return this.resultOf(error)
     }
   }

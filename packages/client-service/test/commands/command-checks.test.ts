@@ -36,7 +36,7 @@ describe('a frame of commands that takes more than a block', () => {
       maxBlockBytes,
       core: fake({ configuration: { servers: [], settings: { leases: false } } }),
     })
-    const checks = new CommandChecks(log, fake(state), fake({ checkReserve: () => {}, growthCheck: () => undefined }))
+    const checks = new CommandChecks(log, fake(state), fake({ checkReserve: () => {}, growthCheck: () => undefined }), fake({}))
     const frame = frameOf(1, 1, 16_000, 1)
     const { body, count } = checks.checked(frame, new DataView(frame.buffer), commandFrameHeaderBytes, memberCaller)
     expect(body.length).toBeLessThanOrEqual(maxBlockBytes)

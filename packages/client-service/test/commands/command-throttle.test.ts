@@ -39,6 +39,7 @@ class Bench extends SchedulerBench {
         this.logged.push(firstSequence + count - this.next)
         this.next = firstSequence + count
         this.pending.push(() => respond(encodeOk(new Uint8Array(count))))
+        return undefined
       },
     }),
     queries: fake({ receive: () => void this.answers.push(`a query after ${this.next - 1}`) }),
@@ -92,11 +93,11 @@ describe('CommandThrottle', () => {
     bench.hasMemory = false
     bench.send(5)
     bench.throttle.queries(Uint8Array.of(1, 0, 0, 0, 0, 0, 0, 0), () => {}, bench.caller)
-    bench.throttle.memoryChanged()
+    bench.throttle.resume()
     bench.turn()
     expect([bench.logged, bench.answers]).toEqual([[], []])
     bench.hasMemory = true
-    bench.throttle.memoryChanged()
+    bench.throttle.resume()
     bench.turn()
     expect([bench.logged, bench.answers]).toEqual([[5], ['a query after 5']])
   })

@@ -92,7 +92,7 @@ describe('QueryRunner', () => {
         maxStaleness: undefined,
         count,
       })
-      return new DataView(bench.runner.answer(bytes, frame, memberCaller)[0]!.buffer).getUint32(17, true)
+      return new DataView(bench.runner.answer(bytes, frame, memberCaller)![0]!.buffer).getUint32(17, true)
     })
     expect(counts).toEqual([3, 1])
   })
@@ -110,7 +110,7 @@ describe('QueryRunner', () => {
         count: 500,
       })
       bench.looks = 0
-      return new DataView(bench.runner.answer(bytes, frame, memberCaller)[0]!.buffer).getUint32(17, true)
+      return new DataView(bench.runner.answer(bytes, frame, memberCaller)![0]!.buffer).getUint32(17, true)
     }
     expect(answered(0)).toBe(500)
     expect(answered(0)).toBe(500)
@@ -186,13 +186,13 @@ describe('QueryRunner', () => {
       count: 1,
     })
     const values: string[] = []
-    const header = decodeResults(new Uint8Array(Buffer.concat(bench.runner.answer(bytes, frame, memberCaller))), 1, {
+    const header = decodeResults(new Uint8Array(Buffer.concat(bench.runner.answer(bytes, frame, memberCaller)!)), 1, {
       value: (_, value) => values.push(Buffer.from(value!).toString()),
       error: (_, error) => values.push(error.code),
     })
     expect([header.appliedIndex, values]).toEqual([10, ['value']])
     bench.sessions.clear()
-    const refusal = new Uint8Array(Buffer.concat(bench.runner.answer(bytes, frame, memberCaller)))
+    const refusal = new Uint8Array(Buffer.concat(bench.runner.answer(bytes, frame, memberCaller)!))
     expect(() => decodeResults(refusal, 1, { value: () => {}, error: () => {} })).toThrow(
       expect.objectContaining({ code: 'COPYCAT_SESSION_EXPIRED' }) as CopycatError,
     )

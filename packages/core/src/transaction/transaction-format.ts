@@ -1,6 +1,5 @@
 import { type BufferOutput, varintLength } from '@copycat/buffer'
 import { type EncodedResult, TooLargeError, UnknownOperationError } from '@copycat/protocol'
-import { CopycatError } from '@copycat/utils'
 import { OpaqueReader } from '@copycat/protocol/internal'
 import { ManagerTag, operationHeaderBytes } from '../manager-operations.ts'
 import { opaqueText, writeSizedOpaque } from '../codecs/opaque.ts'
@@ -40,9 +39,13 @@ export interface DecodedTransaction {
   readonly commands: readonly Part[]
 }
 
-/** Whether this tag denotes a transaction, `verify` or `readAll`: the operations that contain nested operations. */
+/** Whether this tag denotes an operation that contains nested operations, such as a transaction. */
 export function hasParts(tag: number | undefined): boolean {
-  return tag === ManagerTag.transaction || tag === ManagerTag.verify || tag === ManagerTag.readAll
+  return isLogged(tag) || tag === ManagerTag.verify || tag === ManagerTag.readAll
+}
+
+function isLogged(tag: number | undefined): boolean {
+  return tag === ManagerTag.transaction || tag === ManagerTag.preparedTransaction
 }
 
 export function isMet({ comparison, expected }: Expectation, answer: EncodedResult): boolean {
@@ -82,19 +85,22 @@ export function readTransaction(bytes: Uint8Array, start: number, end: number): 
   const input = new OpaqueReader(bytes, start + 1, end)
   const conditions: (Part & Expectation)[] = []
   const commands: Part[] = []
+  // No client can send a prepared transaction, so none can pass a verdict or an outcome as a part.
+  const isPrepared = bytes[start] === ManagerTag.preparedTransaction
   try {
     const conditionCount = input.varint()
     const commandCount = input.varint()
     checkPartCount(conditionCount + commandCount)
-    if (commandCount > 0 !== (bytes[start] === ManagerTag.transaction))
+    if (commandCount > 0 !== isLogged(bytes[start]))
       throw new RangeError('a transaction is logged if and only if it has commands')
     while (conditions.length < conditionCount) {
-      const part = readPart(bytes, input, ManagerTag.query)
+      const part = readPart(bytes, input, ManagerTag.query, isPrepared && ManagerTag.verdict)
       const comparison = comparisons[input.varint()]
       if (comparison === undefined) throw new RangeError('the comparison of a condition is unknown')
       conditions.push({ start: part.start, end: part.end, comparison, expected: input.sized() })
     }
-    while (commands.length < commandCount) commands.push(readPart(bytes, input, ManagerTag.command))
+    while (commands.length < commandCount)
+      commands.push(readPart(bytes, input, ManagerTag.command, isPrepared && ManagerTag.outcome))
     input.finish()
     return { conditions, commands }
   } catch (cause) {
@@ -108,26 +114,12 @@ export function partsOf(bytes: Uint8Array, start: number, end: number): Part[] {
   return [...conditions, ...commands]
 }
 
-/** Why a transaction is refused: it is malformed, or one of its parts is refused. */
-export function refusalOfParts(
-  bytes: Uint8Array,
-  start: number,
-  end: number,
-  refusalOf: (part: Part) => CopycatError | undefined,
-): CopycatError | undefined {
-  try {
-    return partsOf(bytes, start, end).reduce<CopycatError | undefined>((refusal, part) => refusal ?? refusalOf(part), undefined)
-  } catch (error) {
-    if (CopycatError.is(error)) return error
-    throw error
-  }
-}
-
-function readPart(bytes: Uint8Array, input: OpaqueReader, tag: number): Part {
+function readPart(bytes: Uint8Array, input: OpaqueReader, tag: number, otherTag: number | false): Part {
   const at = input.skip(4)
   const length = (bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)) >>> 0
   const start = input.skip(length)
-  if (length < operationHeaderBytes || bytes[start] !== tag) throw new RangeError('a part is no operation of a resource')
+  if (length < operationHeaderBytes || (bytes[start] !== tag && bytes[start] !== otherTag))
+    throw new RangeError('a part is no operation of a resource')
   return { start, end: start + length }
 }
 

@@ -174,7 +174,6 @@ function tryTransaction(replica: ModelReplica, commands: readonly Uint8Array[], 
     if (verdict.subject !== undefined) subjects.add(verdict.subject)
     return true
   })
-  replica.undoChecks()
   assert.deepEqual(replica.state(), before, `a check has changed the state at entry ${replica.applied}`)
   for (const command of accepted) {
     const name = readOperationName(command, 0, command.length)

@@ -116,11 +116,6 @@ export class ModelReplica {
     }
   }
 
-  /** Rolls back what the checks of a transaction have changed. */
-  undoChecks(): void {
-    this.executor.undoChecks()
-  }
-
   /** Runs a command as a part of the entry that was applied last. @throws what its handler throws. */
   applyPart(bytes: Uint8Array, session: SessionId): void {
     this.executor.command(bytes, 0, bytes.length, { index: this.applied, time: this.time }, session)

@@ -85,7 +85,8 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
         publish: (session, event) => this.sessions.get(session)?.received.push(event),
         isOverQuota: () => this.isOverQuota,
       },
-      determinismGuard: new DeterminismGuard(),
+      // The handlers of a definition are never replayed, so they may read the clock.
+      ...('~definition' in machine ? {} : { determinismGuard: new DeterminismGuard() }),
       onTimerError: (error) => this.errors.push(error),
       onReleased: (index) => released.push(index),
       onReleasedTwice: (index) => {

@@ -40,6 +40,11 @@ export class ClockSync {
     this.state = state
   }
 
+  /** On the leader, the time of day that an entry would get now. It includes a correction that is logged but not applied yet. */
+  get timeOfDay(): number {
+    return this.driver.clock.now() + this.offset
+  }
+
   /**
    * Called when this leader starts to serve. A majority has acknowledged its first entry, and so has reported its clocks. So
    * before it accepts commands, the leader can advance the time of day by the time that passed without a leader.

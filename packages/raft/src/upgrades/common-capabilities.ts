@@ -1,5 +1,5 @@
 import type { Capabilities, UnavailableReasons, TypeCapabilities } from '@copycat/state-machine'
-import { capabilitiesAt, notActiveYet } from '@copycat/state-machine/internal'
+import { capabilitiesAt, definitionPrefix, notActiveYet } from '@copycat/state-machine/internal'
 import type { MemberId } from '@copycat/utils'
 
 /** What this server knows about the resource types, code revisions and operations that a member can run. */
@@ -93,8 +93,11 @@ export function unavailableReasonsOf(active: Capabilities, members: readonly Mem
   return unavailableReasons
 }
 
+/** The types that members must agree on. Definitions are not among them, because applying the log does not need them. */
 function typesOf(members: readonly MemberCode[]): string[] {
-  return [...new Set(members.flatMap(({ code }) => [...(code?.keys() ?? [])]))]
+  return [...new Set(members.flatMap(({ code }) => [...(code?.keys() ?? [])]))].filter(
+    (type) => !type.startsWith(definitionPrefix),
+  )
 }
 
 function namesOf(members: readonly MemberCode[]): string {

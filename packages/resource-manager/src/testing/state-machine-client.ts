@@ -146,7 +146,7 @@ export class StateMachineClient implements OperationClient {
     this.checkSession()
     const failure = this.nextFailure()
     const refusal = runtime.admit(bytes, 0, bytes.length)
-    if (refusal !== undefined) return throughWire(refusal, decode)
+    if (typeof refusal === 'object') return throughWire(refusal, decode)
     const result = resultOf(() => this.cluster.command(bytes, this.sessionId))
     if (failure !== undefined) throw failure
     await this.delivered

@@ -1,9 +1,9 @@
 import { HeapBuffer } from '@copycat/buffer'
 import type { Context } from '@copycat/utils'
 import { publishFile } from '../durable-files.ts'
-import { StorageCorruptionError, StorageMismatchError } from '../errors.ts'
+import { StorageCorruptionError } from '../errors.ts'
 import type { FileSystem } from '../file-system.ts'
-import { formatVersion } from '../format-version.ts'
+import { checkFormatVersion, formatVersion } from '../format-version.ts'
 import { readBootstrap, writeBootstrap } from './bootstrap.ts'
 import type { Identity } from './member-storage.ts'
 
@@ -42,7 +42,7 @@ export async function readIdentity(
     }
     // The version is checked after the checksum, so that corruption is not mistaken for a newer format. Every format version
     // keeps the magic, version, length and checksum in these places.
-    if (version > formatVersion) throw new StorageMismatchError(`${path} was written by a newer version (format ${version})`)
+    checkFormatVersion(path, version)
     return decode(input)
   } finally {
     await file.close()

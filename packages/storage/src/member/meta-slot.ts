@@ -1,7 +1,6 @@
 import { readSafeInteger, writeSafeInteger } from '@copycat/buffer'
 import { assert, type HardState, type MemberId } from '@copycat/utils'
-import { StorageMismatchError } from '../errors.ts'
-import { formatVersion } from '../format-version.ts'
+import { checkFormatVersion, formatVersion } from '../format-version.ts'
 import type { Checksum } from '../checksum.ts'
 
 /** Bytes of a slot: one sector of a disk. */
@@ -53,7 +52,7 @@ export function decodeMetaSlot(path: string, bytes: Uint8Array, checksum: Checks
   if (view.getUint32(0, true) !== magic || view.getUint32(checkedBytes, true) !== checksum(bytes.subarray(0, checkedBytes)))
     return undefined
   const version = view.getUint32(4, true)
-  if (version > formatVersion) throw new StorageMismatchError(`${path} was written by a newer version (format ${version})`)
+  checkFormatVersion(path, version)
   const vote = String.fromCharCode(...bytes.subarray(32, 32 + voteBytes).filter((byte) => byte !== 0))
   return {
     generation: readSafeInteger(view, 8),

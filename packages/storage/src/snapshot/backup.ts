@@ -2,9 +2,9 @@ import type { LogPosition } from '@copycat/utils'
 import type { Checksum } from '../checksum.ts'
 import { closedOnFailure } from '../closed-on-failure.ts'
 import { publishFile } from '../durable-files.ts'
-import { onDisk, StorageCorruptionError, StorageMismatchError } from '../errors.ts'
+import { onDisk, StorageCorruptionError } from '../errors.ts'
 import type { FileSystem } from '../file-system.ts'
-import { formatVersion } from '../format-version.ts'
+import { checkFormatVersion } from '../format-version.ts'
 import { SnapshotFile } from './snapshot-file.ts'
 import {
   decodeSnapshotEnd,
@@ -55,8 +55,7 @@ export async function openBackup(path: string, fileSystem: FileSystem, checksum:
       const subject = decodeSnapshotHeader(await file.read(0, snapshotHeaderBytes), checksum)
       if (subject === undefined)
         throw new StorageCorruptionError(path, 0, 0, 'the header is corrupt, or the file is not a backup')
-      if (subject.version > formatVersion)
-        throw new StorageMismatchError(`${path} was written by a newer version (format ${subject.version})`)
+      checkFormatVersion(path, subject.version)
       const endOffset = Math.max(0, size - snapshotEndBytes)
       const end = decodeSnapshotEnd(await file.read(endOffset, snapshotEndBytes), snapshotSeed(subject, checksum), checksum)
       if (end?.size !== size || subject.size !== size) throw new StorageCorruptionError(path, endOffset, 0, 'the end is missing')

@@ -1,6 +1,6 @@
 import type { Checksum } from '../checksum.ts'
-import { StorageCorruptionError, StorageMismatchError } from '../errors.ts'
-import { formatVersion } from '../format-version.ts'
+import { StorageCorruptionError } from '../errors.ts'
+import { checkFormatVersion } from '../format-version.ts'
 import {
   type ChunkHeader,
   chunkHeaderBytes,
@@ -95,8 +95,7 @@ export class SnapshotCheck {
   private checkHeader(): void {
     const { subject, size } = this.file
     const header = decodeSnapshotHeader(this.head, this.checksum)
-    if (header !== undefined && header.version > formatVersion)
-      throw new StorageMismatchError(`${this.file.path} was written by a newer version (format ${header.version})`)
+    if (header !== undefined) checkFormatVersion(this.file.path, header.version)
     if (
       header === undefined
       || header.clusterId !== subject.clusterId

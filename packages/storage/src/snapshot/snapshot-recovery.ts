@@ -3,7 +3,7 @@ import { cover } from '@copycat/utils/instruments'
 import type { Checksum } from '../checksum.ts'
 import { StorageCorruptionError, StorageMismatchError } from '../errors.ts'
 import type { File, FileSystem } from '../file-system.ts'
-import { formatVersion } from '../format-version.ts'
+import { checkFormatVersion } from '../format-version.ts'
 import { SnapshotFile } from './snapshot-file.ts'
 import {
   decodeSnapshotEnd,
@@ -86,8 +86,7 @@ async function inspect(
   })
   const header = decodeSnapshotHeader(await file.read(0, snapshotHeaderBytes), checksum)
   if (header === undefined) return corruption(0, 'the header is corrupt')
-  if (header.version > formatVersion)
-    throw new StorageMismatchError(`${path} was written by a newer version (format ${header.version})`)
+  checkFormatVersion(path, header.version)
   if (header.clusterId !== clusterId) throw new StorageMismatchError(`${path} belongs to another cluster`)
   if (header.index !== index || header.term !== term) return corruption(0, 'the snapshot belongs to another file name')
   if (header.size !== size)

@@ -13,6 +13,7 @@ import {
   type StatePart,
   stopsServer,
 } from '@copycat/state-machine'
+import { type Preparer, VoidEntryError } from '@copycat/state-machine/internal'
 import { installationOf } from '@copycat/state-machine/internal'
 import { CopycatError, type LogIndex, type SessionId } from '@copycat/utils'
 import { crc32 } from 'node:zlib'
@@ -55,6 +56,10 @@ export class ObservedRuntime implements StateMachineRuntime, CheckedMachine {
     return this.inner.capabilities ?? new Map()
   }
 
+  get preparer(): Preparer | undefined {
+    return this.inner.preparer
+  }
+
   get nextDue(): number {
     return this.inner.nextDue
   }
@@ -74,7 +79,7 @@ export class ObservedRuntime implements StateMachineRuntime, CheckedMachine {
     })
   }
 
-  admit(bytes: Uint8Array, start: number, end: number): CopycatError | undefined {
+  admit(bytes: Uint8Array, start: number, end: number): CopycatError | 'prepare' | undefined {
     return this.inner.admit(bytes, start, end)
   }
 
@@ -101,7 +106,7 @@ export class ObservedRuntime implements StateMachineRuntime, CheckedMachine {
     } catch (error) {
       // Record the error as the command's outcome, unless it stops the server: then no client receives a result.
       if (!stopsServer(error)) {
-        const hasEffect = !CopycatError.is(error) || error.outcome !== 'not-applied'
+        const hasEffect = CopycatError.is(error) ? error.outcome !== 'not-applied' : !(error instanceof VoidEntryError)
         this.handled({ index: position.index, session, request, error, hasEffect })
       }
       throw error

@@ -1,7 +1,8 @@
 import { Resource } from '@copycat/core'
+import { encodeValue } from '@copycat/core/internal'
 import { checkCallback, checkInteger, checkOptions, ConfigurationError } from '@copycat/utils'
 import { type AnyDefinition, type AnyHandler, type InputSchema, tableMark } from './definition.ts'
-import { InvalidValueError, measure, storedForm } from './plain-value.ts'
+import { InvalidValueError, measure } from './plain-value.ts'
 import { maxSteps, stepBytes } from './state-store.ts'
 
 /** A command or query of one definition. */
@@ -12,26 +13,21 @@ export interface DefinedOperation {
   readonly allowedOverQuota: boolean
 }
 
-/**
- * One validated definition, which is one code revision of the type. It holds maps, so that no name from a client can find a
- * property of `Object.prototype`.
- */
-export interface Revision {
+/** A validated definition. It holds maps, so that no name from a client can find a property of `Object.prototype`. */
+export interface CheckedDefinition {
   readonly name: string
-  readonly number: number
-  /** The initial value of each field in its stored form, or `tableMark` for a table. */
-  readonly fields: ReadonlyMap<string, unknown>
+  readonly version: number
+  /** The encoded initial value of each field that is no table. */
+  readonly values: ReadonlyMap<string, string>
+  readonly tables: ReadonlySet<string>
   readonly operations: ReadonlyMap<string, DefinedOperation>
   readonly timers: ReadonlyMap<string, AnyHandler>
   readonly events: ReadonlySet<string>
   readonly errors: ReadonlySet<string>
   readonly onSessionEnd: AnyHandler | undefined
-  readonly migrate: AnyHandler | undefined
-  readonly repair: AnyHandler | undefined
+  /** By the version to which each leads. */
+  readonly migrations: ReadonlyMap<number, AnyHandler>
 }
-
-/** The property of a defined type that lists its revisions, the oldest first. */
-export const revisionsProperty = '~revisions'
 
 /** Valid names of fields, operations, timers and events. They become method names, and parts of keys and operation names. */
 const namePattern = /^[A-Za-z_]\w{0,47}$/
@@ -39,52 +35,52 @@ const namePattern = /^[A-Za-z_]\w{0,47}$/
 /** Operation names that are taken, besides the members of `Resource`: by a defined resource itself, and by `Subscribers`. */
 const reservedNames: readonly string[] = ['on', 'then', 'supportsRetention', 'unsubscribe', 'endSubscriptions']
 
-/**
- * Validates a definition.
- * @returns the code revisions of its `follows` chain and its own, the oldest first.
- * @throws {ConfigurationError}
- */
-export function revisionsOf(definition: AnyDefinition): readonly Revision[] {
-  const [any, hook] = [true as const, checkHandler]
+/** Validates a definition. @throws {ConfigurationError} */
+export function checkDefinition(definition: AnyDefinition): CheckedDefinition {
+  const any = true as const
   checkOptions(definition, {
-    ...{ name: any, follows: any, state: any, events: any, errors: any, input: any, timers: any, commands: any, queries: any },
-    ...{ allowedOverQuota: any, onSessionEnd: hook, migrate: hook, repair: hook },
+    ...{ name: any, version: any, state: any, events: any, errors: any, input: any, timers: any, commands: any, queries: any },
+    ...{ allowedOverQuota: any, onSessionEnd: checkHandler, migrations: any },
   })
-  const { name, follows, errors = [] } = definition
+  const { name, version = 1, migrations = {}, errors = [] } = definition
   if (typeof name !== 'string' || !/^[\w.-]{1,64}$/.test(name))
     throw new ConfigurationError('name', name, 'must be 1 to 64 characters from a-z A-Z 0-9 . _ -')
   if (!isList(errors) || errors.some((code) => !/^(?!COPYCAT_).{1,64}$/.test(code)))
     throw new ConfigurationError('errors', errors, 'must list codes of 1 to 64 characters that do not begin with COPYCAT_')
-  for (const option of ['migrate', 'repair'] as const) {
-    if (follows === undefined && definition[option] !== undefined)
-      throw new ConfigurationError('follows', follows, `must name the definition before this one, or ${option} would never run`)
-  }
-  const earlier = earlierRevisions(follows)
-  const revision: Revision = {
+  checkInteger('version', version, 1)
+  const fields = entriesOf('state', definition.state)
+  return {
     name,
-    number: (typeof follows === 'number' ? follows : (earlier.at(-1)?.number ?? 0)) + 1,
-    fields: new Map(entriesOf('state', definition.state).map(([field, initial]) => [field, initialValue(field, initial)])),
+    version,
+    values: new Map(fields.flatMap(([field, value]) => (value === tableMark ? [] : [[field, initialValue(field, value)]]))),
+    tables: new Set(fields.flatMap(([field, value]) => (value === tableMark ? [field] : []))),
     operations: operationsOf(definition),
     timers: new Map(handlersOf('timers', definition.timers ?? {})),
     events: new Set(entriesOf('events', definition.events ?? {}).map(([event]) => event)),
     errors: new Set(errors),
     onSessionEnd: definition.onSessionEnd as AnyHandler | undefined,
-    migrate: definition.migrate as AnyHandler | undefined,
-    repair: definition.repair as AnyHandler | undefined,
+    migrations: migrationsOf(migrations, version),
   }
-  for (const each of earlier) checkSuccessor(each, revision)
-  return [...earlier, revision]
 }
 
-function earlierRevisions(follows: AnyDefinition['follows']): readonly Revision[] {
-  if (typeof follows === 'number') checkInteger('follows', follows, 1)
-  if (typeof follows === 'number' || follows === undefined) return []
-  const { [revisionsProperty]: revisions } = Object(follows) as { readonly [revisionsProperty]?: readonly Revision[] }
-  if (revisions !== undefined) return revisions
-  throw new ConfigurationError('follows', follows, 'must be a result of defineResource, or the number of its revision')
+function migrationsOf(migrations: unknown, version: number): CheckedDefinition['migrations'] {
+  const rule = 'must be an object whose keys are the versions to which they lead, from 2 up to the option version'
+  if (typeof migrations !== 'object' || migrations === null || Array.isArray(migrations))
+    throw new ConfigurationError('migrations', migrations, rule)
+  const entries = Object.entries(migrations).map(([to, handler]) => {
+    if (!/^[1-9]\d*$/.test(to) || Number(to) < 2 || Number(to) > version) throw new ConfigurationError('migrations', to, rule)
+    checkHandler(`migrations.${to}`, handler)
+    return [Number(to), handler as AnyHandler] as const
+  })
+  return new Map(entries.sort(([a], [b]) => a - b))
 }
 
-function operationsOf({ commands, queries = {}, input = {}, allowedOverQuota = [] }: AnyDefinition): Revision['operations'] {
+function operationsOf({
+  commands,
+  queries = {},
+  input = {},
+  allowedOverQuota = [],
+}: AnyDefinition): CheckedDefinition['operations'] {
   const schemas = new Map(entriesOf('input', input) as [string, InputSchema][])
   const operations = new Map<string, DefinedOperation>()
   for (const [option, handlers] of Object.entries({ commands, queries })) {
@@ -106,40 +102,10 @@ function operationsOf({ commands, queries = {}, input = {}, allowedOverQuota = [
   return operations
 }
 
-/** Refuses the changes that members with old and new code would not agree on, or that would strand stored state. */
-function checkSuccessor(earlier: Revision, later: Revision): void {
-  const before = `as in revision ${earlier.number}`
-  if (later.name !== earlier.name) throw new ConfigurationError('name', later.name, `must be '${earlier.name}', ${before}`)
-  for (const name of earlier.timers.keys()) {
-    if (!later.timers.has(name))
-      throw new ConfigurationError(`timers.${name}`, undefined, `must have a handler, ${before}, which may have set such timers`)
-  }
-  for (const [name, initial] of earlier.fields) {
-    if (later.fields.has(name) && (later.fields.get(name) === tableMark) !== (initial === tableMark))
-      throw new ConfigurationError(
-        'state',
-        name,
-        `must keep this field a ${initial === tableMark ? 'table' : 'value'}, ${before}`,
-      )
-  }
-  for (const [name, { isQuery, allowedOverQuota }] of earlier.operations) {
-    const kept = later.operations.get(name)
-    if (kept === undefined) continue
-    if (kept.isQuery !== isQuery)
-      throw new ConfigurationError(isQuery ? 'commands' : 'queries', name, `must keep the kind of this operation, ${before}`)
-    if (kept.allowedOverQuota !== allowedOverQuota)
-      throw new ConfigurationError(
-        'allowedOverQuota',
-        name,
-        `must stay ${before} for this command; add a command with a new name`,
-      )
-  }
-}
-
-function initialValue(field: string, value: unknown): unknown {
-  if (value === tableMark) return value
+function initialValue(field: string, value: unknown): string {
   try {
-    return storedForm(value, measure(value, maxSteps * stepBytes))
+    measure(value, maxSteps * stepBytes)
+    return encodeValue(value)
   } catch (error) {
     const rule = error instanceof InvalidValueError ? error.rule : 'is too large for an initial value: fill a table() by commands'
     throw new ConfigurationError(`state.${field}`, value, rule, `state.${field} ${rule}`)
@@ -158,7 +124,7 @@ function checkHandler(option: string, handler: unknown): void {
     throw new ConfigurationError(option, handler, rule, `${option} ${rule}`)
   }
   if (Object.prototype.toString.call(handler) === '[object AsyncFunction]')
-    refuse('must not be async, because every member runs it: await in the caller, and pass the result as input')
+    refuse('must not be async: await in the caller, and pass the result as input')
   if ((handler as AnyHandler).length > 2) refuse('takes one input: pass an object, as in (c, { a, b })')
 }
 

@@ -1,0 +1,56 @@
+import { Serializer } from '@copycat/serializer'
+import type { SessionId } from '@copycat/utils'
+import { opaqueBytes, opaqueText } from '../codecs/opaque.ts'
+
+// The state of a defined resource is one sorted map of encoded values, so a member needs no definition to apply writes, hash the
+// state or take a snapshot. A field has its name as its key. Names begin with a letter or `_`, and the other keys are built below.
+
+const serializer = /* @__PURE__ */ new Serializer()
+
+/** Encodes plain data as a string with one character for each byte. */
+export function encodeValue(value: unknown): string {
+  return opaqueText(serializer.encode(value))
+}
+
+/** Decodes a stored value. Each call returns new objects. */
+export function decodeValue(stored: string): unknown {
+  return serializer.readObject(opaqueBytes(stored))
+}
+
+/** The key of the version of the definition that the state has. A resource lacks it while it is being restored. */
+export const versionKey = '\x03'
+
+/** All keys from this one on belong to fields and tables. */
+export const firstFieldKey = '\x04'
+
+export function rowKey(table: string, key: string): string {
+  return `${table}\0${key}`
+}
+
+/** The key of a table's number of rows. It comes directly after the rows. */
+export function rowCountKey(table: string): string {
+  return `${table}\x01`
+}
+
+/** The key that exists while a timer is set. `onSessionEnd` is the timer with the name `''`, and the session as its key. */
+export function timerKey(name: string, key: string): string {
+  return `\x01${name}\0${key}`
+}
+
+export function isTimerKey(key: string): boolean {
+  return key.startsWith('\x01')
+}
+
+/** The arguments of {@link timerKey}. */
+export function timerOf(key: string): { readonly name: string; readonly key: string } {
+  const end = key.indexOf('\0')
+  return { name: key.slice(1, end), key: key.slice(end + 1) }
+}
+
+/** The prefix of {@link sessionKey}. */
+export const sessionPrefix = '\x02'
+
+/** The key that exists if `onSessionEnd` must run for a session. */
+export function sessionKey(session: SessionId): string {
+  return sessionPrefix + String(session)
+}

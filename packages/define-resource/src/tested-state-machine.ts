@@ -1,0 +1,58 @@
+import { decodeValue, DefinedStateMachine, type Draft } from '@copycat/core/internal'
+import type { Commit, Executor } from '@copycat/state-machine'
+import type { SessionId } from '@copycat/utils'
+import type { DefinedCode } from './defined-code.ts'
+import { type DefinedCommand, type DefinedQuery, nameOf } from './operations.ts'
+
+/**
+ * A defined resource for `testStateMachine` and `StateMachineTester`, which have no leader. It runs each handler on a draft, as a
+ * leader does, and then applies the changes, as every member does. Replicas never use it.
+ */
+export class TestedStateMachine extends DefinedStateMachine {
+  readonly '~definition': DefinedCode
+
+  constructor(code: DefinedCode) {
+    super()
+    this['~definition'] = code
+    this.apply(code.initial, 0)
+    this.onDue = () => this.runDueTimers()
+  }
+
+  override configure(executor: Executor): void {
+    super.configure(executor)
+    const { commands, queries } = this['~definition'].operations
+    for (const type of commands.values()) executor.register(type, this.command)
+    for (const type of queries.values()) executor.register(type, this.query)
+  }
+
+  private command({ operation, timeOfDay, session }: Commit<DefinedCommand>): unknown {
+    const draft = this.draft(timeOfDay, session.id)
+    const result = draft.command(this['~definition'].callOf(nameOf(operation), operation, false))
+    this.applyDraft(draft)
+    if (typeof result === 'object') throw result
+    return result === undefined ? undefined : decodeValue(result)
+  }
+
+  private query({ operation, timeOfDay, session }: Commit<DefinedQuery>): unknown {
+    const call = this['~definition'].callOf(nameOf(operation), operation, true)
+    const answer = this.draft(timeOfDay, session.id).query({ ...call, isRepeated: true })
+    return answer === undefined ? undefined : decodeValue(answer)
+  }
+
+  private runDueTimers(): void {
+    for (const timer of this.dueTimers) {
+      const draft = this.draft(this.executor.context.timeOfDay(), 0)
+      const error = draft.timer(timer)
+      this.applyDraft(draft)
+      if (error !== undefined) throw error
+    }
+  }
+
+  private draft(now: number, session: SessionId): Draft {
+    return this['~definition'].draft({ state: this, now, session, isOverQuota: this.executor.isOverQuota, maxBytes: Infinity })
+  }
+
+  private applyDraft({ changes }: Draft): void {
+    this.apply(changes, changes.writes.size === 0 ? this.stamp : this.stamp + 1)
+  }
+}

@@ -1,0 +1,76 @@
+import { ManagerTag, operationHeaderBytes, operationResource, type Part, partsOf } from '@copycat/core/internal'
+import { OverloadedError, UnknownOperationError } from '@copycat/protocol'
+import type { StateMachineHost, StateMachineRuntime } from '@copycat/state-machine'
+import { CopycatError } from '@copycat/utils'
+import { type DefinedResources, needsHandler } from './defined-resources.ts'
+import type { KnownTypes } from './known-types.ts'
+import { readCreate } from './manager-fields.ts'
+import type { ResourceTable } from './resource-table.ts'
+
+/** See {@link StateMachineRuntime.admit}. */
+export type Admission = ReturnType<StateMachineRuntime['admit']>
+
+type Host = StateMachineHost | undefined
+
+/** Decides on the leader which commands of clients are logged as they are, which are prepared first, and which are rejected. */
+export class CommandAdmission {
+  private readonly resources: ResourceTable
+  private readonly types: KnownTypes
+  private readonly defined: DefinedResources
+
+  constructor(resources: ResourceTable, types: KnownTypes, defined: DefinedResources) {
+    this.resources = resources
+    this.types = types
+    this.defined = defined
+  }
+
+  admit(bytes: Uint8Array, start: number, end: number, host: Host): Admission {
+    const tag = start < end ? bytes[start] : undefined
+    if (tag === ManagerTag.command) return this.operation(bytes, start, end, host, false)
+    if (tag === ManagerTag.delete || tag === ManagerTag.deleteResource) return undefined
+    try {
+      if (tag === ManagerTag.transaction) return this.transaction(bytes, partsOf(bytes, start, end), host)
+      if (tag === ManagerTag.create) return this.create(bytes, start, end, host)
+    } catch (error) {
+      if (CopycatError.is(error)) return error
+      throw error
+    }
+    // This includes the tags of outcomes and verdicts, which only a leader may write.
+    return new UnknownOperationError(`the resource manager has no command ${tag}`)
+  }
+
+  private create(bytes: Uint8Array, start: number, end: number, host: Host): Admission {
+    const { path, key, isForRestore } = readCreate(bytes, start, end)
+    if (isForRestore || this.types.definition(key) !== undefined) return 'prepare'
+    if (!this.types.hasClass(key) && this.resources.at(path) === undefined) {
+      this.defined.want(key)
+      if (this.defined.defers(key, 0, 1)) return 'prepare'
+    }
+    return this.types.refusal(key, host?.unavailableReasons?.())
+  }
+
+  private transaction(bytes: Uint8Array, parts: readonly Part[], host: Host): Admission {
+    let admission: Admission
+    for (const { start, end } of parts) {
+      const own = this.operation(bytes, start, end, host, true)
+      if (typeof own === 'object') return own
+      admission ??= own
+    }
+    return admission
+  }
+
+  private operation(bytes: Uint8Array, start: number, end: number, host: Host, isPart: boolean): Admission {
+    if (end - start < operationHeaderBytes) return undefined
+    const [id, at] = [operationResource(bytes, start), start + operationHeaderBytes]
+    const resource = this.resources.get(id)
+    if (resource === undefined) {
+      // The resource's creation may be logged but not applied yet. A client that guesses its id must not bypass `validate`.
+      const isAhead = id > (host?.lastApplied?.() ?? Infinity) && this.types.mayValidate(bytes, at, end)
+      return isAhead ? new OverloadedError('the leader has not applied the creation of this resource yet: try again') : undefined
+    }
+    if (resource.isDefined && (isPart || needsHandler(resource, bytes, at, end))) return 'prepare'
+    const executor = this.types.executorOf(resource.type)
+    const refusal = executor.revisions.refusal(host?.unavailableReasons?.(), bytes, at, end, isPart)
+    return refusal ?? executor.validate(bytes, at, end, host)
+  }
+}

@@ -1,0 +1,243 @@
+import { latin1FromBytes } from '@copycat/buffer'
+import { ResourceDeletedError, type ResourceId } from '@copycat/core'
+import {
+  afterCommands,
+  type Call,
+  type DefinedStateMachine,
+  type DefinitionCode,
+  ManagerTag,
+  migrateOperation,
+  opaqueBytes,
+  operationHeaderBytes,
+  operationResource,
+  type Outcome,
+  type Part,
+  readOutcome,
+  resourceTypeKey,
+  Restore,
+  Subscribe,
+  Unsubscribe,
+} from '@copycat/core/internal'
+import { type EncodedResult, UnknownOperationError, UnknownResourceError } from '@copycat/protocol'
+import { decodeError, isWireName, OpaqueReader } from '@copycat/protocol/internal'
+import type { Serializer } from '@copycat/serializer'
+import type { AccessNeeded, Position, StateMachineHost } from '@copycat/state-machine'
+import { DeferredQueryError, type NeededVersions, VoidEntryError } from '@copycat/state-machine/internal'
+import type { CopycatError, SessionId } from '@copycat/utils'
+import type { KnownTypes } from './known-types.ts'
+import { readPreparedCreate } from './manager-fields.ts'
+import type { ManagedResource } from './managed-resource.ts'
+import type { ResourceTable } from './resource-table.ts'
+
+/** The most types that are remembered because clients wanted to create them. Clients choose their names. */
+const maxWantedTypes = 256
+
+/** What {@link DefinedResources} need of their resource manager. */
+export interface DefinedSurroundings {
+  readonly serializer: Serializer
+  host(): StateMachineHost | undefined
+  /** The time of day for a query at this position. */
+  timeOfDay(position: Position): number
+}
+
+/** A verdict or outcome in a logged transaction, after its base has been checked. */
+export interface CheckedPart {
+  /** For a verdict, whether its condition is met. */
+  readonly isMet: boolean
+  /** For an outcome, the error of a handler that has failed. */
+  readonly error: CopycatError | undefined
+}
+
+/**
+ * The defined resources of a replica, as every member sees them. It applies outcomes, which needs no definition, and answers
+ * queries, which does. `Preparations` makes the outcomes on the leader.
+ */
+export class DefinedResources {
+  /** The resources that may have due timers. Every member keeps this set, because each may become the leader. */
+  readonly due: Set<ResourceId> = new Set()
+  private readonly resources: ResourceTable
+  private readonly types: KnownTypes
+  private readonly surroundings: DefinedSurroundings
+  /** The unknown types that clients have recently tried to create. Another member may have their definitions. */
+  private readonly wanted = new Set<string>()
+
+  constructor(resources: ResourceTable, types: KnownTypes, surroundings: DefinedSurroundings) {
+    this.resources = resources
+    this.types = types
+    this.surroundings = surroundings
+  }
+
+  /** Loads the state machine of a defined resource, for reading. */
+  machineOf(resource: ManagedResource): DefinedStateMachine {
+    return this.resources.load(resource).machine as DefinedStateMachine
+  }
+
+  /** Applies the outcome at `start`. @throws {VoidEntryError}; the error of a handler that has failed. */
+  applyOutcome(bytes: Uint8Array, start: number, end: number, position: Position, session: SessionId): EncodedResult {
+    const resource = this.addressed(bytes, start)
+    const outcome = readOutcome(bytes, start + operationHeaderBytes, end)
+    if (outcome.base !== this.machineOf(resource).stamp) throw new VoidEntryError()
+    if (outcome.writes.size + outcome.events.length > 0) this.change(resource, outcome, position, session)
+    if (outcome.hasFailed) throw errorOf(outcome)
+    return outcome.result
+  }
+
+  /** Applies a `preparedCreate`. @returns the resource at its path. @throws {VoidEntryError} */
+  create(bytes: Uint8Array, start: number, end: number, position: Position): ManagedResource {
+    const { path, type, outcomeStart } = readPreparedCreate(bytes, start, end)
+    const existing = this.resources.at(path)
+    if (existing !== undefined) return existing
+    // The leader left out the initial values because it knew a resource here, which has been deleted since.
+    if (outcomeStart === end) throw new VoidEntryError()
+    const resource = this.resources.create(position.index, path, this.types.definedType(type))
+    this.change(resource, readOutcome(bytes, outcomeStart, end), position, 0)
+    return resource
+  }
+
+  /**
+   * Checks the base of a part of a logged transaction, without changing anything.
+   * @returns undefined for a part that addresses another kind of resource.
+   * @throws {VoidEntryError}; {ResourceDeletedError}
+   */
+  checkPart(bytes: Uint8Array, { start, end }: Part): CheckedPart | undefined {
+    const resource = this.addressed(bytes, start)
+    if (!resource.isDefined) return undefined
+    const { stamp } = this.machineOf(resource)
+    const at = start + operationHeaderBytes
+    if (bytes[start] === ManagerTag.verdict) {
+      const input = new OpaqueReader(bytes, at, end)
+      if (input.varint() === stamp) return { isMet: input.varint() === 1, error: undefined }
+    } else if (bytes[start] === ManagerTag.outcome) {
+      const outcome = readOutcome(bytes, at, end)
+      if (outcome.base === stamp) return { isMet: true, error: outcome.hasFailed ? errorOf(outcome) : undefined }
+    }
+    // A plain part gets here if the leader logged it before it had applied the creation of the resource.
+    throw new VoidEntryError()
+  }
+
+  /**
+   * Answers a query with this member's definition.
+   * @param meter gets the steps that the query takes, even if it fails.
+   * @throws {CopycatError}; {DeferredQueryError}
+   */
+  query(bytes: Uint8Array, part: Part, position: Position, session: SessionId, meter?: { steps: number }): EncodedResult {
+    const resource = this.addressed(bytes, part.start)
+    const [key, state] = [resourceTypeKey(resource.type), this.machineOf(resource)]
+    const own = this.types.definition(key)
+    // A newer release may have added the query without raising the version.
+    const isUnknown = own?.has(nameAt(bytes, part.start + operationHeaderBytes, part.end)) === false
+    if (this.defers(key, own?.version ?? 0, isUnknown ? Infinity : state.version)) throw new DeferredQueryError()
+    const definition = this.definitionFor(resource, state.version)
+    const call = this.callOf(definition, bytes, part, true)
+    const now = this.surroundings.timeOfDay(position)
+    const draft = definition.draft({ state, now, session, isOverQuota: this.isOverQuota(resource), maxBytes: Infinity })
+    try {
+      return draft.query(call)
+    } finally {
+      if (meter !== undefined) meter.steps += draft.steps
+    }
+  }
+
+  /** This member's definition for a resource, unless it has none or one that is older than the state. */
+  usableDefinition(resource: ManagedResource, version: number): DefinitionCode | undefined {
+    const definition = this.types.definition(resourceTypeKey(resource.type))
+    return version > 0 && definition !== undefined && definition.version >= version ? definition : undefined
+  }
+
+  /** Like {@link usableDefinition}. @throws {UnknownResourceError} that says why there is none. */
+  definitionFor(resource: ManagedResource, version: number): DefinitionCode {
+    const definition = this.usableDefinition(resource, version)
+    if (definition !== undefined) return definition
+    if (version === 0)
+      throw new UnknownResourceError('this resource is being restored. If its restore was interrupted, delete it and start again')
+    throw new UnknownResourceError(
+      `this resource needs version ${version} or later of the definition '${resource.type.type}', but no member that could serve `
+        + 'it has that in its option `resources`. Start a member with such a release; a migration cannot be rolled back',
+    )
+  }
+
+  /** Whether a leader should hold back a command for this resource, because it is about to hand over to a member that can run it. */
+  awaitsSuccessor(resource: ManagedResource): boolean {
+    const key = resourceTypeKey(resource.type)
+    const [own, { version }] = [this.types.definition(key)?.version ?? 0, this.machineOf(resource)]
+    return own < version && this.defers(key, own, version)
+  }
+
+  /** Decodes and validates the operation in a part. @throws {CopycatError} */
+  callOf(definition: DefinitionCode, bytes: Uint8Array, { start, end }: Part, isQuery: boolean): Call {
+    const name = nameAt(bytes, start + operationHeaderBytes, end)
+    if (!isWireName(name)) throw new UnknownOperationError('the name of the operation is malformed')
+    let fields: unknown
+    try {
+      fields = this.surroundings.serializer.readOperation(bytes, start + operationHeaderBytes + 1 + name.length, end)
+    } catch (cause) {
+      throw new UnknownOperationError(`the fields of operation '${name}' cannot be read`, { cause })
+    }
+    return definition.callOf(name, fields, isQuery)
+  }
+
+  /** The permission for the operation at `at`. It depends on the name alone, so that it is the same without the definition. */
+  accessOf(bytes: Uint8Array, at: number, end: number, isQuery: boolean): Pick<AccessNeeded, 'access' | 'needsAdmin'> {
+    const name = nameAt(bytes, at, end)
+    if (name === Restore.operation) return { access: 'write', needsAdmin: true }
+    // A query that runs commands on trial could reveal more than any plain query does.
+    const onlyReads = isQuery ? !name.endsWith(afterCommands) : name === migrateOperation
+    return { access: onlyReads ? 'read' : 'write' }
+  }
+
+  isAllowedOverQuota({ type }: ManagedResource, bytes: Uint8Array, at: number, end: number): boolean {
+    return this.types.definition(resourceTypeKey(type))?.isAllowedOverQuota(nameAt(bytes, at, end)) === true
+  }
+
+  isOverQuota({ id }: ManagedResource): boolean {
+    return this.surroundings.host()?.isOverQuota?.(id) ?? false
+  }
+
+  /** Notes that a client wants to create a type that this member does not know. */
+  want(key: string): void {
+    if (this.wanted.size < maxWantedTypes && key.length < 100) this.wanted.add(key)
+  }
+
+  /** See `Preparer.neededVersions`. */
+  neededVersions(): NeededVersions {
+    const wanted = [...this.wanted]
+    this.wanted.clear()
+    return { stored: this.resources.revisions.newestVersions(), wanted }
+  }
+
+  /** See `StateMachineHost.defersHandlers`. */
+  defers(key: string, own: number, needed: number): boolean {
+    return this.surroundings.host()?.defersHandlers?.(key, own, needed) === true
+  }
+
+  private change(resource: ManagedResource, outcome: Outcome, position: Position, session: SessionId): void {
+    const executor = this.resources.forChange(resource)
+    const machine = executor.machine as DefinedStateMachine
+    executor.runHook('an outcome', position, () => machine.apply(outcome, outcome.stamp))
+    if (machine.version !== resource.oldestRevision) this.resources.upgraded(resource, machine.version)
+    if (resource.users?.has(session) !== true && machine.awaitsEndOf(session)) this.resources.usedBy(resource, session)
+  }
+
+  private addressed(bytes: Uint8Array, start: number): ManagedResource {
+    const resource = this.resources.get(operationResource(bytes, start))
+    if (resource === undefined) throw new ResourceDeletedError(undefined)
+    return resource
+  }
+}
+
+/** Whether the operation at `at` is for the definition of a defined resource. Only subscriptions are logged as they are. */
+export function needsHandler(resource: ManagedResource, bytes: Uint8Array, at: number, end: number): boolean {
+  if (!resource.isDefined) return false
+  const name = nameAt(bytes, at, end)
+  return name !== Subscribe.operation && name !== Unsubscribe.operation
+}
+
+/** The name of the operation at `at`, or `''` if it is cut short. */
+export function nameAt(bytes: Uint8Array, at: number, end: number): string {
+  const nameEnd = at + 1 + (bytes[at] ?? 0)
+  return nameEnd > end ? '' : latin1FromBytes(bytes, at + 1, nameEnd)
+}
+
+function errorOf({ result }: Outcome): CopycatError {
+  return decodeError(opaqueBytes(result!))
+}
