@@ -17,6 +17,7 @@ const advice: Readonly<Record<string, string>> = Object.freeze({
   COPYCAT_JOBS_BACKLOG: '`copycat jobs active` shows whether jobs hang. If none does, add workers, or raise the concurrency.',
   COPYCAT_JOBS_INTERRUPTED: '`copycat jobs show` has its data and steps, and `copycat jobs cancel` stops it for good.',
   COPYCAT_JOBS_NO_WORKER: 'Start a worker, and check that it uses this path.',
+  COPYCAT_JOBS_RETRYING: '`copycat jobs retrying` lists these jobs, and `copycat jobs show` has the stack of each.',
   COPYCAT_JOBS_DROPPED: 'Retry or remove the failed jobs of this queue, or raise its setting retention.failed.',
   COPYCAT_RATE_KEYS_EVICTED: 'Limit the senders of made-up keys by their address, or give the members more memory.',
   COPYCAT_LEADER_SILENT: network,

@@ -28,9 +28,10 @@ const columnsByState: Readonly<Record<JobState, readonly Column[]>> = {
   failed: [since, attempts, error, data],
   active: [since, attempts, session, worker, data],
   waiting: [since, attempts, data],
-  delayed: [due, attempts, error, data],
-  completed: [since, attempts, result],
-  cancelled: [since, attempts],
+  delayed: [due, attempts, data],
+  retrying: [due, attempts, error, data],
+  completed: [since, attempts, data, result],
+  cancelled: [since, attempts, data],
 }
 
 /** A table of jobs that all have this state, and their number. */

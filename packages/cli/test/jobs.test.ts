@@ -35,6 +35,19 @@ describe('the commands for jobs', () => {
     expect(await fail('jobs', 'failed', '/letters')).toContain('There is no /letters.')
   })
 
+  it('list retrying jobs with their last errors, which status reports too', async () => {
+    const { run, replica } = await openReplica()
+    const mails = await replica.create('/mails', DistributedJobQueue<string>)
+    await mails.work(() => Promise.reject(new Error('the mail server is down')))
+    // The third backoff outlasts the test.
+    const { id } = await mails.add('ada', { name: 'welcome', backoff: { delay: 1, factor: 1_000 } })
+    await expect.poll(() => mails.get(id), { timeout: 15_000 }).toMatchObject({ state: 'retrying', attempts: 3 })
+    expect(await run('jobs', 'retrying', '/mails')).toMatch(new RegExp(`${id} +welcome +${time} +3 +.*server is down +"ada"`))
+    expect((await run('status', '--timeout', '10000')).replaceAll(/\s+/g, ' ')).toMatch(
+      /'\/mails': 1 job keeps failing.*the mail server is down.*copycat jobs retrying/,
+    )
+  })
+
   it('keep the timeout for each call of a bulk change, so that they end if the cluster stops answering', async () => {
     const { run } = await openFailed()
     const spies = [vi.spyOn(DistributedJobQueue.prototype, 'retryAll'), vi.spyOn(DistributedJobQueue.prototype, 'clean')]

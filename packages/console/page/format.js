@@ -47,3 +47,6 @@ export function clientOf({ name, account, address }) {
 
 /** A link to a view of this page, such as `#queue?path=%2Fmails&tab=failed`. */
 export const linkTo = (view, parameters) => `#${view}?${new URLSearchParams(parameters)}`
+
+/** The states of jobs whose counts stand out when they are not zero. */
+export const countTones = { failed: 'bad', retrying: 'warning' }

@@ -6,6 +6,7 @@ import { request } from './requests.js'
 const actions = {
   waiting: ['cancel'],
   delayed: ['cancel'],
+  retrying: ['cancel'],
   active: ['requeue', 'cancel'],
   completed: ['remove'],
   failed: ['retry', 'remove'],

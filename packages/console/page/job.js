@@ -4,7 +4,7 @@ import { jobButtons } from './job-actions.js'
 import { workerOf } from './queue.js'
 import { Latest } from './requests.js'
 
-const tones = { active: 'accent', completed: 'good', failed: 'bad' }
+const tones = { active: 'accent', retrying: 'warning', completed: 'good', failed: 'bad' }
 
 const requests = new Latest()
 

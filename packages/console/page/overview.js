@@ -1,5 +1,5 @@
 import { badge, detail, element, h, render, table } from './elements.js'
-import { bytes, clientOf, clock, count, counted, duration, linkTo } from './format.js'
+import { bytes, clientOf, clock, count, counted, countTones, duration, linkTo } from './format.js'
 import { plot } from './plot.js'
 
 /** Rows in each list of recent events. */
@@ -108,10 +108,11 @@ const slowColumns = [
 
 function queueTable({ manageJobs }, queues) {
   const nameOf = ({ path, counts }) => {
-    const href = linkTo('queue', { path, tab: counts.failed > 0 ? 'failed' : 'active' })
+    const href = linkTo('queue', { path, tab: ['failed', 'retrying'].find((name) => counts[name] > 0) ?? 'active' })
     return h(manageJobs ? 'a' : 'span', { href: manageJobs && href }, h('code', {}, path))
   }
-  const numberOf = (name, value) => (name === 'failed' && value > 0 ? badge(count(value), 'bad') : ifKnown(value, count))
+  const numberOf = (name, value) =>
+    name in countTones && value > 0 ? badge(count(value), countTones[name]) : ifKnown(value, count)
   const column = (head, style = '') => {
     const name = head.toLowerCase()
     return { head, style: `number.${style}`, cell: ({ counts }) => numberOf(name, counts[name]) }
@@ -121,8 +122,9 @@ function queueTable({ manageJobs }, queues) {
     column('Workers', 'wide'),
     column('Waiting'),
     column('Delayed', 'wide'),
-    column('Active'),
+    column('Active', 'wide'),
     column('Completed', 'wide'),
+    column('Retrying'),
     column('Failed'),
   ]
   return table(columns, queues, { empty: 'This cluster has no job queues.' })

@@ -1,9 +1,9 @@
 import { badge, detail, element, h, render, table } from './elements.js'
-import { clientOf, count, counted, dateAndClock, duration, linkTo, relative } from './format.js'
+import { clientOf, count, counted, countTones, dateAndClock, duration, linkTo, relative } from './format.js'
 import { jobButtons, retryAllButton } from './job-actions.js'
 import { Latest } from './requests.js'
 
-const tabs = ['failed', 'active', 'waiting', 'delayed', 'completed', 'cancelled', 'schedules']
+const tabs = ['failed', 'retrying', 'active', 'waiting', 'delayed', 'completed', 'cancelled', 'schedules']
 
 /** A search reads pages until it has found so many more jobs. */
 const wanted = 50
@@ -64,7 +64,7 @@ function showHead(latest) {
   counts = latest
   const { path, tab } = list
   const links = tabs.map((each) => {
-    const number = counts[each] !== undefined && badge(count(counts[each]), each === 'failed' && counts.failed > 0 ? 'bad' : '')
+    const number = counts[each] !== undefined && badge(count(counts[each]), (counts[each] > 0 && countTones[each]) || '')
     const label = each.charAt(0).toUpperCase() + each.slice(1)
     return h('a', { href: linkTo('queue', { path, tab: each }), 'aria-current': each === tab && 'page' }, label, ' ', number)
   })
@@ -112,15 +112,21 @@ function jobColumns({ path, tab, state }) {
   const link = ({ id, name }) => h('a', { href: linkTo('job', { path, id }) }, `#${id}`, name !== undefined && ` ${name}`)
   const summary = (job) => [
     tab === 'active' ? h('span.clip', {}, workerOf(job, state)) : job.error !== undefined && h('span.clip', {}, job.error),
-    job.value !== undefined && h('code.clip.quiet', {}, job.value),
+    job.result !== undefined && h('code.clip', {}, job.result),
+    job.data !== undefined && h('code.clip.quiet', {}, job.data),
   ]
-  const summaryHeads = { failed: 'Error and data', active: 'Worker and data', completed: 'Result', cancelled: 'Error' }
+  const summaryHeads = {
+    failed: 'Error and data',
+    retrying: 'Last error and data',
+    active: 'Worker and data',
+    completed: 'Result and data',
+  }
   const time = ({ since, dueAt = since }) => timeOf(dueAt, state)
   return [
     { head: 'Job', style: 'name', cell: link },
     { head: summaryHeads[tab] ?? 'Data', style: 'summary', cell: summary },
     { head: 'Attempts', style: 'number.wide', cell: ({ attempts }) => count(attempts) },
-    { head: tab === 'delayed' ? 'Due' : 'Since', style: 'number.time', cell: time },
+    { head: tab === 'delayed' || tab === 'retrying' ? 'Due' : 'Since', style: 'number.time', cell: time },
     { head: '', style: 'actions', cell: (job) => jobButtons(path, job) },
   ]
 }

@@ -9,8 +9,8 @@ type AnyJob = JobInfo<unknown, unknown>
 /** A job in a list. */
 export interface JobRow extends Pick<AnyJob, 'id' | 'state' | 'name' | 'since' | 'attempts' | 'dueAt' | 'session'> {
   readonly error: string | undefined
-  /** The data, or the result of a completed job. */
-  readonly value: string | undefined
+  readonly data: string | undefined
+  readonly result: string | undefined
 }
 
 /** A job on its own page. */
@@ -29,8 +29,7 @@ export interface JobDetails extends Omit<AnyJob, 'error' | 'schedule' | 'decodeF
 const maxLength = { row: 300, step: 2_000, page: 20_000 } as const
 
 export function jobRow(job: AnyJob): JobRow {
-  const { id, state, name, since, attempts, dueAt, session, error, decodeFailure } = job
-  const value = state === 'completed' ? job.result : job.data
+  const { id, state, name, since, attempts, dueAt, session, error, data, result, decodeFailure } = job
   return {
     id,
     state,
@@ -40,7 +39,8 @@ export function jobRow(job: AnyJob): JobRow {
     session,
     name: ifPresent(name, line),
     error: ifPresent(error, (present) => line(titleOf(present))),
-    value: ifPresent(value, valueLine) ?? ifPresent(decodeFailure, () => 'cannot be decoded here'),
+    data: ifPresent(data, valueLine) ?? ifPresent(decodeFailure, () => 'cannot be decoded here'),
+    result: ifPresent(result, valueLine),
   }
 }
 

@@ -55,8 +55,8 @@ it('lists, retries, cancels and removes jobs, and has a session only while someb
   const { replica, mails, ids, list, change, leave } = await open({})
   expect(await (await list()).json()).toMatchObject({
     jobs: [
-      { value: expect.stringMatching(/^"b{299}…$/) },
-      { id: ids[0], attempts: 1, value: '"ada"', error: expect.stringContaining('no mailbox') },
+      { data: expect.stringMatching(/^"b{299}…$/) },
+      { id: ids[0], attempts: 1, data: '"ada"', error: expect.stringContaining('no mailbox') },
     ],
     read: 2,
   })
@@ -84,7 +84,7 @@ it('shows only the start of data whose parts refer to each other, and only the l
   const ids: number[] = []
   for (const data of [wide(wide(wide(1))), 1n << 56_000_000n]) ids.push((await queue.add(data)).id)
   expect(await (await list('path=/hostile&state=waiting')).json()).toMatchObject({
-    jobs: expect.arrayContaining([expect.objectContaining({ value: '"an integer of 56000001 bits"' })]),
+    jobs: expect.arrayContaining([expect.objectContaining({ data: '"an integer of 56000001 bits"' })]),
   })
   const page = await get(`job?path=/hostile&id=${ids[0]}`)
   expect(page).toMatchObject({ data: expect.stringMatching(/^\{\n {2}"k0":.{19991}…$/s) })

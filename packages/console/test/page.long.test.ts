@@ -198,3 +198,34 @@ it.skipIf(executablePath === undefined)(
   },
   120_000,
 )
+
+it.skipIf(executablePath === undefined)(
+  `a job that keeps failing is a problem, and is listed as retrying with its last error${skipped}`,
+  async () => {
+    await using cluster = await openCluster()
+    await using served = await serveConsole({ ...cluster.access, token, manageJobs: true })
+    const mails = await cluster.leader.create('/mails', DistributedJobQueue<{ to: string }>)
+    await mails.work(function sendMail({ data }) {
+      if (data.to.startsWith('ada')) throw new Error('the mail server is down')
+    })
+    await mails.add({ to: 'grace@example.org' }, { name: 'receipt' })
+    // The third backoff outlasts the test.
+    const { id } = await mails.add({ to: 'ada@example.org' }, { name: 'welcome', backoff: { delay: 1, factor: 1_000 } })
+    const { page, errors } = await openPage(served.url)
+
+    await page.getByText(/has failed 3 times, most recently with Error: the mail server is down/).waitFor()
+    await checkLayout(page, 'retrying-overview')
+    await page.getByRole('link', { name: '/mails' }).click()
+    await page.getByRole('link', { name: 'Retrying 1' }).waitFor()
+    await page.getByRole('row', { name: /welcome Error: the mail server is down \{"to":"ada@example.org"\}/ }).waitFor()
+    await checkLayout(page, 'retrying')
+    await page.getByRole('link', { name: `#${id} welcome` }).click()
+    await page.getByText(/at .*sendMail/).waitFor()
+    await checkLayout(page, 'retrying-job')
+    await page.goBack()
+    await page.getByRole('link', { name: 'Completed 1' }).click()
+    await page.getByRole('row', { name: /receipt \{"to":"grace@example.org"\}/ }).waitFor()
+    expect(errors).toEqual([])
+  },
+  240_000,
+)

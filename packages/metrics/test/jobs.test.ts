@@ -21,7 +21,7 @@ it('metrics show the jobs in each state, and since when the oldest one waits and
   let finish = (): void => undefined
   const finished = new Promise<void>((resolve) => (finish = resolve))
   await mails.work(({ data }) => (data === 'bad' ? Promise.reject(new UnrecoverableError('no mailbox')) : finished))
-  const others = { delayed: 0, failed: 1, cancelled: 0, workers: 1 }
+  const others = { delayed: 0, retrying: 0, failed: 1, cancelled: 0, workers: 1 }
   expect(await figures()).toEqual({
     ...others,
     waiting: 2,

@@ -203,7 +203,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   }
 
   /**
-   * Cancels a job. A waiting or delayed job is cancelled at once. For an active job the signal fires, and the job is cancelled
+   * Cancels a job. A job that is not running is cancelled at once. For an active job the signal fires, and the job is cancelled
    * when its handler ends or after `lockDuration`; no transaction can complete it any more. Returns false if the job has ended,
    * or is unknown.
    *
@@ -251,7 +251,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   }
 
   /**
-   * Cancels the matching jobs if they are waiting, delayed or active, and otherwise removes them. Returns how many. It takes many
+   * Cancels the matching jobs if they have not ended, and otherwise removes them. Returns how many. It takes many
    * calls, as {@link retryAll} does.
    * @throws (rejects) {ConfigurationError} also for a field that is `undefined`: a missing variable must not widen the filter.
    */
@@ -262,7 +262,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
     return this.changeAll(
       state,
       filter,
-      state === 'waiting' || state === 'delayed' || state === 'active' ? Cancel : Remove,
+      state === 'completed' || state === 'failed' || state === 'cancelled' ? Remove : Cancel,
       options,
     )
   }

@@ -3,11 +3,12 @@ import type { SessionId } from '@copycat/utils'
 
 /**
  * - `waiting`: it starts when a worker is free and the limits of the queue allow it.
- * - `delayed`: it waits for its `delay` or `runAt`, for the backoff after a failed attempt, or for the end of a snooze.
+ * - `delayed`: it waits for its `delay` or `runAt`, or for the end of a snooze or a sleep.
+ * - `retrying`: it waits for the backoff after a failed attempt, or for the delay after repeated interruptions.
  * - `active`: a worker has it.
  * - `completed`, `failed`, `cancelled`: it has ended, and is kept as `retention` says.
  */
-export type JobState = 'waiting' | 'delayed' | 'active' | 'completed' | 'failed' | 'cancelled'
+export type JobState = 'waiting' | 'delayed' | 'retrying' | 'active' | 'completed' | 'failed' | 'cancelled'
 
 /** A job's id, or its key. A key finds the job that has the key now: one that has not ended, or is within its `keyTtl`. */
 export type JobReference = number | { readonly key: string }
@@ -200,6 +201,7 @@ export interface JobError {
   readonly message: string
   /** Such as `ECONNRESET`, if the error had one. */
   readonly code?: string
+  /** Without the frames of Copycat itself. */
   readonly stack?: string
   readonly cause?: JobError
 }
@@ -209,7 +211,7 @@ export interface JobInfo<T, R> extends JobMetadata {
   readonly state: JobState
   /** When it got this state. */
   readonly since: number
-  /** Undefined when the job is completed or cancelled: the queue keeps only the data of jobs that may run again. */
+  /** Undefined if the job is completed or cancelled and its data had more than 512 bytes, which the queue then drops. */
   readonly data: T | undefined
   /** Present if this program cannot decode the data, the progress, a step or the result. */
   readonly decodeFailure?: DecodeFailure
@@ -217,7 +219,7 @@ export interface JobInfo<T, R> extends JobMetadata {
   readonly attempts: number
   /** Attempts that stalled or were stopped by a drain since the job last stored a step, failed, snoozed or was retried. */
   readonly interruptions: number
-  /** When a delayed job may start. */
+  /** When a delayed or retrying job may start. */
   readonly dueAt: number | undefined
   /** The session of the worker that has the job. Undefined also while that worker has no session. */
   readonly session: SessionId | undefined

@@ -127,7 +127,7 @@ it('backoffs that began while the clock was ahead begin again when it is set bac
   await shop.pass(1)
   await shop.pass(1)
   await shop.pass(4_000)
-  expect(await queue.counts()).toMatchObject({ delayed: 601 })
+  expect(await queue.counts()).toMatchObject({ delayed: 1, retrying: 600 })
   await shop.pass(7_000)
   await settled()
   expect(await queue.counts()).toMatchObject({ delayed: 1, completed: 600 })

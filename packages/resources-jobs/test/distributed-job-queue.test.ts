@@ -5,6 +5,14 @@ import { UnrecoverableError, JobFailedError, type JobOptions, JobNotFoundError }
 import { openShop } from './shop.ts'
 
 describe('a job', () => {
+  it('drops data of more than 512 bytes when it completes', async () => {
+    const { queue } = await openShop()
+    await queue.work(() => {})
+    const { id } = await queue.add('x'.repeat(513))
+    await queue.result(id)
+    expect(await queue.get(id)).toMatchObject({ state: 'completed', data: undefined })
+  })
+
   it('runs once, gives its result, and costs two log entries', async () => {
     const { shop, queue } = await openShop()
     await (await shop.party()).queue.work(({ data }) => data.toUpperCase())
@@ -17,7 +25,7 @@ describe('a job', () => {
       state: 'completed',
       attempts: 1,
       maxAttempts: 15,
-      data: undefined,
+      data: 'mail',
       result: 'MAIL',
     })
   })
@@ -190,7 +198,7 @@ describe('attemptTimeout and cancel', () => {
     await shop.pass(1)
     expect(runs[0]!.job.signal.reason).toMatchObject({ code: 'COPYCAT_TIMEOUT' })
     await runs[0]!.succeed()
-    expect(await queue.get(id)).toMatchObject({ state: 'delayed', attempts: 1, error: { name: 'TimeoutError' } })
+    expect(await queue.get(id)).toMatchObject({ state: 'retrying', attempts: 1, error: { name: 'TimeoutError' } })
   })
 })
 

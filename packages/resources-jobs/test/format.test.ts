@@ -58,7 +58,7 @@ const job: JobRecord = {
 }
 const stored = { job, steps: [step], session: 10 }
 const state = { next: 1, through: 2, lastScheduledAt: 5, lastJob: 6, skipped: 7, skippingSince: 8 }
-const byState = { waiting: 1, delayed: 2, active: 3, completed: 4, failed: 5, cancelled: 6 }
+const byState = { waiting: 1, delayed: 2, retrying: 11, active: 3, completed: 4, failed: 5, cancelled: 6 }
 
 const results: Readonly<Record<string, readonly [operation: Operation<unknown>, result: unknown]>> = {
   add: [operations.add, [{ id: 300, isNew: true }]],

@@ -34,7 +34,7 @@ describe('Exactly once', () => {
       await settled()
       client.failNext(how === 'applied' ? unknownOutcome() : new TimeoutError('never sent', { outcome: 'not-applied' }))
       await runs[0]!.fail(await copycat.transaction((t) => t.on(queue).complete(runs[0]!.job)).catch((error: unknown) => error))
-      expect(await queue.get(id)).toMatchObject({ state: how === 'applied' ? 'completed' : 'delayed' })
+      expect(await queue.get(id)).toMatchObject({ state: how === 'applied' ? 'completed' : 'retrying' })
     },
   )
 
@@ -79,7 +79,7 @@ describe('Jitter', () => {
       await queue.addBulk(Array.from({ length: 100 }, () => ({ data: 'job', backoff: { delay: 1_000_000 } })))
       await queue.work(() => Promise.reject(new Error('no')))
       await settled()
-      return (await queue.list('delayed')).jobs.map(({ dueAt }) => dueAt! - shop.cluster.timeOfDay)
+      return (await queue.list('retrying')).jobs.map(({ dueAt }) => dueAt! - shop.cluster.timeOfDay)
     }
     const one = await pauses()
     expect(await pauses()).toEqual(one)

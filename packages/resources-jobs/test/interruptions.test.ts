@@ -29,7 +29,7 @@ describe('interrupted jobs', () => {
     const { shop, queue } = await openShop()
     const { id } = await queue.add('poison', { attempts: 1 })
     for (let n = 0; n < 9; n++) await crash(shop)
-    expect(await queue.get(id)).toMatchObject({ state: 'delayed', attempts: 0, interruptions: 9 })
+    expect(await queue.get(id)).toMatchObject({ state: 'retrying', attempts: 0, interruptions: 9 })
     await crash(shop)
     expect(await queue.get(id)).toMatchObject({ state: 'failed', interruptions: 10, error: { name: 'StalledError' } })
     await queue.retry(id)
@@ -43,7 +43,7 @@ describe('interrupted jobs', () => {
     expect(await queue.counts()).toMatchObject({ waiting: 100 })
     for (const bound of [30, 60, 120, 240, 480, 960, 1_920, 3_600, 3_600]) {
       await crash(shop, 100)
-      const parts = (await queue.list('delayed')).jobs.map(({ dueAt, since }) => (dueAt! - since) / bound / 1_000)
+      const parts = (await queue.list('retrying')).jobs.map(({ dueAt, since }) => (dueAt! - since) / bound / 1_000)
       expect([Math.floor(10 * Math.min(...parts)), Math.ceil(10 * Math.max(...parts))]).toEqual([0, 10])
     }
   })
@@ -107,8 +107,8 @@ describe('interrupted jobs', () => {
     const { shop, queue } = await openShop()
     await queue.schedule('often', { every: 1_000 }, 'poison')
     for (let n = 0; n < 9; n++) await drain(shop)
-    const [{ id, dueAt }] = (await queue.list('delayed')).jobs as [JobInfo<string, unknown>]
+    const [{ id, dueAt }] = (await queue.list('retrying')).jobs as [JobInfo<string, unknown>]
     await shop.pass(dueAt! - shop.cluster.timeOfDay - 1)
-    expect(await queue.get(id)).toMatchObject({ state: 'delayed' })
+    expect(await queue.get(id)).toMatchObject({ state: 'retrying' })
   })
 })

@@ -30,7 +30,7 @@ function runRandomCalls(seed: number): void {
   const list = (state: JobState): JobRecord[] =>
     session.submit(new jobs.ListJobs({ ...page(state), limit: 1_000 })).jobs.map(({ job }) => job)
   const anyJob = (state: JobState): Pick<JobRecord, 'id' | 'token'> => random.pick([...list(state), { id: 0, token: 0 }])
-  const anyId = (): number => anyJob(random.pick(['waiting', 'delayed', 'active', 'failed'])).id
+  const anyId = (): number => anyJob(random.pick(['waiting', 'delayed', 'retrying', 'active', 'failed'])).id
   const orderedGroups = random.chance(0.5)
   session.submit(new jobs.Configure({ orderedGroups }))
   const add = (): unknown => {
@@ -62,7 +62,9 @@ function runRandomCalls(seed: number): void {
   for (let call = 0; call < 300; call++) {
     random.pick(calls)()
     const active = list('active')
-    const started = orderedGroups ? [...active, ...list('delayed').filter(({ keepsGroup }) => keepsGroup)] : []
+    const started = orderedGroups
+      ? [...active, ...[...list('delayed'), ...list('retrying')].filter(({ keepsGroup }) => keepsGroup)]
+      : []
     for (const names of [active.map(({ spec }) => spec.key), started.map(({ spec }) => spec.group)].map((all) =>
       all.filter(Boolean),
     ))

@@ -2,7 +2,7 @@ import { ForbiddenError, SessionExpiredError } from '@copycat/protocol'
 import { settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it, vi } from 'vitest'
 import { DistributedJobQueue, type Job, UnrecoverableError } from '../src/index.ts'
-import { openShop } from './shop.ts'
+import { openShop, problemsOf } from './shop.ts'
 
 const lockDuration = 30_000
 const expired = (outcome: 'unknown' | 'not-applied'): SessionExpiredError =>
@@ -382,6 +382,46 @@ describe('a failed attempt', () => {
     expect(started()).toEqual(['a', 'b', 'a'])
   })
 
+  it('makes the job retrying, which health reports with the last error from the third failure on', async () => {
+    const { shop, queue, hand } = await openShop()
+    const { runs } = await hand()
+    await queue.add('later', { delay: 86_400_000 })
+    const { id } = await queue.add('mail', { name: 'welcome' })
+    const seen = []
+    for (let attempt = 1; attempt <= 4; attempt++) {
+      await shop.pass(10_000)
+      await runs.at(-1)!.fail(new TypeError(`no customer ${attempt}\nsecond line`))
+      seen.push(problemsOf(shop).length)
+    }
+    expect([seen, await queue.counts()]).toMatchObject([[0, 0, 1, 1], { delayed: 1, retrying: 1 }])
+    await shop.pass(10_000)
+    expect(problemsOf(shop)).toEqual([
+      expect.stringMatching(`job ${id} .welcome. has failed 4 times, most recently with TypeError: no customer 4$`),
+    ])
+    await runs.at(-1)!.succeed()
+    expect(problemsOf(shop)).toEqual([])
+  })
+
+  it("keeps the handler's frames in its stack, and none of ours", async () => {
+    const { queue } = await openShop()
+    await queue.work(({ step }) =>
+      step('render', function renderGreeting() {
+        const error = new Error('at /node_modules/@copycat/ is no frame')
+        error.stack +=
+          '\n    at run (C:\\shop\\node_modules\\@copycat\\core\\dist\\index.js:1:1)\n    at /shop/packages/core/src/a.ts:1:1'
+        throw error
+      }),
+    )
+    const { id } = await queue.add('job')
+    await settled()
+    expect((await queue.get(id))!.error!.stack!.split('\n')).toEqual([
+      'Error: at /node_modules/@copycat/ is no frame',
+      expect.stringMatching(/renderGreeting.*workers\.test\.ts/),
+      expect.stringContaining('workers.test.ts'),
+      '    at /shop/packages/core/src/a.ts:1:1',
+    ])
+  })
+
   it('is logged with queue, name, id, attempt and stack, at a bounded rate', async () => {
     const { shop, queue, warnings } = await openShop()
     await queue.work(function renderGreeting() {
@@ -421,7 +461,7 @@ describe('a failed attempt', () => {
     const { id } = await queue.add('job')
     await settled()
     const job = await queue.get(id)
-    expect(job).toMatchObject({ state: 'delayed', error })
+    expect(job).toMatchObject({ state: 'retrying', error })
     expect(JSON.stringify(job!.error).length).toBeLessThan(4_200)
   })
 })

@@ -119,7 +119,7 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
   async function drained(cluster: TestCluster, queue: DistributedJobQueue<string>) {
     for (let round = 0; round < 100; round++) {
       const counts = await queue.counts()
-      if (counts.waiting + counts.delayed + counts.active === 0) return counts
+      if (counts.waiting + counts.delayed + counts.retrying + counts.active === 0) return counts
       await cluster.advance(500)
     }
     throw new Error('the queue does not drain')

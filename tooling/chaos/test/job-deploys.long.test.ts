@@ -152,7 +152,7 @@ it('no job fails and short jobs wait at most 5 s, through a rolling update, a ki
   await delay(killedAt + 40_000 - now())
 
   await load.stop()
-  const idle = { waiting: 0, delayed: 0, active: 0 }
+  const idle = { waiting: 0, delayed: 0, retrying: 0, active: 0 }
   await vi.waitFor(async () => expect(await jobs.counts()).toMatchObject(idle), { timeout: 60_000, interval: 500 })
   expect(await jobs.counts()).toMatchObject({ completed: load.added.size, failed: 0, cancelled: 0 })
   const completed: JobInfo<Task, unknown>[] = []

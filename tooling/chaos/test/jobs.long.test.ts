@@ -156,7 +156,7 @@ it(
     await Promise.all(workers.map((worker) => worker.kill()))
 
     const [done, failed] = [await listAll(jobs, 'completed'), await listAll(jobs, 'failed')]
-    expect(await jobs.counts()).toMatchObject({ waiting: 0, delayed: 0, active: 0 })
+    expect(await jobs.counts()).toMatchObject({ waiting: 0, delayed: 0, retrying: 0, active: 0 })
     const written: number[] = []
     for await (const number of (await client.create('/ends', DistributedMap<number, number>)).values()) written.push(number)
     // The comparisons below keep this process busy for longer than a session lasts.

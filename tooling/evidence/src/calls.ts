@@ -135,8 +135,8 @@ export class Calls {
 
   /** Jobs that have not ended. */
   async openJobs(): Promise<number> {
-    const { waiting, delayed, active } = await this.resources.jobs.counts()
-    return waiting + delayed + active
+    const { waiting, delayed, retrying, active } = await this.resources.jobs.counts()
+    return waiting + delayed + retrying + active
   }
 
   /** Reads how often a job took effect. Call it only when no job is open. */

@@ -84,7 +84,7 @@ describe('processes that share a directory', { timeout }, () => {
     await member.kill('SIGKILL')
     await standby.ask('resumeJobs')
     expect([await standby.ended, standby.stdout]).toEqual(['SIGTERM', 'ready\njob began\njob ended\n'])
-    expect(await (await project.open()).ask('counts')).toMatchObject({ waiting: 0, active: 0, delayed: 0 })
+    expect(await (await project.open()).ask('counts')).toMatchObject({ waiting: 0, active: 0, delayed: 0, retrying: 0 })
   })
 
   it('do not take over a member that was removed', async () => {

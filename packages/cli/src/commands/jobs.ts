@@ -26,9 +26,10 @@ Listing needs the permission to read the queue, and changing that to write it.
 
 const lists: Readonly<Record<JobState, string>> = {
   failed: 'Lists the jobs that have failed for good, with their errors.',
+  retrying: 'Lists the jobs that are waiting for another attempt, with their last errors.',
   active: 'Lists the jobs that run, who has each, and since when.',
   waiting: 'Lists the jobs that wait for a worker.',
-  delayed: 'Lists the jobs that wait for their time, or for their next attempt.',
+  delayed: 'Lists the jobs that are waiting for their start time, or are snoozed or asleep.',
   completed: 'Lists the completed jobs that the queue still keeps, with their results.',
   cancelled: 'Lists the cancelled jobs that the queue still keeps.',
 }
@@ -179,12 +180,14 @@ async function changeEach(cli: Cli, queue: DistributedJobQueue, change: Change, 
 function addClean(jobs: Command, cli: Cli): void {
   const command = jobs
     .command('clean <path>')
-    .description('Removes all jobs in a state that match the options. Waiting, delayed and active jobs are cancelled instead.')
+    .description('Removes all jobs in a state that match the options. Jobs that have not ended are cancelled instead.')
     .addArgument(new Argument('<state>', 'the state of the jobs').choices(Object.keys(lists)))
   addFilterOptions(command)
     .option('--yes', 'do not ask')
     .action(async (path: string, state: JobState, { yes, ...filter }: JobFilter & { yes?: boolean }) => {
-      const [does, done] = ['waiting', 'delayed', 'active'].includes(state) ? ['cancels', 'Cancelled'] : ['removes', 'Removed']
+      const [does, done] = ['completed', 'failed', 'cancelled'].includes(state)
+        ? ['removes', 'Removed']
+        : ['cancels', 'Cancelled']
       const count = await useQueue(cli, path, async (queue) => {
         const all = (await cli.wait('the queue', queue.counts()))[state]
         if (all === 0) return 0

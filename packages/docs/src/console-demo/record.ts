@@ -113,7 +113,7 @@ async function recordAnswer(address: string): Promise<void> {
 
 async function recordEvents(): Promise<void> {
   const { body } = await fetch(`${served.url}events`, { headers })
-  const states = ['failed', 'active', 'waiting', 'delayed', 'completed', 'cancelled']
+  const states = ['failed', 'retrying', 'active', 'waiting', 'delayed', 'completed', 'cancelled']
   const addresses = [
     'resources',
     'counts?path=/mails',

@@ -2,7 +2,7 @@ import type { DecodeFailure, ResourceContext } from '@copycat/core'
 import { type FieldCodec, opaqueBytes, opaqueText, writeOpaque } from '@copycat/core/kit'
 import { TooLargeError } from '@copycat/protocol'
 import { encodeBorrowed } from '../formats/fields.ts'
-import type { JobSpec, StoredJob } from '../formats/job-records.ts'
+import { isPostponed, type JobSpec, type StoredJob } from '../formats/job-records.ts'
 import { decodeError } from '../formats/stored-error.ts'
 import type { JobInfo, JobMetadata } from '../job-types.ts'
 import { publicLimit } from './job-options.ts'
@@ -74,7 +74,7 @@ export function infoOf<T, R>(context: ResourceContext, { job, steps, session }: 
     data: decoded<T>(spec.data),
     attempts: job.attempts,
     interruptions: job.interruptions,
-    dueAt: state === 'delayed' ? job.due : undefined,
+    dueAt: isPostponed(job) ? job.due : undefined,
     session: session === 0 ? undefined : session,
     progress: state === 'completed' ? undefined : decoded(output),
     steps: steps.map(({ name, value }) => ({ name, value: decoded(value) })),

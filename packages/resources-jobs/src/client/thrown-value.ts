@@ -3,6 +3,7 @@ import { formatValue } from '@copycat/utils'
 import { limits } from '../formats/fields.ts'
 import { encodeError, maxCauses } from '../formats/stored-error.ts'
 import type { JobError } from '../job-types.ts'
+import { withoutOwnFrames } from './own-frames.ts'
 
 /** Maximum characters kept of an error's `name` and `code`. */
 const maxNameLength = 100
@@ -40,10 +41,7 @@ function plainErrorOf(thrown: unknown, length: number, depth: number): JobError 
     ...((typeof code === 'string' || typeof code === 'number') && { code: cut(String(code), maxNameLength) }),
     // The stack begins with the message. Shorten the message there, so that truncating the stack keeps the frames.
     ...(typeof stack === 'string' && {
-      stack: cut(
-        stack.replace(message, () => cut(message, length / 10)),
-        length,
-      ),
+      stack: cut(withoutOwnFrames(stack.replace(message, () => cut(message, length / 10))), length),
     }),
     ...(inner !== undefined && depth < maxCauses && { cause: plainErrorOf(inner, depth === 0 ? length / 2 : length, depth + 1) }),
   }

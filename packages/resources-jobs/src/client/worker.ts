@@ -227,7 +227,7 @@ export class Worker<T, R> implements JobWorker {
     const { failure, interruption, result } = attempt
     const job = attempt.job as Job<T> | undefined
     if (job === undefined) return
-    const willRetry = failure !== undefined && (state === 'waiting' || state === 'delayed')
+    const willRetry = failure !== undefined && (state === 'waiting' || state === 'retrying')
     if (state === 'completed' && onCompleted !== undefined) void this.call('onCompleted', () => onCompleted(job, result as R))
     else if ((state === 'failed' || willRetry) && onFailed !== undefined)
       void this.call('onFailed', () => onFailed(job, failure === undefined ? interruption : failure.error, { willRetry }))

@@ -16,7 +16,7 @@ import type { SessionId } from '@copycat/utils'
 import type { JobState } from '../job-types.ts'
 import { limits, nameField, readAtMost, readText, unlimited } from './fields.ts'
 
-export const jobStates: readonly JobState[] = ['waiting', 'delayed', 'active', 'completed', 'failed', 'cancelled']
+export const jobStates: readonly JobState[] = ['waiting', 'delayed', 'retrying', 'active', 'completed', 'failed', 'cancelled']
 export const stateField: FieldCodec<JobState> = choiceField(jobStates)
 
 /** Why the queue has told a worker to stop an attempt. `''`: it has not. */
@@ -28,7 +28,7 @@ export const priorityBound: number = 2 ** 31
 
 /** The data and the options of a job. 0 and `''` mean none. */
 export interface JobSpec {
-  /** The job's serialized data. It is dropped when the job is completed or cancelled. */
+  /** The job's serialized data. Unless it is small, it is dropped when the job is completed or cancelled. */
   readonly data: string
   readonly name: string
   readonly group: string
@@ -165,8 +165,8 @@ export interface JobRecord {
   /** Whether the job blocks the other jobs of its group between two attempts, as `orderedGroups` requires. */
   readonly keepsGroup: boolean
   /**
-   * Delayed job: the time of day at which it may start. Active job: the logged time at which its attempt times out or, once told
-   * to stop, is ended without a report. 0: none.
+   * Delayed or retrying job: the time of day at which it may start. Active job: the logged time at which its attempt times out
+   * or, once told to stop, is ended without a report. 0: none.
    */
   readonly due: number
   /** The sum of {@link sizeOfStep} over the job's steps. 0: no steps. */
@@ -212,6 +212,11 @@ export const jobField: FieldCodec<JobRecord> = {
 
 export function hasEnded({ state }: JobRecord): boolean {
   return state === 'completed' || state === 'failed' || state === 'cancelled'
+}
+
+/** Whether the job is waiting for the time of day in its `due`. */
+export function isPostponed({ state }: JobRecord): boolean {
+  return state === 'delayed' || state === 'retrying'
 }
 
 /** Names a job in the messages of servers. */

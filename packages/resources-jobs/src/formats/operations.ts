@@ -189,6 +189,7 @@ export class CountJobs extends QueryOf<void, JobCounts> {
       recordField<JobCounts>({
         waiting: countField,
         delayed: countField,
+        retrying: countField,
         active: countField,
         completed: countField,
         failed: countField,

@@ -14,7 +14,7 @@ import {
   StateMachine,
 } from '@copycat/state-machine'
 import { definedOptions, type SessionId } from '@copycat/utils'
-import { hasEnded, type JobEnd } from '../formats/job-records.ts'
+import { hasEnded, isPostponed, type JobEnd } from '../formats/job-records.ts'
 import { Add, AwaitEnd, Cancel, Configure, Remove, Requeue, Retry, Wake, WakeAtDate, Withdraw } from '../formats/operations.ts'
 import type { Settings } from '../formats/settings.ts'
 import { Finish, FinishWithResult, SaveStep, StartWorker, StopWorker, UpdateProgress } from '../formats/worker-operations.ts'
@@ -119,7 +119,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
   override onClockStepBack(at: DatedPosition): void {
     const { jobs, counters } = this.state
     this.schedules.clockSteppedBack(at)
-    if (jobs.count('delayed') === 0) return
+    if (jobs.delays.size === 0) return
     counters.unadjustedBefore = counters.lastNumber + 1
     this.setTimer(at.time, at.time)
   }
@@ -141,10 +141,10 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
     const { jobs, keys, settings } = this.state
     yield new Configure(settings)
     yield* this.schedules.recreate()
-    for (const state of ['active', 'waiting', 'delayed'] as const) {
+    for (const state of ['active', 'waiting', 'delayed', 'retrying'] as const) {
       for (const job of jobs.inState(state)) {
         if (job.stop === 'cancel' || keys.isSuperseded(job)) continue
-        const runAt = state === 'delayed' ? job.due : 0
+        const runAt = isPostponed(job) ? job.due : 0
         yield new Add([{ spec: job.spec, delay: 0, runAt, replaces: false, steps: jobs.stepsOf(job) }])
       }
     }

@@ -2,6 +2,7 @@ import { NumberMap } from '@copycat/core/kit'
 import { hashNumber, hashText, mixHash, type Snapshottable } from '@copycat/state-machine'
 import {
   hasEnded,
+  isPostponed,
   jobField,
   type JobRecord,
   jobStates,
@@ -21,6 +22,9 @@ const groupBytes = 400
 /** `health()` reports a job once it has been interrupted this many times in a row. */
 const reportedInterruptions = 10
 
+/** `health()` reports an unfinished job once this many of its attempts have failed. A failure or two are ordinary. */
+const reportedFailures = 3
+
 /** Removing this many steps of a job counts as one step of the command's work budget. */
 const stepsPerUnit = 8
 
@@ -31,12 +35,14 @@ export class JobTable {
   private readonly states = Object.fromEntries(jobStates.map((state) => [state, idMap()])) as Readonly<
     Record<JobState, NumberMap<number>>
   >
-  /** The ids of delayed jobs, sorted by the time of day at which they are due, then by id. */
+  /** The ids of delayed and retrying jobs, sorted by the time of day at which they are due, then by id. */
   readonly delays: NumberMap<number> = idMap()
   /** The ids of active jobs with a deadline (attempt timeout, or time left to stop), sorted by that logged time, then by id. */
   readonly deadlines: NumberMap<number> = idMap()
   /** The unfinished jobs that keep being interrupted, by id, each with the time of day since which it has been listed here. */
   readonly oftenInterrupted: NumberMap<number> = idMap()
+  /** Likewise, the unfinished jobs that keep failing. */
+  readonly oftenFailed: NumberMap<number> = idMap()
   /** The stored steps of all jobs, keyed by job id and step number. */
   private readonly steps = recordMap(stepField)
   private readonly consumeStep: () => void
@@ -47,7 +53,15 @@ export class JobTable {
   }
 
   get parts(): Snapshottable[] {
-    return [this.jobs, ...Object.values(this.states), this.delays, this.deadlines, this.oftenInterrupted, this.steps]
+    return [
+      this.jobs,
+      ...Object.values(this.states),
+      this.delays,
+      this.deadlines,
+      this.oftenInterrupted,
+      this.oftenFailed,
+      this.steps,
+    ]
   }
 
   get(id: number): JobRecord | undefined {
@@ -71,6 +85,13 @@ export class JobTable {
       yield this.jobs.get(value)!
   }
 
+  /** Of the delayed and retrying jobs, the one with the highest `position` below `before`. */
+  lastPostponed(before: number): JobRecord | undefined {
+    const [delayed] = this.inState('delayed', before, true)
+    const [retrying] = this.inState('retrying', before, true)
+    return (delayed?.position ?? 0) > (retrying?.position ?? 0) ? delayed : retrying
+  }
+
   /** Adds or replaces a job, and updates the indexes. */
   set(job: JobRecord): void {
     const { id, state, position, due } = job
@@ -81,9 +102,8 @@ export class JobTable {
     }
     if (before !== undefined && before.due !== 0) this.dueIndexOf(before).delete(before.due, id)
     if (due !== 0) this.dueIndexOf(job).set(due, id, id)
-    const [is, was] = [isOftenInterrupted(job), before !== undefined && isOftenInterrupted(before)]
-    if (is && !was) this.oftenInterrupted.set(id, job.since)
-    else if (was && !is) this.oftenInterrupted.delete(id)
+    track(this.oftenInterrupted, isOftenInterrupted, before, job)
+    track(this.oftenFailed, hasOftenFailed, before, job)
   }
 
   /** Removes a job that has ended. */
@@ -112,9 +132,30 @@ export class JobTable {
     for (let number = 0; this.steps.delete(id, number) !== undefined;) if (++number % stepsPerUnit === 0) this.consumeStep()
   }
 
-  private dueIndexOf({ state }: JobRecord): NumberMap<number> {
-    return state === 'delayed' ? this.delays : this.deadlines
+  private dueIndexOf(job: JobRecord): NumberMap<number> {
+    return isPostponed(job) ? this.delays : this.deadlines
   }
+}
+
+/** Keeps a job in `index` for as long as it meets a condition, with the time of day at which it began to. */
+function track(
+  index: NumberMap<number>,
+  meets: (job: JobRecord) => boolean,
+  before: JobRecord | undefined,
+  job: JobRecord,
+): void {
+  if (meets(job) === (before !== undefined && meets(before))) return
+  if (meets(job)) index.set(job.id, job.since)
+  else index.delete(job.id)
+}
+
+function hasOftenFailed(job: JobRecord): boolean {
+  return failuresOf(job) >= reportedFailures && !hasEnded(job)
+}
+
+/** How many attempts of an unfinished job have failed. */
+export function failuresOf({ attempts, state }: JobRecord): number {
+  return state === 'active' ? attempts - 1 : attempts
 }
 
 function isOftenInterrupted(job: JobRecord): boolean {
@@ -131,10 +172,11 @@ function hashJob({ spec, since, place, attempts, interruptions, token, stop, err
 }
 
 /** Estimated memory of a job. Names and errors count double, because V8 may store them with two bytes per character. */
-function bytesOfJob({ spec, state, error, output }: JobRecord): number {
+function bytesOfJob(job: JobRecord): number {
+  const { spec, error, output } = job
   const { data, name, group, key, traceContext, schedule } = spec
   const characters = name.length + group.length + key.length + traceContext.length + schedule.length + error.length
   // No quota can refuse the timer that moves delayed jobs into the tables of their groups. So they are charged for that now.
-  const reserved = state === 'delayed' && group !== '' ? groupBytes + 2 * group.length : 0
+  const reserved = isPostponed(job) && group !== '' ? groupBytes + 2 * group.length : 0
   return jobBytes + data.length + output.length + 2 * characters + reserved
 }

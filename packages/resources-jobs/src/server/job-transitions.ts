@@ -11,6 +11,9 @@ import type { HasTime } from './tables.ts'
 /** The error stored in place of the result, when a job completes while its queue is over quota. */
 const resultDropped = 'QuotaError'
 
+/** A completed or cancelled job keeps data of up to this many bytes, so that people can recognize it in a list. */
+const maxKeptDataBytes = 512
+
 /** How jobs are added, wait and end. `Attempts` has the rules for active jobs. */
 export class JobTransitions {
   private readonly state: QueueState
@@ -98,8 +101,9 @@ export class JobTransitions {
   adjustDelays({ timeOfDay }: DatedPosition, hasTime: HasTime): void {
     const { jobs, counters } = this.state
     if (counters.unadjustedBefore === 0) return
-    for (const job of jobs.inState('delayed', counters.unadjustedBefore, true)) {
-      if (job.since <= timeOfDay) break
+    for (;;) {
+      const job = jobs.lastPostponed(counters.unadjustedBefore)
+      if (job === undefined || job.since <= timeOfDay) break
       if (!hasTime()) return
       if (job.token !== 0) jobs.set({ ...job, since: timeOfDay, due: timeOfDay + job.due - job.since })
       counters.unadjustedBefore = job.position
@@ -107,27 +111,29 @@ export class JobTransitions {
     counters.unadjustedBefore = 0
   }
 
-  /** Moves the delayed jobs that are due to `waiting`. */
+  /** Moves the delayed and retrying jobs that are due to `waiting`. */
   promoteDue(at: DatedPosition, hasTime: HasTime): void {
     const { jobs } = this.state
     while (jobs.delays.firstKey <= at.timeOfDay && hasTime()) this.toWaiting(jobs.get(jobs.delays.firstValue!)!, at)
   }
 
   /**
-   * Moves a job to `waiting`, or to `delayed` if the time of day `dueAt` is in the future.
+   * Moves a job to `waiting`, or to `delayed` or `retrying` if the time of day `dueAt` is in the future.
    * @param job must not be in the `ReadyQueue`. If `keepsGroup` is set, it must still be counted as active in its group.
    */
   enqueue(job: JobRecord, dueAt: number, at: DatedPosition): void {
     if (dueAt <= at.timeOfDay) return this.toWaiting(job, at)
     const { jobs, nextNumber } = this.state
-    jobs.set({ ...job, state: 'delayed', position: nextNumber(), since: at.timeOfDay, stop: '', due: dueAt })
+    // Only a job whose attempt failed or was interrupted still has its place in the line.
+    const state = job.place === 0 ? 'delayed' : 'retrying'
+    jobs.set({ ...job, state, position: nextNumber(), since: at.timeOfDay, stop: '', due: dueAt })
   }
 
   /** Moves a job to a final state. @param job must not be in the `ReadyQueue`, nor be counted as active in its group. */
   end(job: JobRecord, state: 'completed' | 'failed' | 'cancelled', { time, timeOfDay }: DatedPosition): void {
     const { jobs, keys, ready, waiters, executor, nextNumber } = this.state
     const mayRunAgain = state === 'failed'
-    const spec = mayRunAgain ? job.spec : { ...job.spec, data: '' }
+    const spec = mayRunAgain || job.spec.data.length <= maxKeptDataBytes ? job.spec : { ...job.spec, data: '' }
     const stepBytes = mayRunAgain ? job.stepBytes : 0
     const ended: JobRecord = {
       ...job,
@@ -201,7 +207,7 @@ export class JobTransitions {
     this.end(job, 'cancelled', at)
   }
 
-  /** Takes a waiting or delayed job out of the ready queue. */
+  /** Takes a waiting, delayed or retrying job out of the ready queue. */
   private leaveLine(job: JobRecord): void {
     const { keys, ready } = this.state
     if (job.state === 'waiting') {

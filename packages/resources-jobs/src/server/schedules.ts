@@ -200,9 +200,9 @@ export class Schedules {
 
   private skip(name: string, state: ScheduleState, at: DatedPosition): ScheduleState {
     const job = this.queue.jobs.get(this.queue.scheduledJobs.oldestOf(name))
-    // End the blocking job's backoff, or an hour's backoff would stop a per-minute schedule. Snoozed jobs (`place` 0) stay
-    // delayed, and so do interrupted ones, which may be taking their process down.
-    if (job?.state === 'delayed' && job.place !== 0 && job.interruptions === 0) this.transitions.enqueue(job, 0, at)
+    // End the blocking job's backoff, or an hour's backoff would stop a per-minute schedule. An interrupted job keeps its delay,
+    // because it may be taking its process down.
+    if (job?.state === 'retrying' && job.interruptions === 0) this.transitions.enqueue(job, 0, at)
     return { ...state, skipped: state.skipped + 1, skippingSince: state.skippingSince === 0 ? at.timeOfDay : state.skippingSince }
   }
 

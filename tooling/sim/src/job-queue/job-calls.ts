@@ -98,7 +98,7 @@ export class JobCalls {
   /** Cancels the jobs whose delay after repeated interruptions would outlast the run. */
   async cancelHeldBack(client: JobClient): Promise<void> {
     const { state } = this.model
-    for (const { id, interruptions, due } of state.inState('delayed')) {
+    for (const { id, interruptions, due } of state.inState('retrying')) {
       if (interruptions > 1 && due[1] > state.timeOfDay + 2_000)
         await this.calls.attempt('cancel', client, () => client.queue.cancel(id, limits))
     }

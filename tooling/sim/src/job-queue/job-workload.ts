@@ -190,7 +190,8 @@ export class JobWorkload implements Workload {
         concurrency,
         lockDuration,
         onCompleted: ({ token }) => handlerOracle.notified(token, ['completed']),
-        onFailed: ({ token }, _, { willRetry }) => handlerOracle.notified(token, willRetry ? ['waiting', 'delayed'] : ['failed']),
+        onFailed: ({ token }, _, { willRetry }) =>
+          handlerOracle.notified(token, willRetry ? ['waiting', 'retrying'] : ['failed']),
       }),
     )
     if (handle !== undefined) worker.handle = handle

@@ -65,7 +65,7 @@ export function finish(state: ModelState, attempt: ModelAttempt, reported: Outco
   const runAgain = (least: number = 0, most: number = least): void => {
     if (job.isSuperseded) return state.end(job, 'cancelled')
     job.keepsGroup = state.settings.orderedGroups && job.options.group !== undefined
-    state.enqueue(job, least, most)
+    state.enqueue(job, least, most, reported === 'snoozed' && attempt.stop === undefined ? 'delayed' : 'retrying')
   }
   const failed = (isFinal: boolean): void => {
     const pause = backoff!.delay! * 2 ** (job.attempts - 1)

@@ -66,7 +66,7 @@ export interface ModelJob {
 }
 
 export function isOpen({ state }: ModelJob): boolean {
-  return state === 'waiting' || state === 'delayed' || state === 'active'
+  return state === 'waiting' || state === 'delayed' || state === 'retrying' || state === 'active'
 }
 
 export function describe({ id, options }: ModelJob): string {
@@ -104,8 +104,8 @@ export class ModelState {
   private readonly keys = new Map<string, { readonly id: number; readonly until: number }>()
   private lastPlace = 0
 
-  inState(state: JobState): ModelJob[] {
-    return [...this.jobs.values()].filter((job) => job.state === state)
+  inState(...states: JobState[]): ModelJob[] {
+    return [...this.jobs.values()].filter((job) => states.includes(job.state))
   }
 
   /** The id of the job that has a key, or 0. */
@@ -130,9 +130,9 @@ export class ModelState {
   }
 
   /** Lets a job wait, after a delay between `least` and `most` milliseconds. */
-  enqueue(job: ModelJob, least: number = 0, most: number = least): void {
+  enqueue(job: ModelJob, least: number = 0, most: number = least, state: JobState = 'delayed'): void {
     job.due = [this.timeOfDay + least, this.timeOfDay + most]
-    this.setState(job, most > 0 ? 'delayed' : 'waiting')
+    this.setState(job, most > 0 ? state : 'waiting')
     if (most > 0 || job.place !== undefined) return
     job.place = ++this.lastPlace
     job.isRepeated = false

@@ -194,15 +194,15 @@ export class QueueModel {
   private followDelays({ jobs, operation }: QueueChange): void {
     const { state } = this
     // The sort is stable, so jobs that are due together stay in the order of their ids.
-    for (const job of state.inState('delayed').sort((a, b) => a.due[0] - b.due[0])) {
+    for (const job of state.inState('delayed', 'retrying').sort((a, b) => a.due[0] - b.due[0])) {
       const seen = jobs.get(job.id)
       // A backoff or snooze that began at a later time of day begins again after the clock has stepped back.
-      if (seen?.state === 'delayed' && job.attempt !== undefined && seen.since < job.since) {
+      if (seen?.state === job.state && job.attempt !== undefined && seen.since < job.since) {
         job.due = [job.due[0] + seen.since - job.since, job.due[1] + seen.since - job.since]
         job.since = seen.since
       }
       const [earliest, latest] = job.due
-      if (seen?.state === 'delayed') {
+      if (seen?.state === job.state) {
         if (seen.due < earliest || seen.due > latest)
           this.fail('I102', `${describe(job)} is due at ${seen.due}, and not between ${earliest} and ${latest}`)
         job.due = [seen.due, seen.due]
@@ -271,12 +271,12 @@ export class QueueModel {
       if (Math.min(lockEndOf(attempt), abandonmentOf(attempt)) <= time) late(job, 'is still active after lockDuration')
       if (attempt.stop === undefined && timeoutOf(attempt) <= time) late(job, 'has not timed out')
     }
-    for (const job of state.inState('delayed')) {
+    for (const job of state.inState('delayed', 'retrying')) {
       if (job.due[1] <= timeOfDay) late(job, 'is still delayed')
     }
     // After a `retry`, several jobs may be in the way of the schedule. An occurrence ends the backoff of the oldest one.
     const inTheWay = [...state.jobs.values()].find((job) => job.isScheduled && isOpen(job))
-    const isInBackoff = inTheWay?.state === 'delayed' && inTheWay.interruptions === 0
+    const isInBackoff = inTheWay?.state === 'retrying' && inTheWay.interruptions === 0
     if (isInBackoff && Math.max(this.scheduledSince, state.scheduledJobChangedAt) + schedulePeriod <= timeOfDay)
       late(inTheWay, 'is still in its backoff, although its schedule has skipped an occurrence')
     for (const name of ['failed', 'cancelled'] as const) {

@@ -6,7 +6,7 @@ import type { Commit, DatedPosition, Executor, StateMachine, StateMachineRuntime
 
 // Only this file knows the operations and the records of a job queue, which are not public.
 
-export const jobStates: readonly JobState[] = ['waiting', 'delayed', 'active', 'completed', 'failed', 'cancelled']
+export const jobStates: readonly JobState[] = ['waiting', 'delayed', 'retrying', 'active', 'completed', 'failed', 'cancelled']
 
 /** The settings as the log has them. A limit of `Number.MAX_SAFE_INTEGER` is none. */
 export interface Settings {

@@ -82,6 +82,6 @@ function workerOf(queue: DistributedJobQueue<string>, handler: () => Promise<voi
 async function drainQueue(queue: DistributedJobQueue<string>, work: () => Promise<void>): Promise<boolean> {
   await queue.configure({ retention: { completed: { count: 0 }, failed: { count: 0 } } }, limits)
   await work()
-  const { waiting, delayed, active } = await queue.counts(limits)
-  return waiting + delayed + active === 0
+  const { waiting, delayed, retrying, active } = await queue.counts(limits)
+  return waiting + delayed + retrying + active === 0
 }
