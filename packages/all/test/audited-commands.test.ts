@@ -7,9 +7,9 @@ it('the audit log gets each command that can delete in bulk, whatever its name, 
   const audited: string[] = []
   cluster.runtime.attach({ publish: () => undefined, audit: (action, path, type) => audited.push(`${action} ${path} ${type}`) })
   const sorted = await copycat.create('/sorted', DistributedSortedMap)
-  await sorted.put('a', 1)
-  await sorted.remove('a')
-  await sorted.removeAll(['a', 'b'])
+  await sorted.set('a', 1)
+  await sorted.delete('a')
+  await sorted.deleteAll(['a', 'b'])
   await sorted.clear({ prefix: 'a' })
   await stock.clear()
   await mails.clear()

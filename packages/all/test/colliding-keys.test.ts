@@ -22,11 +22,11 @@ describe('Keys that a writer has chosen to collide', () => {
   it('get into no Map of a local copy, from its state or from its changes', async () => {
     const [{ copycat }] = await openShops()
     const map = await copycat.create('/map', DistributedMap)
-    await map.putAll(keys.map((key) => [key, 'old']))
+    await map.setAll(keys.map((key) => [key, 'old']))
     const count = countRiskyKeys()
     const copy = await map.local()
-    await map.putAll(keys.map((key) => [key, 'new']))
-    await map.remove(numberKeys[0])
+    await map.setAll(keys.map((key) => [key, 'new']))
+    await map.delete(numberKeys[0])
     expect(count()).toBe(0)
     expect(keys.map((key) => copy.get(key))).toEqual(keys.map((key) => (key === numberKeys[0] ? undefined : 'new')))
     expect([copy.size, [...copy.keys()].length, copy.get(String(numberKeys[1]))]).toEqual([39, 39, undefined])
@@ -35,7 +35,7 @@ describe('Keys that a writer has chosen to collide', () => {
   it('get into no Map of a watch', async () => {
     const [{ copycat }] = await openShops()
     const map = await copycat.create('/map', DistributedMap)
-    await map.putAll(keys.map((key) => [key, 1]))
+    await map.setAll(keys.map((key) => [key, 1]))
     const count = countRiskyKeys()
     let seen = 0
     for await (const { type } of map.watch({ initial: true })) if (type === 'gap' || ++seen === keys.length) break
@@ -47,7 +47,7 @@ describe('Keys that a writer has chosen to collide', () => {
     const multiMap = await copycat.create('/multi', DistributedMultiMap)
     const count = countRiskyKeys()
     await multiMap.replaceValues('values', [...longKeys, ...longKeys])
-    for (const key of keys) await multiMap.put(key, 1)
+    for (const key of keys) await multiMap.add(key, 1)
     let seen = 0
     for await (const key of multiMap.keys()) if (key !== undefined) seen++
     expect([count(), seen, await multiMap.size()]).toEqual([0, 41, 60])

@@ -12,8 +12,8 @@ async function openBank() {
   const [[a, b], theirs] = [await open(shop), await open(other)]
   const move = (toA: number, more: (t: Parameters<Parameters<typeof other.copycat.transaction>[0]>[0]) => void = () => {}) =>
     other.copycat.transaction((t) => {
-      t.on(theirs[0]).put('money', toA)
-      t.on(theirs[1]).put('money', 100 - toA)
+      t.on(theirs[0]).set('money', toA)
+      t.on(theirs[1]).set('money', 100 - toA)
       more(t)
     })
   await move(50)
@@ -47,14 +47,14 @@ describe('The local copies of one client', () => {
       readonly worth = 1
     }
     other.serializer.register(Coin, 1)
-    await move(20, (t) => t.on(theirs[1]).put('coin', new Coin()))
+    await move(20, (t) => t.on(theirs[1]).set('coin', new Coin()))
     await settled()
     expect(totals).toEqual([100, 100, 100])
   })
 
   it('swap their states together after lost events, even if one takes longer to read', async () => {
     const { client, theirs, move, totals, ofA } = await openBank()
-    await theirs[1].putAll(Array.from({ length: 2_500 }, (_, at) => [String(at), 0]))
+    await theirs[1].setAll(Array.from({ length: 2_500 }, (_, at) => [String(at), 0]))
     await ofA.refresh()
     totals.length = 0
     client.miss(true)
@@ -66,11 +66,11 @@ describe('The local copies of one client', () => {
 
   it('wait for the one that reads its state again, and so do the writes of their client', async () => {
     const { a, theirs, move, totals, ofA } = await openBank()
-    for (const from of [0, 6_000]) await theirs[1].putAll(Array.from({ length: 6_000 }, (_, at) => [String(from + at), 0]))
+    for (const from of [0, 6_000]) await theirs[1].setAll(Array.from({ length: 6_000 }, (_, at) => [String(from + at), 0]))
     await ofA.refresh()
     totals.length = 0
     // So many keys are cleared with a gap in place of their events.
-    await Promise.all([theirs[1].clear(), move(20), a.put('note', 1)])
+    await Promise.all([theirs[1].clear(), move(20), a.set('note', 1)])
     expect([new Set(totals), ofA.get('money'), ofA.get('note')]).toEqual([new Set([100]), 20, 1])
   })
 

@@ -29,7 +29,7 @@ function entries(count: number, value: unknown, options: WriteOptions = {}): Fil
   return async (copycat) => {
     const map = await copycat.create('/map', DistributedMap)
     const batch = (at: number): [number, unknown][] => Array.from({ length: 100 }, (_, key) => [100 * at + key, value])
-    await times(count / 100, (at) => map.putAll(batch(at), options))
+    await times(count / 100, (at) => map.setAll(batch(at), options))
   }
 }
 
@@ -40,7 +40,7 @@ const fills: Readonly<Record<string, Fill>> = {
   'entries of a session': entries(30_000, null, { persistence: 'EPHEMERAL' }),
   'values of a multimap': async (copycat) => {
     const map = await copycat.create('/map', DistributedMultiMap)
-    await times(15_000, (at) => map.put(at, at))
+    await times(15_000, (at) => map.add(at, at))
   },
   'items of a queue': async (copycat) => {
     const queue = await copycat.create('/queue', DistributedQueue)
@@ -57,7 +57,7 @@ const fills: Readonly<Record<string, Fill>> = {
   'resources that sleep': (copycat) => times(8_000, (at) => copycat.create(`/${at}`, DistributedLock)),
   'locks that are held': (copycat) => times(500, async (at) => (await copycat.create(`/${at}`, DistributedLock)).lock()),
   'maps that are awake': (copycat) =>
-    times(500, async (at) => (await copycat.create(`/${at}`, DistributedMap)).put(1, 1, { ttl: 60_000 })),
+    times(500, async (at) => (await copycat.create(`/${at}`, DistributedMap)).set(1, 1, { ttl: 60_000 })),
 }
 
 async function liveBytes(): Promise<number> {

@@ -56,9 +56,9 @@ async function resourcesOf(copycat: all.Copycat, prefix: string) {
 async function fill(copycat: all.Copycat, prefix: string): Promise<void> {
   const { map, sorted, queue, long, lock, jobs, seats } = await resourcesOf(copycat, prefix)
   await map.onChange(() => {})
-  await map.put('cleared', 1)
+  await map.set('cleared', 1)
   await map.clear()
-  await map.put('date', new Date(0), { ttl: 365 * 86_400_000 })
+  await map.set('date', new Date(0), { ttl: 365 * 86_400_000 })
   await queue.offer('item')
   await long.addAndGet(7)
   await lock.lock()
@@ -66,7 +66,7 @@ async function fill(copycat: all.Copycat, prefix: string): Promise<void> {
   await jobs.schedule('yearly', { cron: '0 0 1 1 *', timeZone: 'Europe/Lisbon' }, 'new year')
   await seats.take({ seat: 'a', name: 'Ada' })
   await copycat.transaction(async (t) => {
-    t.on(sorted).put('key', ((await t.on(sorted).get('key')) ?? 0) + 1)
+    t.on(sorted).set('key', ((await t.on(sorted).get('key')) ?? 0) + 1)
     t.on(jobs).add('now', { key: 'now' })
   })
 }

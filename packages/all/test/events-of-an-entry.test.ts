@@ -34,13 +34,13 @@ describe('The events of one log entry', { timeout: 60_000 }, () => {
     const maps = await Promise.all(numbers(20).map((at) => copycat.create(`/map/${at}`, DistributedMap)))
     const heard: string[][] = [[], []]
     for (const map of maps) {
-      await map.put('k', new Uint8Array(1024 * 1024))
+      await map.set('k', new Uint8Array(1024 * 1024))
       for (const [at, shop] of shops.entries()) {
         const onGap = (): void => void heard[at]!.push('gap')
         await (await shop.copycat.create(map.path, DistributedMap)).onChange(({ type }) => heard[at]!.push(type), { onGap })
       }
     }
-    await copycat.transaction((t) => maps.forEach((map) => t.on(map).remove('k')))
+    await copycat.transaction((t) => maps.forEach((map) => t.on(map).delete('k')))
     await settled()
     const expected = numbers(20).map((at) => (at < 16 ? 'remove' : 'gap'))
     expect(heard).toEqual([expected, expected])

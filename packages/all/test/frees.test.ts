@@ -107,12 +107,12 @@ it('P3: a command that is always accepted leaves no note of its session, also in
     while (step.done !== true) step = count.next()
     return step.value
   }
-  await parties[0]!.resource.put('key', 1)
+  await parties[0]!.resource.set('key', 1)
   const before = memoryBytes()
   let most = before
   for (const { resource, client } of parties) {
     await resource.unsubscribe()
-    await new ResourceClient(client).transaction((tx) => tx.on(resource).remove('other'))
+    await new ResourceClient(client).transaction((tx) => tx.on(resource).delete('other'))
     most = Math.max(most, memoryBytes())
   }
   expect(most).toBe(before)

@@ -20,7 +20,7 @@ async function filled(fill: (copycat: ResourceClient) => Promise<unknown>): Prom
 
 function mapOf(size: number, options: WriteOptions = {}): Promise<Uint8Array[]> {
   const entries = Array.from({ length: size }, (_, key) => [key, key] as const)
-  return filled(async (copycat) => (await copycat.create('/map', DistributedMap)).putAll(entries, options))
+  return filled(async (copycat) => (await copycat.create('/map', DistributedMap)).setAll(entries, options))
 }
 
 function pausesOf(chunks: readonly Uint8Array[]): number {

@@ -27,8 +27,8 @@ it('changes of large values are heard, without the previous value if it would be
   await map.onChange(hear('map'), { onGap: () => heard.push(['map', 'gap']) })
   const value = await replica.create('/value', DistributedAtomicValue<Uint8Array>)
   await value.onChange(hear('value'), { onGap: () => heard.push(['value', 'gap']) })
-  for (const megabytes of [1, 5, 5]) await map.put('k', bytes(megabytes))
-  await map.remove('k')
+  for (const megabytes of [1, 5, 5]) await map.set('k', bytes(megabytes))
+  await map.delete('k')
   for (const megabytes of [1, 5, 5]) await value.set(bytes(megabytes))
   const changes = (what: string) => [
     [what, 'put', 1_000_000, undefined, false],
@@ -37,7 +37,7 @@ it('changes of large values are heard, without the previous value if it would be
   ]
   expect(heard).toEqual([...changes('map'), ['map', 'remove', undefined, undefined, true], ...changes('value')])
   // The entry is as large as it may be, so its event is larger than what is kept for a client.
-  await map.put('k', new Uint8Array(8 * 1024 * 1024 - 50))
+  await map.set('k', new Uint8Array(8 * 1024 * 1024 - 50))
   await expect.poll(() => heard).toContainEqual(['map', 'gap'])
 })
 

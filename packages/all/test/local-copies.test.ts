@@ -13,12 +13,12 @@ import { openShops } from './shop.ts'
 describe('A local copy', () => {
   it('has the state of its map, and follows its changes', async () => {
     const [{ cluster, stock }, other] = await openShops()
-    await other.stock.putAll(Object.entries({ a: 1, b: 2 }))
+    await other.stock.setAll(Object.entries({ a: 1, b: 2 }))
     await using copy = await stock.local()
     const told: unknown[] = []
     copy.onChange(({ type, key, value, previous }) => void told.push([type, key, value, previous]))
     expect([copy.get('a'), copy.has('c'), copy.size, [...copy.values()]]).toEqual([1, false, 2, [1, 2]])
-    await Promise.all([other.stock.put('a', 3, { ttl: 5 }), other.stock.remove('b'), other.stock.put('c', 4)])
+    await Promise.all([other.stock.set('a', 3, { ttl: 5 }), other.stock.delete('b'), other.stock.set('c', 4)])
     cluster.advance(5)
     await copy.refresh()
     expect([...copy]).toEqual([['c', 4]])
@@ -27,7 +27,7 @@ describe('A local copy', () => {
 
   it('decodes a large map page by page, so that it does not block the process', async () => {
     const [{ cluster, stock }] = await openShops()
-    await stock.putAll(Array.from({ length: 5_000 }, (_, at) => [`key ${at}`, at]))
+    await stock.setAll(Array.from({ length: 5_000 }, (_, at) => [`key ${at}`, at]))
     const decodes = vi.spyOn(stock['~context'].serializer, 'readObject')
     const query = cluster.query.bind(cluster)
     const decodedAtQuery: number[] = []
@@ -45,7 +45,7 @@ describe('A local copy', () => {
     const [{ copycat }] = await openShops()
     const map = await copycat.create('/map', DistributedMap<unknown, number>)
     const keys = [1, '1', 1n, 0, -0, Number.NaN, { a: 1 }, [1], null, undefined]
-    await map.putAll(keys.map((key, at) => [key, at]))
+    await map.setAll(keys.map((key, at) => [key, at]))
     using copy = await map.local()
     expect(keys.map((key) => copy.get(structuredClone(key)))).toEqual(await Promise.all(keys.map((key) => map.get(key))))
   })
@@ -59,7 +59,7 @@ describe('A local copy', () => {
     const copies = await Promise.all([set.local(), value.local(), group.local()])
     const state = (): unknown => [[...copies[0]], copies[1].get(), copies[2].members().map(({ metadata }) => metadata)]
     expect(state()).toEqual([['old'], 'old', ['old']])
-    await Promise.all([set.add('new'), set.remove('old'), value.set('new'), group.join('new'), first.leave()])
+    await Promise.all([set.add('new'), set.delete('old'), value.set('new'), group.join('new'), first.leave()])
     expect(state()).toEqual([['new'], 'new', ['new']])
   })
 
@@ -69,7 +69,7 @@ describe('A local copy', () => {
     const sizes: number[] = []
     client.onEvent(() => void sizes.push(copy.size))
     copy.onChange(() => void sizes.push(copy.size))
-    await other.copycat.transaction((t) => ['a', 'b'].map((key) => t.on(other.stock).put(key, 1)))
+    await other.copycat.transaction((t) => ['a', 'b'].map((key) => t.on(other.stock).set(key, 1)))
     await settled()
     expect(sizes).toEqual([2, 2, 2, 2])
   })
@@ -82,7 +82,7 @@ describe('A local copy', () => {
     const group = await copycat.create('/group', DistributedGroup<number[]>)
     const [ofMap, ofSet, ofValue, ofGroup] = await Promise.all([map.local(), set.local(), value.local(), group.local()])
     ofMap.onChange((change) => change.value!.pop())
-    await Promise.all([map.put([1], [new Date(1)]), set.add([1]), value.set([1]), group.join([1])])
+    await Promise.all([map.set([1], [new Date(1)]), set.add([1]), value.set([1]), group.join([1])])
     ofMap.get([1])![0]!.setTime(2)
     const lists = [
       ...ofMap.keys(),
@@ -103,11 +103,11 @@ describe('A local copy', () => {
 
   it('has the changes that happen between the pages of its state', async () => {
     const [{ cluster, stock }, other] = await openShops()
-    await stock.putAll(Array.from({ length: 1_001 }, (_, at) => [String(at), 0]))
+    await stock.setAll(Array.from({ length: 1_001 }, (_, at) => [String(at), 0]))
     const query = cluster.query.bind(cluster)
     vi.spyOn(cluster, 'query').mockImplementationOnce((bytes, session) => {
       const page = query(bytes, session)
-      void Promise.all([other.stock.remove('0'), other.stock.putAll(Object.entries({ 1: 1, 1000: 1, new: 1 }))])
+      void Promise.all([other.stock.delete('0'), other.stock.setAll(Object.entries({ 1: 1, 1000: 1, new: 1 }))])
       return page
     })
     const copy = await stock.local()
@@ -116,12 +116,12 @@ describe('A local copy', () => {
 
   it('goes on while its session is lost, grows older, and then reports the differences', async () => {
     const [{ cluster, client, stock }, other] = await openShops()
-    await stock.putAll(Object.entries({ same: 1, changed: 1, removed: 1 }))
+    await stock.setAll(Object.entries({ same: 1, changed: 1, removed: 1 }))
     const [copy, strict] = [await stock.local(), await stock.local({ maxAge: 100 })]
     const told: string[] = []
     copy.onChange(({ type, key }) => void told.push(`${type} ${key}`))
     client.end('expired')
-    await Promise.all([other.stock.putAll(Object.entries({ changed: 2, added: 2 })), other.stock.remove('removed')])
+    await Promise.all([other.stock.setAll(Object.entries({ changed: 2, added: 2 })), other.stock.delete('removed')])
     cluster.advance(5_000)
     await settled()
     expect([copy.get('changed'), copy.age]).toEqual([1, 5_000])
@@ -147,7 +147,7 @@ describe('A local copy', () => {
     const [{ client, copycat, stock }] = await openShops()
     const copy = await stock.local()
     client.miss(true)
-    const writing = how === 'put' ? stock.put('a', 1) : copycat.transaction((t) => t.on(stock).put('a', 1))
+    const writing = how === 'put' ? stock.set('a', 1) : copycat.transaction((t) => t.on(stock).set('a', 1))
     client.miss(false)
     await writing
     expect(copy.get('a')).toBe(1)
@@ -157,7 +157,7 @@ describe('A local copy', () => {
     const [{ cluster, client, stock }, other] = await openShops()
     const copy = await stock.local()
     client.miss(true)
-    await other.stock.put('a', 1)
+    await other.stock.set('a', 1)
     cluster.advance(500)
     const refreshing = copy.refresh()
     client.end('expired')
@@ -170,7 +170,7 @@ describe('A local copy', () => {
     const onDelete = vi.fn()
     const copy = await stock.local({ onDelete })
     if (isLost) client.miss(true)
-    await other.stock.delete()
+    await other.copycat.delete('/stock')
     if (isLost) client.miss(false)
     await expect(copy.refresh()).rejects.toThrow(ResourceDeletedError)
     expect(onDelete).toHaveBeenCalledOnce()
@@ -182,7 +182,7 @@ describe('A local copy', () => {
     const [events, queries] = [vi.fn(), vi.spyOn(cluster, 'query')]
     client.onEvent(events)
     cluster.advance(5_000)
-    await stock.put('a', 1)
+    await stock.set('a', 1)
     await settled()
     expect([events.mock.calls, queries.mock.calls]).toEqual([[], []])
   })

@@ -60,7 +60,7 @@ describe('a new type in a rolling update', () => {
       expect(await cluster.replica(id).health()).toMatchObject({ isReady: true })
     }
     // The last member has nobody to wait for, so its calls work at once.
-    await cluster.until(applications[2]!.settings.put('color', 'blue'))
+    await cluster.until(applications[2]!.settings.set('color', 'blue'))
     await cluster.advance(1_000)
     expect(applications.map(({ copy }) => copy.get('color'))).toEqual(['blue', 'blue', 'blue'])
   })
@@ -70,7 +70,7 @@ describe('a new type in a rolling update', () => {
     const { jobs, news, settings, copy, seen } = await cluster.until(startUp(client))
     expect(() => copy.get('color')).toThrow(expect.objectContaining(refused))
     await finishUpdate()
-    await cluster.until(Promise.all([jobs.add('a'), news.publish('b'), settings.put('color', 'blue')]))
+    await cluster.until(Promise.all([jobs.add('a'), news.publish('b'), settings.set('color', 'blue')]))
     expect(copy.get('color')).toBe('blue')
     await cluster.advance(100)
     expect(seen.sort()).toEqual(['copy color', 'elected', 'gap', 'job a', 'message b'])
@@ -87,7 +87,7 @@ describe('a new type in a rolling update', () => {
       cluster
         .replica(1)
         .create('/settings', Settings)
-        .then((settings) => settings.put('color', 'blue')),
+        .then((settings) => settings.set('color', 'blue')),
     )
     await cluster.advance(10_000)
     cluster.resume(client)
@@ -104,7 +104,7 @@ describe('a new type in a rolling update', () => {
     const [settings, queue] = [await client.create('/settings', Settings), await client.create('/q', DistributedQueue<string>)]
     const results = Promise.all([settings.watch().next(), queue.take()])
     await finishUpdate()
-    await cluster.until(Promise.all([settings.put('color', 'blue'), queue.offer('item')]))
+    await cluster.until(Promise.all([settings.set('color', 'blue'), queue.offer('item')]))
     expect(await cluster.until(results)).toMatchObject([{ value: { key: 'color' } }, 'item'])
   })
 
@@ -115,10 +115,16 @@ describe('a new type in a rolling update', () => {
     const both = () =>
       client.transaction((tx) => {
         tx.on(counter).set(1)
-        tx.on(settings).put('color', 'blue')
+        tx.on(settings).set('color', 'blue')
       })
     const message = expect.stringMatching(/not created yet.*member 2 and member 3\. Add the type.*waitUntilCreated/) as string
-    for (const call of [() => settings.put('a', 'b'), () => settings.get('a'), () => settings.delete(), () => lock.lock(), both])
+    for (const call of [
+      () => settings.set('a', 'b'),
+      () => settings.get('a'),
+      () => settings.delete('a'),
+      () => lock.lock(),
+      both,
+    ])
       await expect(call()).rejects.toMatchObject({ ...refused, message })
     const { lastIndex } = cluster.replica(1).server.status
     await cluster.advance(35_000)

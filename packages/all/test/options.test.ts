@@ -38,21 +38,21 @@ function methodsOf<R extends Resource>(type: ResourceType<R>, methods: Methods<R
 
 const mapMethods: Methods<DistributedMap<unknown, unknown>> = {
   local: [],
-  put: ['k', 1],
-  putIfAbsent: ['k', 1],
-  putAll: [[['k', 1]]],
+  set: ['k', 1],
+  setIfAbsent: ['k', 1],
+  setAll: [[['k', 1]]],
   get: ['k'],
   getOrDefault: ['k', 1],
   getAll: [['k']],
-  containsKey: ['k'],
-  containsValue: [1],
-  remove: ['k'],
-  removeIf: ['k', 1],
+  has: ['k'],
+  hasValue: [1],
+  delete: ['k'],
+  deleteIf: ['k', 1],
   replace: ['k', 1],
   replaceIf: ['k', 1, 2],
   getVersioned: ['k'],
   replaceIfVersion: ['k', 0, 1],
-  removeIfVersion: ['k', 0],
+  deleteIfVersion: ['k', 0],
   compute: ['k', listener],
   computeIfAbsent: ['k', listener],
   computeIfPresent: ['k', listener],
@@ -92,15 +92,15 @@ const resources: readonly (readonly [ResourceType, Readonly<Record<string, reado
   }),
   methodsOf(DistributedIdGenerator, { nextId: [] }),
   methodsOf(DistributedMap, mapMethods),
-  methodsOf(DistributedSortedMap, { ...mapMethods, removeAll: [['a']] }),
+  methodsOf(DistributedSortedMap, { ...mapMethods, deleteAll: [['a']] }),
   methodsOf(DistributedMultiMap, {
-    put: ['k', 1],
+    add: ['k', 1],
     get: ['k'],
-    remove: ['k', 1],
-    removeAll: ['k'],
+    delete: ['k', 1],
+    deleteAll: ['k'],
     replaceValues: ['k', [1]],
-    containsKey: ['k'],
-    containsEntry: ['k', 1],
+    has: ['k'],
+    hasEntry: ['k', 1],
     count: ['k'],
     size: [],
     isEmpty: [],
@@ -123,8 +123,8 @@ const resources: readonly (readonly [ResourceType, Readonly<Record<string, reado
   methodsOf(DistributedSet, {
     local: [],
     add: [1],
-    remove: [1],
-    contains: [1],
+    delete: [1],
+    has: [1],
     size: [],
     isEmpty: [],
     clear: [],
@@ -212,7 +212,7 @@ async function call(type: ResourceType, method: string, parameters: readonly unk
 
 describe('options', () => {
   const cases = resources.flatMap(([type, methods]) =>
-    Object.entries<readonly unknown[] | 'no options'>({ ...methods, delete: [] })
+    Object.entries<readonly unknown[] | 'no options'>(methods)
       .filter(([, parameters]) => parameters !== 'no options')
       .map(([method, parameters]) => [type.type, method, type, parameters as readonly unknown[]] as const),
   )

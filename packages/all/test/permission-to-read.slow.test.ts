@@ -54,8 +54,8 @@ describe('the permission to read', { timeout: 60_000 }, () => {
   it('is included in the permission to write, for the same paths', async () => {
     const { web } = await open('/public/')
     const map = await web.create('/public/map', DistributedMap)
-    await map.put('k', 1)
-    expect([await map.put('k', 2), await map.get('k'), await web.keys('/public/')]).toEqual([1, 2, ['/public/map']])
+    await map.set('k', 1)
+    expect([await map.set('k', 2), await map.get('k'), await web.keys('/public/')]).toEqual([1, 2, ['/public/map']])
     const hidden = await web.create('/map', DistributedMap)
     await expect(hidden.get('k')).rejects.toMatchObject(forbidden)
   })
@@ -84,7 +84,7 @@ describe('the permission to read', { timeout: 60_000 }, () => {
       await topic.onMessage((message) => heard.push(message), { onGap: () => heard.push(`gap in ${path}`) })
     }
     const map = await web.create('/map', DistributedMap)
-    await map.put('k', 'known')
+    await map.set('k', 'known')
     const watch = map.watch({ initial: true })
     await watch.next()
     const latch = await web.create('/latch', DistributedCountDownLatch)
@@ -95,7 +95,7 @@ describe('the permission to read', { timeout: 60_000 }, () => {
     const replica = await restart('/public/')
     await (await replica.create('/topic', DistributedTopic)).publish('secret')
     await replica.delete('/topic')
-    await (await replica.create('/map', DistributedMap)).put('k', 'secret')
+    await (await replica.create('/map', DistributedMap)).set('k', 'secret')
     await (await replica.create('/latch', DistributedCountDownLatch)).countDown()
     const queue = await replica.create('/queue', DistributedQueue)
     await queue.offer('secret')

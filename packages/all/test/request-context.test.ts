@@ -55,7 +55,7 @@ it.each([
       await queue.result((await queue.add(own)).id)
       const inTransaction = await copycat.transaction(async (t) => {
         await t.on(map).get(own)
-        t.on(map).put(own, own)
+        t.on(map).set(own, own)
         return tenant()
       })
       expect([inTransaction, tenant()]).toEqual([own, own])
@@ -91,7 +91,7 @@ describe('the context of a request is collected', () => {
     'set up the shutdown': async () => closedAtEnd(drainOnSignals(client)),
     'wrote and read': async () => {
       const map = await create('/map', DistributedMap)
-      await map.put('key', 1, { timeout: 60_000 })
+      await map.set('key', 1, { timeout: 60_000 })
       return [map, await map.get('key')]
     },
     'made a local copy': async () => (await create('/map', DistributedMap)).local(),

@@ -62,8 +62,8 @@ describe('values that expire together', () => {
       await bench.greedy.create('/large', DistributedMap),
       await bench.other.create('/small', DistributedMap),
     ]
-    await large.putAll(pairs(many), { ttl: 10 })
-    await small.put('k', 1, { ttl: 11 })
+    await large.setAll(pairs(many), { ttl: 10 })
+    await small.set('k', 1, { ttl: 11 })
     const expired: unknown[] = []
     await large.onChange(({ key }) => expired.push(key))
     await bench.tick(11)
@@ -76,23 +76,23 @@ describe('values that expire together', () => {
   it('in many resources go in slices too, and a command does not find a value of its own resource late', async () => {
     const bench = new Bench()
     const maps = await Promise.all(numbers(30).map((at) => bench.greedy.create(`/${at}`, DistributedMap)))
-    for (const map of maps) await map.putAll(pairs(100), { ttl: 10 })
+    for (const map of maps) await map.setAll(pairs(100), { ttl: 10 })
     const small = await bench.other.create('/small', DistributedMap)
-    await small.put('k', 1, { ttl: 10 })
+    await small.set('k', 1, { ttl: 10 })
     await bench.tick(10)
     expect(await maps.at(-1)!.size()).toBe(100)
-    expect(await small.putIfAbsent('k', 2)).toBeUndefined()
+    expect(await small.setIfAbsent('k', 2)).toBeUndefined()
     expect(await bench.finish()).toBe(2)
   })
 
   it('do not go between the parts of a transaction', async () => {
     const bench = new Bench()
     const map = await bench.greedy.create('/map', DistributedMap)
-    await map.putAll(pairs(many), { ttl: 1 })
+    await map.setAll(pairs(many), { ttl: 1 })
     const heard: string[] = []
     await map.onChange(({ type }) => heard.push(type))
     await bench.tick()
-    await bench.greedy.transaction((t) => ['a', 'b'].forEach((key) => t.on(map).put(key, 1)))
+    await bench.greedy.transaction((t) => ['a', 'b'].forEach((key) => t.on(map).set(key, 1)))
     await turn()
     expect(heard.slice(-3)).toEqual(['expire', 'put', 'put'])
   })
@@ -101,7 +101,7 @@ describe('values that expire together', () => {
     const { cluster, greedy } = new Bench()
     const map = await greedy.create('/map', DistributedMap)
     for (const round of numbers(5)) {
-      await map.putAll(pairs(many, round * many), { ttl: 1 })
+      await map.setAll(pairs(many, round * many), { ttl: 1 })
       expect(await map.size()).toBe(many)
       cluster.runtime.advance(++cluster.time, ++cluster.index)
     }
@@ -149,18 +149,18 @@ describe('timers that a small command sets', () => {
 describe('the end of a session', () => {
   it('hides all its values at once, and reports each in slices', async () => {
     const bench = new Bench()
-    await (await bench.greedy.create('/map', DistributedMap)).putAll(pairs(many), { persistence: 'EPHEMERAL' })
+    await (await bench.greedy.create('/map', DistributedMap)).setAll(pairs(many), { persistence: 'EPHEMERAL' })
     const map = await bench.other.create('/map', DistributedMap)
     const expired: unknown[] = []
     let gaps = 0
     await map.onChange(({ type, key }) => type === 'expire' && expired.push(key), { onGap: () => gaps++ })
     bench.greedySession.end('expired')
     const last = many - 1
-    expect([await map.size(), await map.get(last), await map.containsValue(last)]).toEqual([0, undefined, false])
+    expect([await map.size(), await map.get(last), await map.hasValue(last)]).toEqual([0, undefined, false])
     expect(await map.keys().next()).toMatchObject({ done: true })
     expect(expired.length).toBeLessThanOrEqual(1_000)
     expect(gaps).toBe(1)
-    expect(await map.putIfAbsent(last, 'new')).toBeUndefined()
+    expect(await map.setIfAbsent(last, 'new')).toBeUndefined()
     await bench.finish()
     expect([expired.length, new Set(expired).size, await map.size(), await map.get(last)]).toEqual([many, many, 1, 'new'])
   })
@@ -168,9 +168,9 @@ describe('the end of a session', () => {
   it('leaves values that a range of a sorted map passes in steps, when it is read or cleared', async () => {
     const bench = new Bench()
     const entries = numbers(2 * many).map((at): [string, number] => [`b${at}`, at])
-    await (await bench.greedy.create('/map', DistributedSortedMap)).putAll(entries, { persistence: 'EPHEMERAL' })
+    await (await bench.greedy.create('/map', DistributedSortedMap)).setAll(entries, { persistence: 'EPHEMERAL' })
     const map = await bench.other.create('/map', DistributedSortedMap)
-    await map.putAll(['a', 'b5x', 'c'].map((key) => [key, 1]))
+    await map.setAll(['a', 'b5x', 'c'].map((key) => [key, 1]))
     bench.greedySession.end('expired')
     const query = vi.spyOn(bench.cluster.runtime, 'query')
     const keys = async (options: RangeOptions): Promise<string[]> => {
@@ -255,13 +255,13 @@ describe('a large map', () => {
   it('is cleared in one step with its timers, and notifies listeners and watches of a gap', async () => {
     const { cluster, greedy } = new Bench()
     const map = await greedy.create('/map', DistributedMap)
-    for (const from of [0, 6_000]) await map.putAll(pairs(6_000, from), { ttl: 10 })
+    for (const from of [0, 6_000]) await map.setAll(pairs(6_000, from), { ttl: 10 })
     const heard: unknown[] = []
     await map.onChange(({ type }) => heard.push(type), { onGap: () => heard.push('gap') })
     const watched = map.watch().next()
     await turn()
     await map.clear()
-    await map.put('k', 1)
+    await map.set('k', 1)
     expect((await watched).value).toEqual({ type: 'gap' })
     expect([heard, await map.size(), cluster.runtime.nextDue]).toEqual([['gap', 'put'], 1, Infinity])
   })
@@ -269,7 +269,7 @@ describe('a large map', () => {
   it('publishes only so many bytes for one command, and then a gap', async () => {
     const map = await new Bench().greedy.create('/map', DistributedMap)
     // Larger values would not be part of their events.
-    for (const key of numbers(20)) await map.put(key, new Uint8Array(1024 * 1024))
+    for (const key of numbers(20)) await map.set(key, new Uint8Array(1024 * 1024))
     const heard: unknown[] = []
     await map.onChange(({ key }) => heard.push(key), { onGap: () => heard.push('gap') })
     await map.clear()
@@ -280,27 +280,27 @@ describe('a large map', () => {
   it('is searched for a value in steps', async () => {
     const { cluster, greedy } = new Bench()
     const map = await greedy.create('/map', DistributedMap)
-    for (const key of numbers(12)) await map.put(key, new Uint8Array(6e6).fill(key))
+    for (const key of numbers(12)) await map.set(key, new Uint8Array(6e6).fill(key))
     const query = vi.spyOn(cluster.runtime, 'query')
-    expect(await map.containsValue('none')).toBe(false)
+    expect(await map.hasValue('none')).toBe(false)
     expect(query).toHaveBeenCalledTimes(5)
-    for (const key of [0, 3, 11]) expect(await map.containsValue(new Uint8Array(6e6).fill(key))).toBe(true)
+    for (const key of [0, 3, 11]) expect(await map.hasValue(new Uint8Array(6e6).fill(key))).toBe(true)
   })
 
   it('takes 12,000 listeners of one client, and calls only the one of the key', async () => {
     const map = await new Bench().greedy.create('/map', DistributedMap)
     const heard: number[] = []
     await Promise.all(numbers(12_000).map((at) => map.onChange(`order/${at}/status`, () => heard.push(at))))
-    await map.put('order/11999/status', 'sent')
+    await map.set('order/11999/status', 'sent')
     await turn()
     expect(heard).toEqual([11_999])
   })
 
   it('counts any number of values of a key, and refuses to list or remove too many at once', async () => {
     const map = await new Bench().greedy.create('/map', DistributedMultiMap)
-    await Promise.all([map.put('a', 1), map.put('z', 1), ...numbers(20_001).map((at) => map.put('k', at))])
+    await Promise.all([map.add('a', 1), map.add('z', 1), ...numbers(20_001).map((at) => map.add('k', at))])
     await expect(map.get('k')).rejects.toThrow(/more than 20000 values/)
-    await expect(map.removeAll('k')).rejects.toMatchObject({ outcome: 'not-applied' })
+    await expect(map.deleteAll('k')).rejects.toMatchObject({ outcome: 'not-applied' })
     expect(await map.count('k')).toBe(20_001)
   })
 })
@@ -326,7 +326,7 @@ describe('a snapshot', () => {
   const long = (at: number): string => String(at).repeat(7.9e6)
   const fillers: Record<string, (client: ResourceClient, at: number) => Promise<unknown>> = {
     'keys with a time to live': async (client, at) =>
-      (await client.create('/map', DistributedMap)).put(long(at), 1, { ttl: 1e9 }),
+      (await client.create('/map', DistributedMap)).set(long(at), 1, { ttl: 1e9 }),
     subscriptions: async (client, at) => (await client.create('/map', DistributedMap)).onChange(long(at), () => {}),
     members: async (client, at) => (await client.create('/group', DistributedGroup)).join(long(at)),
   }

@@ -37,7 +37,7 @@ it('an operator sees what is in resources, who holds them and how many wait', as
   const user = (role: string): object => ({ role, session: id, origin })
   const dated = (role: string): object => ({ ...user(role), since: lately })
   const map = await replica.create('/map', DistributedMap<string, number>)
-  await map.put('one', 1)
+  await map.set('one', 1)
   await map.onChange(() => undefined)
   const queue = await replica.create('/queue', DistributedQueue<number>)
   await queue.offer(1)

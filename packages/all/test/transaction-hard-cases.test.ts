@@ -92,12 +92,12 @@ class LoggedSeats extends Seats {
 /** Runs `body` behind a write, and expects that it fails without any effect. @returns the error. */
 async function refusal({ copycat, orders }: Shop, body: (t: Transaction) => unknown): Promise<unknown> {
   const call = copycat.transaction((t) => {
-    t.on(orders).put(0, 'must not be stored')
+    t.on(orders).set(0, 'must not be stored')
     return body(t)
   })
   const error: unknown = await call.catch((reason: unknown) => reason)
   expect(error).toMatchObject({ outcome: 'not-applied' })
-  expect(await orders.containsKey(0)).toBe(false)
+  expect(await orders.has(0)).toBe(false)
   return error
 }
 
@@ -134,7 +134,7 @@ describe('A handler that throws keeps its changes', () => {
     const entry = await entryOf(shop, async (t) => {
       await t.on(stock).get('pears')
       t.on(mails).offer('hello')
-      t.on(stock).put('apples', 1)
+      t.on(stock).set('apples', 1)
       t.on(revenue).add(1)
     })
     const damaged = [...entry.keys()]
@@ -187,7 +187,7 @@ describe('Reads that starve, functions that see two moments', () => {
       for (const key of keys) {
         seen.add(await t.on(stock).get(key))
         round += 1
-        await other.stock.putAll(keys.map((each) => [each, round]))
+        await other.stock.setAll(keys.map((each) => [each, round]))
       }
       if (how === 'throws' && seen.size > 1) throw new Error('this state never existed')
       return seen.size
@@ -200,7 +200,7 @@ describe('Reads that starve, functions that see two moments', () => {
     let runs = 0
     const seen = await copycat.transaction(async (t) => {
       const first = await t.on(stock).get('a')
-      if (++runs < 3) await other.stock.putAll(Object.entries({ a: runs, b: runs, c: runs }))
+      if (++runs < 3) await other.stock.setAll(Object.entries({ a: runs, b: runs, c: runs }))
       return [first, await t.on(stock).get(runs === 1 ? 'b' : 'c')]
     })
     expect(seen).toEqual([2, 2])
@@ -221,10 +221,10 @@ describe('Reads that starve, functions that see two moments', () => {
 
   it('are refused when more than 8 MiB must be read again', async () => {
     const [shop, other] = await openShops()
-    for (const key of [1, 2]) await shop.orders.put(key, new Uint8Array(4 << 20))
+    for (const key of [1, 2]) await shop.orders.set(key, new Uint8Array(4 << 20))
     const error = await refusal(shop, async (t) => {
       await t.on(shop.orders).getAll([1, 2, 3])
-      await other.orders.put(3, 'changed')
+      await other.orders.set(3, 'changed')
     })
     expect(error).toMatchObject({ code: 'COPYCAT_TOO_LARGE' })
   })
@@ -263,7 +263,7 @@ describe('t.require(…), the end of a job', () => {
 describe('Permissions', () => {
   it('are `read` for each condition and `write` for each command', async () => {
     const [shop] = await openShops()
-    const entry = await entryOf(shop, async (t) => t.on(shop.orders).put(1, await t.on(shop.stock).size()))
+    const entry = await entryOf(shop, async (t) => t.on(shop.orders).set(1, await t.on(shop.stock).size()))
     expect(shop.cluster.runtime.accessOf(entry, 0, entry.length)).toMatchObject([
       { access: 'read', path: '/stock' },
       { access: 'write', path: '/orders' },
@@ -275,8 +275,8 @@ describe('Quotas, limits', () => {
   it('count a transaction as freeing only if all its commands are', async () => {
     const [shop] = await openShops()
     const entries = [
-      await entryOf(shop, async (t) => [t.on(shop.stock).remove('a'), t.on(shop.orders).remove(await t.on(shop.mails).size())]),
-      await entryOf(shop, (t) => [t.on(shop.stock).remove('a'), t.on(shop.orders).put(1, 1)]),
+      await entryOf(shop, async (t) => [t.on(shop.stock).delete('a'), t.on(shop.orders).delete(await t.on(shop.mails).size())]),
+      await entryOf(shop, (t) => [t.on(shop.stock).delete('a'), t.on(shop.orders).set(1, 1)]),
     ]
     expect(entries.map((entry) => shop.cluster.runtime.growthOf(entry, 0, entry.length).length === 0)).toEqual([true, false])
   })
@@ -284,7 +284,7 @@ describe('Quotas, limits', () => {
   it('allow 1,024 parts, on clients and on servers', async () => {
     const [shop] = await openShops()
     const fill = (t: Transaction): void => {
-      for (let at = 0; at < 2048; at++) t.on(shop.stock).put(String(at % 1024), at)
+      for (let at = 0; at < 2048; at++) t.on(shop.stock).set(String(at % 1024), at)
     }
     expect(await refusal(shop, fill)).toMatchObject({ code: 'COPYCAT_TOO_LARGE' })
     const entry = await entryOf(shop, fill)
@@ -302,10 +302,10 @@ describe('Order of watches', () => {
     await orders.onChange(({ key, value, version }) => void told.push([key, value, version]))
     await copycat.transaction(async (t) => {
       if ((await t.on(revenue).get()) === 0n) await other.revenue.set(1)
-      t.on(stock).put('a', 1)
-      t.on(stock).put('b', 2)
-      t.on(orders).put(7, 3)
-      t.on(stock).put('a', 4)
+      t.on(stock).set('a', 1)
+      t.on(stock).set('b', 2)
+      t.on(orders).set(7, 3)
+      t.on(stock).set('a', 4)
     })
     expect(told).toEqual(
       [
@@ -322,7 +322,7 @@ describe('A key that many change', () => {
     const [{ cluster, copycat, stock, revenue }] = await openShops()
     const twenty = (body: (t: Transaction) => unknown): Promise<unknown> =>
       Promise.all(Array.from({ length: 20 }, () => copycat.transaction(body)))
-    await twenty(async (t) => t.on(stock).put('a', ((await t.on(stock).get('a')) ?? 0) + 1))
+    await twenty(async (t) => t.on(stock).set('a', ((await t.on(stock).get('a')) ?? 0) + 1))
     const { index } = cluster
     await twenty((t) => t.on(revenue).add(1))
     expect([await stock.get('a'), await revenue.get(), cluster.index - index]).toEqual([20, 20n, 20])
@@ -334,7 +334,7 @@ describe('A key that many change', () => {
     let runs = 0
     const count = async (t: Transaction): Promise<void> => {
       if (++runs === 120) impatient.abort()
-      t.on(stock).put('a', ((await t.on(stock).get('a')) ?? 0) + 1)
+      t.on(stock).set('a', ((await t.on(stock).get('a')) ?? 0) + 1)
     }
     const calls = Array.from({ length: 100 }, (_, at) =>
       copycat.transaction(count, at >= 50 && at < 60 ? { signal: impatient.signal } : {}),
@@ -374,8 +374,8 @@ describe('A resource of another client, or deleted meanwhile', () => {
     const [shop, other] = await openShops()
     const error = await refusal(shop, async (t) => {
       if (how === 'read') await t.on(shop.stock).get('a')
-      else t.on(shop.stock).put('a', 1)
-      await other.stock.delete()
+      else t.on(shop.stock).set('a', 1)
+      await other.copycat.delete('/stock')
     })
     expect(error).toBeInstanceOf(ResourceDeletedError)
   })

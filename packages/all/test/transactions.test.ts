@@ -12,12 +12,12 @@ import { openShops } from './shop.ts'
 describe('A transaction', () => {
   it('Z13: changes several resources with one log entry, and returns what its function returns', async () => {
     const [{ cluster, copycat, stock, orders, revenue, mails }] = await openShops()
-    await stock.put('apples', 2)
+    await stock.set('apples', 2)
     const { index } = cluster
     const left = await copycat.transaction(async (t) => {
       expectTypeOf(t.on(stock)).toEqualTypeOf<MapView<string, number>>()
-      t.on(stock).put('apples', (await t.on(stock).get('apples'))! - 1)
-      t.on(orders).put(1, 'apples')
+      t.on(stock).set('apples', (await t.on(stock).get('apples'))! - 1)
+      t.on(orders).set(1, 'apples')
       t.on(revenue).add(3)
       t.on(mails).offer('thanks')
       return t.on(stock).get('apples')
@@ -33,7 +33,7 @@ describe('A transaction', () => {
 
   it('has no effect if its function ends before one of its reads', async () => {
     const [{ copycat, stock }] = await openShops()
-    const incomplete = copycat.transaction((t) => t.on(stock).put('apples', Number(t.on(stock).get('apples')) - 1))
+    const incomplete = copycat.transaction((t) => t.on(stock).set('apples', Number(t.on(stock).get('apples')) - 1))
     await expect(incomplete).rejects.toMatchObject({
       outcome: 'not-applied',
       message: expect.stringContaining('await') as string,
@@ -56,16 +56,16 @@ describe('A transaction', () => {
   it.each<[string, (view: MapView<string, number>) => Promise<unknown>, string, number]>([
     ['a value was written again', (view) => view.get('apples'), 'apples', 2],
     ['a missing key was added', (view) => view.getAll(['apples', 'pears']), 'pears', 2],
-    ['a key that it has asked for was added', (view) => view.containsKey('pears'), 'pears', 2],
+    ['a key that it has asked for was added', (view) => view.has('pears'), 'pears', 2],
     ['the size has changed', (view) => view.size(), 'pears', 2],
     ['another key was written', (view) => view.get('apples'), 'pears', 1],
   ])('runs again only if its reads are outdated: %s', async (_, read, key, expected) => {
     const [{ copycat, stock, revenue }, other] = await openShops()
-    await stock.put('apples', 1)
+    await stock.set('apples', 1)
     let runs = 0
     await copycat.transaction(async (t) => {
       await read(t.on(stock))
-      if (++runs === 1) await other.stock.put(key, 1)
+      if (++runs === 1) await other.stock.set(key, 1)
       t.on(revenue).add(1)
     })
     expect([runs, await revenue.get()]).toEqual([expected, 1n])
@@ -73,16 +73,16 @@ describe('A transaction', () => {
 
   it('sees its own writes in a map, through all instances, and keeps their options', async () => {
     const [{ cluster, copycat, stock }] = await openShops()
-    await stock.putAll(Object.entries({ a: 1, b: 2, c: 3 }))
+    await stock.setAll(Object.entries({ a: 1, b: 2, c: 3 }))
     await copycat.transaction(async (t) => {
       const view = t.on(stock)
-      view.remove('a')
-      view.remove('nothing')
-      view.put('b', 20, { ttl: 10 })
-      t.on(stock.withOptions({ ttl: 10 })).put('d', 4)
-      view.put('e', 5)
+      view.delete('a')
+      view.delete('nothing')
+      view.set('b', 20, { ttl: 10 })
+      t.on(stock.withOptions({ ttl: 10 })).set('d', 4)
+      view.set('e', 5)
       expect(Object.fromEntries(await view.getAll('abcd'))).toEqual({ b: 20, c: 3, d: 4 })
-      expect([await view.size(), await view.containsKey('a'), await view.containsKey('d')]).toEqual([4, false, true])
+      expect([await view.size(), await view.has('a'), await view.has('d')]).toEqual([4, false, true])
     })
     cluster.advance(10)
     expect(Object.fromEntries(await stock.getAll('abcde'))).toEqual({ c: 3, e: 5 })
@@ -93,23 +93,23 @@ describe('A transaction', () => {
     const set = await copycat.create('/set', DistributedSet<string>)
     const tags = await copycat.create('/tags', DistributedMultiMap<string, number>)
     const motto = await copycat.create('/motto', DistributedAtomicValue<string>)
-    await Promise.all([set.add('renewed', { ttl: 10 }), set.add('kept', { ttl: 10 }), tags.put('a', 1), revenue.set(5)])
+    await Promise.all([set.add('renewed', { ttl: 10 }), set.add('kept', { ttl: 10 }), tags.add('a', 1), revenue.set(5)])
     await copycat.transaction(async (t) => {
-      t.on(set).remove('renewed')
-      expect([await t.on(set).contains('renewed'), await t.on(set).size()]).toEqual([false, 1])
+      t.on(set).delete('renewed')
+      expect([await t.on(set).has('renewed'), await t.on(set).size()]).toEqual([false, 1])
       for (const value of ['renewed', 'kept']) t.on(set).add(value)
-      t.on(tags).remove('a', 1)
-      t.on(tags).put('a', 2)
+      t.on(tags).delete('a', 1)
+      t.on(tags).add('a', 2)
       t.on(motto).set(`not ${await t.on(motto).get()}`)
       t.on(revenue).add(1)
       t.on(revenue).set(10n * (await t.on(revenue).get()))
       t.on(revenue).add(2)
       for (const mail of [1, 1]) t.on(mails).offer(mail)
-      const seen = [t.on(tags).containsEntry('a', 2), t.on(motto).get(), t.on(revenue).get(), t.on(mails).size()]
+      const seen = [t.on(tags).hasEntry('a', 2), t.on(motto).get(), t.on(revenue).get(), t.on(mails).size()]
       expect(await Promise.all(seen)).toEqual([true, 'not undefined', 62n, 2])
     })
     cluster.advance(10)
-    expect([await set.contains('renewed'), await set.contains('kept')]).toEqual([true, false])
+    expect([await set.has('renewed'), await set.has('kept')]).toEqual([true, false])
     expect(await Promise.all([tags.get('a'), motto.get(), revenue.get(), mails.size()])).toEqual([[2], 'not undefined', 62n, 2])
   })
 
@@ -121,7 +121,7 @@ describe('A transaction', () => {
     const taken = mails.take()
     const { index } = cluster
     await copycat.transaction((t) => {
-      t.on(orders).put(1, 'hello')
+      t.on(orders).set(1, 'hello')
       t.on(mails).offer('hello')
       t.on(topic).publish('sent')
     })
@@ -130,7 +130,7 @@ describe('A transaction', () => {
 
   it('keeps its place among the calls of its client if its function does not wait', async () => {
     const [{ copycat, stock }] = await openShops()
-    const [, previous] = await Promise.all([copycat.transaction((t) => t.on(stock).put('a', 1)), stock.put('a', 2)])
+    const [, previous] = await Promise.all([copycat.transaction((t) => t.on(stock).set('a', 1)), stock.set('a', 2)])
     expect(previous).toBe(1)
   })
 
@@ -138,7 +138,7 @@ describe('A transaction', () => {
     const [{ copycat, stock }] = await openShops()
     const [ended, view] = await copycat.transaction((t) => [t, t.on(stock)] as const)
     expect(() => ended.on(stock)).toThrow('has ended')
-    expect(() => view.put('a', 1)).toThrow('has ended')
+    expect(() => view.set('a', 1)).toThrow('has ended')
     await expect(view.get('a')).rejects.toThrow('has ended')
   })
 
@@ -153,9 +153,9 @@ describe('A transaction', () => {
 
   it('is logged with the same bytes as in earlier versions', async () => {
     const [{ cluster, copycat, stock }] = await openShops()
-    await stock.put('a', 1)
+    await stock.set('a', 1)
     const commands = vi.spyOn(cluster, 'command')
-    await copycat.transaction(async (t) => t.on(stock).put('b', (await t.on(stock).get('a'))!))
+    await copycat.transaction(async (t) => t.on(stock).set('b', (await t.on(stock).get('a'))!))
     const parts = [
       // one condition and one command
       '10 01 01',
@@ -172,7 +172,7 @@ describe('A transaction', () => {
     const lock = await copycat.create('/lock', DistributedLock)
     await expect(copycat.transaction((t) => t.on(lock as never))).rejects.toThrow('takes part in transactions')
     await expect(copycat.transaction((t) => t.require(lock as never))).rejects.toThrow('must be a lock handle')
-    await expect(copycat.transaction((t) => t.on(stock).put('a', 1, { ttl: -1 }))).rejects.toThrow('ttl')
+    await expect(copycat.transaction((t) => t.on(stock).set('a', 1, { ttl: -1 }))).rejects.toThrow('ttl')
     await expect(copycat.transaction(() => 1, { retries: 1 } as never)).rejects.toThrow('retries')
   })
 })

@@ -46,8 +46,8 @@ describe('two copies of Copycat in one process', () => {
     const map = await replica.create('/map', second.DistributedMap<string, number>)
     const heard: unknown[] = []
     await map.onChange(({ value }) => heard.push(value))
-    await map.put('a', 1)
-    await map.put('a', 2)
+    await map.set('a', 1)
+    await map.set('a', 2)
     expect(await map.get('a')).toBe(2)
     await expect.poll(() => heard).toEqual([1, 2])
 

@@ -54,26 +54,26 @@ describe('An unreadable value', () => {
   it.each([DistributedMap, DistributedSortedMap])('stops no iteration, watch or listener of a $type', async (type) => {
     const [map, writer] = await open(type as ResourceType<DistributedMap<string, unknown>>)
     await map.onChange(({ value }) => hear(value), options)
-    await writer.putAll(Object.entries({ a: new Invoice(), b: 'fine' }))
+    await writer.setAll(Object.entries({ a: new Invoice(), b: 'fine' }))
     expect([await listed(map.entries(options)), heard]).toEqual([[['b', 'fine']], ['fine']])
     const watch = map.watch({ ...options, initial: true })
     expect((await watch.next()).value).toMatchObject({ key: 'b' })
-    for (const value of values) await writer.put('c', value)
+    for (const value of values) await writer.set('c', value)
     expect((await watch.next()).value).toMatchObject({ key: 'c', value: 'fine', previous: undefined, isPreviousMissing: true })
     expectReports('a', 'a', 'a', 'c', 'c')
   })
 
   it('stops nothing if it is a key', async () => {
     const [map, writer] = await open(DistributedMap)
-    for (const key of values) await writer.put(key, 1)
+    for (const key of values) await writer.set(key, 1)
     expect([await listed(map.keys(options)), await listed(map.entries(options))]).toEqual([['fine'], [['fine', 1]]])
     expectReports(undefined, undefined)
   })
 
   it('is left out of a local copy, and reported once', async () => {
-    await newer.orders.put(1, 'outdated')
+    await newer.orders.set(1, 'outdated')
     const copy = await older.orders.local(options)
-    for (const [at, value] of values.entries()) await newer.orders.put(at + 1, value)
+    for (const [at, value] of values.entries()) await newer.orders.set(at + 1, value)
     await copy.refresh()
     older.client.miss(false)
     await copy.refresh()

@@ -281,7 +281,7 @@ describe('completeInTransaction', () => {
     const points = await app.copycat.create('/points', DistributedMap<string, number>)
     const book = (job: Job): Promise<void> =>
       app.copycat.transaction(async (t) => {
-        t.on(points).put('ada', ((await t.on(points).get('ada')) ?? 0) + 10)
+        t.on(points).set('ada', ((await t.on(points).get('ada')) ?? 0) + 10)
         completeInTransaction(t, job, 'booked')
       })
     return { app, book, points: () => points.get('ada') }

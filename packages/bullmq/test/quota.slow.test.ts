@@ -12,7 +12,7 @@ it('a full queue refuses jobs while others go on, and its workers can empty it',
     for (let round = 0; round < 1_000; round++) await queue.addBulk(jobs)
   }
   await expect(fill()).rejects.toMatchObject({ code: 'COPYCAT_QUOTA' })
-  await Promise.all([other.add('second', {}), map.put('key', 1)])
+  await Promise.all([other.add('second', {}), map.set('key', 1)])
 
   // Results would double the queue. The reserve takes the first ones.
   const count = await queue.count()

@@ -71,10 +71,10 @@ describe('the commands for directories', () => {
     const [directory, backup, restored] = [join(folder, 'old'), join(folder, 'backup'), join(folder, 'new')]
     await using old = await openMember(directory)
     const carts = await old.create('/carts', DistributedMap<string, number>)
-    await carts.put('ann', 1)
+    await carts.set('ann', 1)
     await old.server.cluster.backup(backup)
-    await old.transaction((transaction) => void transaction.on(carts).put('bob', 2))
-    await carts.delete()
+    await old.transaction((transaction) => void transaction.on(carts).set('bob', 2))
+    await old.delete('/carts')
     const { output } = await run(['log', directory, '--limit', '20'])
     for (const what of ['create /carts as map/1', 'put /carts', 'transaction: put /carts', 'delete /carts'])
       expect(output).toMatch(new RegExp(` web-1 +\\d+ +${what} \\(command \\d\\)$`, 'm'))
@@ -111,7 +111,7 @@ describe('the commands for directories', () => {
     const [directory, backup] = [join(folder, 'old'), join(folder, 'recovered.backup')]
     const old = await openMember(directory)
     const config = await old.create('/config', DistributedMap<string, string>)
-    await config.put('color', 'blue')
+    await config.set('color', 'blue')
     const running = await run(['log', directory, '--limit', '3'])
     expect(running.errors).toBe('')
     expect(running.output.replaceAll('\n', ' ')).toContain(`is intact. Member 1 runs as process ${process.pid}.`)

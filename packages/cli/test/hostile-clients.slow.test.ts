@@ -35,7 +35,7 @@ function start(args: readonly string[], env: Readonly<Record<string, string>>): 
 it('paths, keys and values control no terminal and forge no line, and JSON still has them exactly', async () => {
   const cluster = await openReplica()
   const path = `/${hostile}`
-  await (await cluster.replica.create(path, DistributedMap)).put(hostile, { [hostile]: hostile })
+  await (await cluster.replica.create(path, DistributedMap)).set(hostile, { [hostile]: hostile })
   const watch = start(['watch', path, '--initial'], cluster.env)
   await expect.poll(() => watch.output, { timeout: 10_000 }).toContain('forged')
   const json = await cluster.run('get', path, '--json')

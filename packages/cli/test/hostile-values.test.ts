@@ -17,7 +17,7 @@ it.each([
     logger: silentLogger,
   })
   await (await writer.create('/jobs', DistributedJobQueue)).add(value)
-  await (await writer.create('/map', DistributedMap)).put('k', value)
+  await (await writer.create('/map', DistributedMap)).set('k', value)
   for (const command of ['jobs waiting /jobs', 'get /map k', 'get /map']) {
     const [text, json] = [await run(...command.split(' ')), await run(...command.split(' '), '--json')]
     expect([text.includes(shown), json.includes(shown)]).toEqual([true, true])

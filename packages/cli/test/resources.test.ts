@@ -37,9 +37,9 @@ describe('the commands for resources', () => {
     const { replica, run } = await openReplica()
     await run('limits', 'set', 'maxStateBytes', String(16 * 2 ** 20))
     const [quiet, flooded] = [await replica.create('/quiet', DistributedMap), await replica.create('/flooded', DistributedMap)]
-    await quiet.put(0, 'x'.repeat(500_000))
+    await quiet.set(0, 'x'.repeat(500_000))
     const flood = async (): Promise<never> => {
-      for (let key = 0; ; key++) await flooded.put(key, 'x'.repeat(100_000))
+      for (let key = 0; ; key++) await flooded.set(key, 'x'.repeat(100_000))
     }
     await expect(flood()).rejects.toMatchObject({ code: 'COPYCAT_QUOTA' })
     await expect.poll(() => run('resources')).toMatch(/^\/flooded +map +1\d\.\d MiB +OVER QUOTA, entries \d+$/m)
@@ -120,7 +120,7 @@ describe('the commands for resources', () => {
     onTestFinished(() => transport.close())
     const serializer = new Serializer().register(Invoice, 1000)
     await using newer = await CopycatClient.open({ members: [replica.server.address], transport, serializer })
-    await (await newer.create('/invoices', DistributedSortedMap)).put('b', new Invoice())
+    await (await newer.create('/invoices', DistributedSortedMap)).set('b', new Invoice())
     for (const key of ['c', 'aa']) await run('put', '/invoices', key, 'paid')
     expect(await run('get', '/invoices')).toMatch(/^aa {2}paid\nb {2}\{\s+decodeFailure: .*error.*bytes.*\nc {2}paid\n$/s)
     expect(JSON.parse(await run('delete', '/invoices', 'b', '--json'))).toHaveProperty('previous.decodeFailure.bytes')

@@ -4,7 +4,7 @@
  * @example
  * const copycat = await CopycatClient.open({ members: ['127.0.0.1:5001'], transport: new TcpTransport() })
  * const users = await copycat.create('/users', DistributedMap<string, User>)
- * await users.put('ada', { name: 'Ada Lovelace' })
+ * await users.set('ada', { name: 'Ada Lovelace' })
  * await copycat.close()
  *
  * @packageDocumentation

@@ -9,7 +9,6 @@ export const ManagerTag: Readonly<
   Record<
     | 'create'
     | 'delete'
-    | 'deleteResource'
     | 'command'
     | 'exists'
     | 'get'
@@ -33,8 +32,6 @@ export const ManagerTag: Readonly<
   create: 1,
   /** Command: string path; u8 1 if the deletion is forced. Result: u8 1 if there was a resource, else 0. */
   delete: 2,
-  /** Command: u64 resource; u8 1 if the deletion is forced. No result. */
-  deleteResource: 3,
   /** Command: u64 resource, operation. */
   command: 4,
   /** Query: string path. Result: u8 1 if there is a resource, else 0. */

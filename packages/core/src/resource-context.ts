@@ -15,15 +15,8 @@ import {
 } from '@copycat/utils'
 import { errorForCaller } from '@copycat/client/internal'
 import { ResourceDeletedError, ResourceHeldError } from './errors.ts'
-import { ManagerTag, writeForce, writeOperationHeader } from './manager-operations.ts'
-import type {
-  CallOptions,
-  DeleteOptions,
-  OperationClient,
-  OperationOptions,
-  QueryRequirements,
-  ReadOptions,
-} from './operation-client.ts'
+import { ManagerTag, writeOperationHeader } from './manager-operations.ts'
+import type { CallOptions, OperationClient, OperationOptions, QueryRequirements, ReadOptions } from './operation-client.ts'
 import type { PendingCreation } from './pending-creation.ts'
 import type { WriteOptions } from './persistence.ts'
 import type { ResourceEvents } from './events/resource-events.ts'
@@ -313,24 +306,6 @@ export class ResourceContext {
     const { uncreated } = this
     if (uncreated === undefined) return register(this.id)
     return uncreated.onSettled(() => (uncreated.id === undefined ? undefined : register(uncreated.id)))
-  }
-
-  /** Deletes the resource. Rejects as `delete` of `Resource` does. */
-  delete(options?: DeleteOptions): Promise<void> {
-    const { refusal } = this
-    if (refusal !== undefined) return Promise.reject(refusal)
-    return namingCall(
-      'delete',
-      this.path,
-      this.client.submitCommand(
-        (out) => {
-          writeOperationHeader(out, ManagerTag.deleteResource, this.id)
-          writeForce(out, options?.force)
-        },
-        () => undefined,
-        this.callOptions(options),
-      ),
-    )
   }
 
   /** The {@link PendingCreation} while it is pending or after it has failed. Undefined once the resource exists. */

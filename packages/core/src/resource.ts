@@ -18,14 +18,13 @@ import type { EventType } from './events/event-type.ts'
 import { type EventRequest, EventWait, type WaitOptions } from './waiting/event-wait.ts'
 import type {
   CallOptions,
-  DeleteOptions,
   OperationOptions,
   QueryRequirements,
   ReadOptions,
   OperationClient,
   ListenerOptions,
 } from './operation-client.ts'
-import { callRules, defaultRules, deleteRules, readRules } from './option-rules.ts'
+import { callRules, defaultRules, readRules } from './option-rules.ts'
 import type { WriteOptions } from './persistence.ts'
 import type { ResourceContext } from './resource-context.ts'
 import { Subscription } from './subscription.ts'
@@ -39,7 +38,7 @@ const strongestFirst: readonly Consistency[] = ['LINEARIZABLE', 'LINEARIZABLE_LE
  * Base class of replicated objects. A subclass has methods that {@link submit} operations to the state machine that its class
  * names (see `ResourceType`). It has no state of its own: all instances of a path work on the same replicated state.
  *
- * An instance belongs to one creation of its path. After the resource was deleted, its calls fail with `ResourceDeletedError`,
+ * An instance belongs to one creation of its path. After `copycat.delete(path)`, its calls fail with `ResourceDeletedError`,
  * even if the path was created again.
  */
 export abstract class Resource {
@@ -93,16 +92,6 @@ export abstract class Resource {
   async waitUntilCreated(options?: CallOptions): Promise<void> {
     checkOptions(options, callRules)
     return this.#context.waitUntilCreated(options)
-  }
-
-  /**
-   * Deletes the resource and its state on every replica.
-   * @throws (rejects) {ResourceDeletedError} when it was deleted already; {ResourceHeldError} when a client holds it and `force`
-   * is not set.
-   */
-  async delete(options?: DeleteOptions): Promise<void> {
-    checkOptions(options, deleteRules)
-    return this.#context.delete(options)
   }
 
   /**

@@ -16,7 +16,7 @@ const keys = Array.from({ length: count }, (_, at) => String(at).padStart(10, '0
 
 async function addEntries(copycat: Copycat): Promise<void> {
   const map = await copycat.create('/map', DistributedMap<string, string>)
-  await Promise.all(keys.map((key) => map.put(key, key.repeat(9))))
+  await Promise.all(keys.map((key) => map.set(key, key.repeat(9))))
 }
 
 async function addJobs(copycat: Copycat): Promise<void> {

@@ -40,14 +40,14 @@ export class CopycatStore extends Store {
   override set(sid: string, session: SessionData, callback?: Callback): void {
     answer(async () => {
       const ttl = this.ttlOf(session)
-      // Use `putAll`: unlike `put`, it does not send back the previous value.
-      if (ttl > 0) await this.map.putAll([[sid, encode(session)]], { ttl })
-      else await this.map.remove(sid)
+      // Use `setAll`: unlike `set`, it does not send back the previous value.
+      if (ttl > 0) await this.map.setAll([[sid, encode(session)]], { ttl })
+      else await this.map.delete(sid)
     }, callback)
   }
 
   override destroy(sid: string, callback?: Callback): void {
-    answer(async () => void (await this.map.remove(sid)), callback)
+    answer(async () => void (await this.map.delete(sid)), callback)
   }
 
   /**

@@ -59,17 +59,17 @@ export class KeyvCopycat {
   }
 
   async has(key: string): Promise<boolean> {
-    return this.map.containsKey(key)
+    return this.map.has(key)
   }
 
   async hasMany(keys: readonly string[]): Promise<boolean[]> {
-    return inBatches(keys, (key) => this.map.containsKey(key))
+    return inBatches(keys, (key) => this.map.has(key))
   }
 
   /** @param ttl milliseconds. The cluster removes the value afterwards. */
   async set(key: string, value: unknown, ttl?: number): Promise<boolean> {
-    // Use `putAll`: unlike `put`, it does not send back the previous value, which may be large.
-    await this.map.putAll([[key, value]], { ttl: ttl === undefined ? undefined : Math.max(1, Math.ceil(ttl)) })
+    // Use `setAll`: unlike `set`, it does not send back the previous value, which may be large.
+    await this.map.setAll([[key, value]], { ttl: ttl === undefined ? undefined : Math.max(1, Math.ceil(ttl)) })
     return true
   }
 
@@ -79,7 +79,7 @@ export class KeyvCopycat {
 
   /** Returns whether the key had a value. */
   async delete(key: string): Promise<boolean> {
-    return (await this.map.remove(key)) !== undefined
+    return (await this.map.delete(key)) !== undefined
   }
 
   /** Returns whether all keys had values. */
@@ -96,7 +96,7 @@ export class KeyvCopycat {
     if (this.namespace === undefined || this.namespace === '') return this.clearAll()
     const keys: string[] = []
     for await (const key of this.map.keys()) if (isOf(this.namespace, key)) keys.push(key)
-    await inBatches(keys, (key) => this.map.remove(key))
+    await inBatches(keys, (key) => this.map.delete(key))
   }
 
   async *iterator(namespace?: string): AsyncGenerator<[string, unknown], void> {

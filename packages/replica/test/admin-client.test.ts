@@ -104,7 +104,7 @@ describe('AdminClient', () => {
     const context = new SystemContext()
     const cluster = await openCluster(1, undefined, { context })
     const map = await cluster.replicas[0]!.create('/map', DistributedMap<string, string>)
-    await Promise.all(Array.from({ length: 300 }, (_, at) => map.put(`key ${at}`, 'x'.repeat(10_000))))
+    await Promise.all(Array.from({ length: 300 }, (_, at) => map.set(`key ${at}`, 'x'.repeat(10_000))))
     const parts: Uint8Array[] = []
     const { size } = await adminOf(cluster, context).backup((bytes, offset) => {
       if (offset === 0) parts.length = 0

@@ -44,10 +44,10 @@ describe('CopycatReplica', () => {
       replicas: [one, two, three],
     } = await openCluster(3)
     const users = await one!.create('/users', DistributedMap<string, { name: string }>)
-    expect(await users.put('ada', { name: 'Ada' })).toBe(undefined)
+    expect(await users.set('ada', { name: 'Ada' })).toBe(undefined)
     const same = await two!.get('/users', DistributedMap<string, { name: string }>)
     expect(await same!.get('ada')).toEqual({ name: 'Ada' })
-    expect(await same!.put('ada', { name: 'Ada Lovelace' })).toEqual({ name: 'Ada' })
+    expect(await same!.set('ada', { name: 'Ada Lovelace' })).toEqual({ name: 'Ada' })
     expect(await users.get('ada')).toEqual({ name: 'Ada Lovelace' })
     expect(await three!.keys('/')).toEqual(['/users'])
     expect(await three!.exists('/users')).toBe(true)
@@ -58,7 +58,7 @@ describe('CopycatReplica', () => {
   it('applies many concurrent writes of all replicas', async () => {
     const { replicas } = await openCluster(3)
     const maps = await Promise.all(replicas.map((replica) => replica.create('/numbers', DistributedMap<number, number>)))
-    await Promise.all(maps.flatMap((map, side) => Array.from({ length: 300 }, (_, at) => map.put(at * 3 + side, at))))
+    await Promise.all(maps.flatMap((map, side) => Array.from({ length: 300 }, (_, at) => map.set(at * 3 + side, at))))
     expect(await maps[0]!.size()).toBe(900)
     const seen: number[] = []
     for await (const [key, value] of maps[1]!.entries({ pageSize: 100 })) {
@@ -76,12 +76,12 @@ describe('CopycatReplica', () => {
       await one!.create('/a', DistributedMap<string, number>),
       await two!.create('/a', DistributedMap<string, number>),
     ]
-    await old.put('key', 1)
+    await old.set('key', 1)
     expect(await two!.delete('/a')).toBe(true)
     const fresh = await one!.create('/a', DistributedMap<string, number>)
     expect(await fresh.get('key')).toBe(undefined)
     for (const dead of [old, other]) {
-      await expect(dead.put('key', 2)).rejects.toMatchObject({ name: 'ResourceDeletedError', outcome: 'not-applied', path: '/a' })
+      await expect(dead.set('key', 2)).rejects.toMatchObject({ name: 'ResourceDeletedError', outcome: 'not-applied', path: '/a' })
       await expect(dead.get('key')).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
     }
     expect(await fresh.size()).toBe(0)
@@ -94,7 +94,7 @@ describe('CopycatReplica', () => {
     } = await openCluster(3)
     const map = await one!.create('/a', DistributedMap<string, number>)
     network.partition(['member-1'], ['member-2', 'member-3'])
-    const put = map.put('key', 1)
+    const put = map.set('key', 1)
     const start = time().now()
     const drained = one!.drain({ timeout: 600_000 })
     await time().nextTurn()
@@ -183,7 +183,7 @@ describe('CopycatReplica', () => {
       logger: silentLogger,
     })
     const map = await client.create('/a', DistributedMap<string, number>)
-    await map.putAll([
+    await map.setAll([
       ['a', 1],
       ['b', 2],
     ])
@@ -212,7 +212,7 @@ describe('CopycatReplica', () => {
       await Promise.all(replicas.map((replica) => replica.close()))
     })
     const map = await replicas[0]!.create('/a', DistributedMap<string, string>)
-    await map.put('key', 'value')
+    await map.set('key', 'value')
     await using client = await CopycatClient.open({
       members: ports.map((port) => `127.0.0.1:${port}`),
       transport: new TcpTransport({ logger: silentLogger }),
@@ -252,12 +252,12 @@ describe('CopycatReplica', () => {
     const leader = replicas.find((replica) => replica.server.memberId === replica.server.leader)!
     const [one, two] = replicas.filter((replica) => replica !== leader)
     const map = await one!.create('/a', DistributedMap<number, number>)
-    for (let key = 0; key < 20; key++) await map.put(key, key)
-    const writes = Array.from({ length: 50 }, (_, at) => map.put(100 + at, at))
+    for (let key = 0; key < 20; key++) await map.set(key, key)
+    const writes = Array.from({ length: 50 }, (_, at) => map.set(100 + at, at))
     await leader.close()
     await Promise.all(writes)
     expect(await (await two!.get('/a', DistributedMap<number, number>))!.size()).toBe(70)
-    expect(await map.putIfAbsent(100, -1)).toBe(0)
+    expect(await map.setIfAbsent(100, -1)).toBe(0)
   })
 
   it('opens alone on the word of an operator when the only other voter is lost', async () => {
@@ -270,7 +270,7 @@ describe('CopycatReplica', () => {
     })
     const replicas = await Promise.all([1, 2].map((id) => CopycatReplica.open(optionsOf(id))))
     const map = await replicas[0]!.create('/map', DistributedMap<string, number>)
-    await map.put('key', 1)
+    await map.set('key', 1)
     await Promise.all(replicas.map((replica) => replica.close()))
     const survivor = new CopycatReplica(optionsOf(1))
     onTestFinished(() => survivor.close())
@@ -288,7 +288,7 @@ describe('CopycatReplica', () => {
       replicas: [replica],
     } = await openCluster(1)
     const map = await replica!.create('/a', DistributedMap<string, number>)
-    await map.put('a', 1)
+    await map.set('a', 1)
     expect(await map.get('a')).toBe(1)
     expect(replica!.isOpen).toBe(true)
     expect(replica!.server.memberId).toBe(1)
@@ -321,7 +321,7 @@ describe('CopycatReplica', () => {
     await Promise.all([replica!.close(), replica!.close()])
     expect(replica!.isOpen).toBe(false)
     await expect(replica!.exists('/a')).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
-    await expect(map.put('a', 1)).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
+    await expect(map.set('a', 1)).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
     await expect(replica!.open()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
   })
 
@@ -365,7 +365,7 @@ describe('CopycatReplica', () => {
     await leader.drain()
     expect(leader.isOpen).toBe(false)
     expect(others.map(({ server }) => server.leader)).not.toContain(leader.server.memberId)
-    await map.put('a', 1)
+    await map.set('a', 1)
   })
 
   it('lets calls in flight settle when it is drained, and refuses new ones', async () => {
@@ -373,7 +373,7 @@ describe('CopycatReplica', () => {
       replicas: [one, two],
     } = await openCluster(3)
     const map = await one!.create('/a', DistributedMap<number, number>)
-    const writes = Promise.all(Array.from({ length: 20 }, (_, key) => map.put(key, key)))
+    const writes = Promise.all(Array.from({ length: 20 }, (_, key) => map.set(key, key)))
     const drained = one!.drain()
     await expect(one!.exists('/a')).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' })
     await writes
@@ -397,7 +397,7 @@ describe('CopycatReplica', () => {
         resolve(one!.drain())
         await time().sleep(100)
         expect(one!.isOpen).toBe(false)
-        await (await one!.create('/done', DistributedMap<number, boolean>)).put(data, true)
+        await (await one!.create('/done', DistributedMap<number, boolean>)).set(data, true)
       }
       queue.work(handler).catch(reject)
     })

@@ -15,9 +15,9 @@ describe('events of resources', () => {
         await map.onChange(({ key, value }) => void heard[at]!.push([key, value]))
       }),
     )
-    await maps[0]!.put('ada', 1)
+    await maps[0]!.set('ada', 1)
     expect(heard[0]).toEqual([['ada', 1]])
-    await Promise.all(Array.from({ length: 50 }, (_, value) => maps[value % 3]!.put('grace', value)))
+    await Promise.all(Array.from({ length: 50 }, (_, value) => maps[value % 3]!.set('grace', value)))
     for (const [at, map] of maps.entries()) {
       expect(await map.size()).toBe(2)
       expect(heard[at]).toHaveLength(51)
@@ -42,7 +42,7 @@ describe('events of resources', () => {
     await map.onChange(({ value }) => changes.push(value))
     one!.session.onStateChange(fail('session'))
     one!.server.onStateChange(fail('server'))
-    await map.put('ada', 1)
+    await map.set('ada', 1)
     await one!.close()
     expect(changes).toEqual([1])
     expect(new Set(told)).toEqual(new Set(['change', 'session', 'server']))
@@ -56,7 +56,7 @@ describe('events of resources', () => {
     const values: unknown[] = []
     await map.onChange(({ value }) => values.push(value))
     const other = await two!.create('/users', DistributedMap<string, number>)
-    const writing = Promise.all(Array.from({ length: 30 }, (_, value) => other.put('ada', value)))
+    const writing = Promise.all(Array.from({ length: 30 }, (_, value) => other.set('ada', value)))
     await leader.close()
     await writing
     expect(await map.get('ada')).toBe(29)

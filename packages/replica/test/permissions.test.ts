@@ -83,8 +83,8 @@ describe.each(['leader', 'follower'])('A client at the %s', (role) => {
     await (await connect('admin')).create('/config/web', DistributedMap)
     const web = await connect('web')
     const [config, carts] = [await web.create('/config/web', DistributedMap), await web.create('/carts', DistributedMap)]
-    await web.transaction(async (t) => t.on(carts).put('ada', await t.on(config).size()))
-    const both = web.transaction((t) => [t.on(carts).put('ada', 1), t.on(config).put('limit', 1)])
+    await web.transaction(async (t) => t.on(carts).set('ada', await t.on(config).size()))
+    const both = web.transaction((t) => [t.on(carts).set('ada', 1), t.on(config).set('limit', 1)])
     await expect(both).rejects.toMatchObject(forbidden("may not write '/config/web'"))
     expect(await carts.get('ada')).toBe(0)
   })
@@ -92,7 +92,7 @@ describe.each(['leader', 'follower'])('A client at the %s', (role) => {
   it('may do what its permissions list, and gets an error that names what it may not do', async () => {
     const admin = await connect('admin')
     const config = await admin.create('/config/web', DistributedMap<string, number>)
-    await config.put('limit', 5)
+    await config.set('limit', 5)
     const web = await connect('web')
     // To open a map and to listen to it is to read it.
     const seen = await web.create('/config/web', DistributedMap<string, number>)
@@ -102,7 +102,7 @@ describe.each(['leader', 'follower'])('A client at the %s', (role) => {
     expect(await web.keys('/config/')).toEqual(['/config/web'])
     expect(denied).toEqual([])
 
-    await expect(seen.put('limit', 9)).rejects.toMatchObject(forbidden("client 'web' may not write '/config/web'"))
+    await expect(seen.set('limit', 9)).rejects.toMatchObject(forbidden("client 'web' may not write '/config/web'"))
     await expect(web.delete('/config/web')).rejects.toMatchObject(forbidden("may not delete '/config/web'"))
     await expect(web.create('/config/other', DistributedMap)).rejects.toMatchObject(forbidden("may not create '/config/other'"))
     await expect(web.exists('/secrets')).rejects.toMatchObject(forbidden("may not read '/secrets'"))
@@ -115,7 +115,7 @@ describe.each(['leader', 'follower'])('A client at the %s', (role) => {
       'web read ',
     ])
     expect(denied.every(({ session }) => session === web.session.id)).toBe(true)
-    await config.put('limit', 7)
+    await config.set('limit', 7)
     await expect.poll(() => changes).toEqual(['limit'])
     expect(await web.health()).toMatchObject({ isReady: true, problems: [] })
   })
@@ -126,7 +126,7 @@ describe.each(['leader', 'follower'])('A client at the %s', (role) => {
     const web = await connect('web')
     const config = await web.create('/config/web', DistributedMap<string, number>)
     const carts = await web.create('/carts', DistributedMap<string, number>)
-    const calls = [carts.put('a', 1), config.put('a', 1), carts.put('b', 2)]
+    const calls = [carts.set('a', 1), config.set('a', 1), carts.set('b', 2)]
     const outcomes = await Promise.allSettled(calls)
     expect(outcomes.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled'])
     expect([await carts.size(), await config.size()]).toEqual([2, 0])

@@ -34,7 +34,7 @@ it('A client that may only read cannot take the last memory from writers with it
     for (let key = 0; key < 1_000; key++) await read.onChange(String(key).padEnd(2_000), () => {})
   }
   await expect(subscribe()).rejects.toThrow('member 1 has memory for')
-  await written.put('key', 'value')
+  await written.set('key', 'value')
   expect(await read.get('key')).toBe('value')
 }, 60_000)
 

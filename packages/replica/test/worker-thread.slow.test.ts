@@ -72,7 +72,7 @@ describe('a replica in a worker thread', () => {
     const before = handles()
     const replica = await openReplica()
     const map = await replica.create('/a', DistributedMap<string, number>)
-    await Promise.all(Array.from({ length: 200 }, (_, at) => map.put(`key ${at}`, at)))
+    await Promise.all(Array.from({ length: 200 }, (_, at) => map.set(`key ${at}`, at)))
     const { term } = replica.server.status
     for (const end = performance.now() + 700; performance.now() < end;);
     expect(await map.size()).toBe(200)
@@ -147,7 +147,7 @@ describe('a replica in a worker thread', () => {
         replica.server.onStateChange((state) => states.push(state))
         const map = await replica.create('/b', DistributedMap<string, number>)
         const puts = async (): Promise<void> => {
-          for (;;) await map.put('a', 1)
+          for (;;) await map.set('a', 1)
         }
         await expect(puts()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
         await replica.close()
@@ -213,7 +213,7 @@ describe('a replica in a worker thread', () => {
       resources: [DistributedMap, new URL('./misbehaving.ts', import.meta.url)],
     })
     await replica.create('/own', Misbehaving)
-    await (await replica.create('/map', DistributedMap)).put('a', 1)
+    await (await replica.create('/map', DistributedMap)).set('a', 1)
     expect(await replica.keys()).toEqual(['/map', '/own'])
     expect((await replica.health()).problems).toMatchObject([{ code: 'COPYCAT_NOT_DURABLE' }])
   })

@@ -27,7 +27,7 @@ export class CommandAdmission {
   admit(bytes: Uint8Array, start: number, end: number, host: Host): Admission {
     const tag = start < end ? bytes[start] : undefined
     if (tag === ManagerTag.command) return this.operation(bytes, start, end, host, false)
-    if (tag === ManagerTag.delete || tag === ManagerTag.deleteResource) return undefined
+    if (tag === ManagerTag.delete) return undefined
     try {
       if (tag === ManagerTag.transaction) return this.transaction(bytes, partsOf(bytes, start, end), host)
       if (tag === ManagerTag.create) return this.create(bytes, start, end, host)

@@ -3,7 +3,7 @@ import { ManagerTag, operationHeaderBytes, operationResource, readTransaction } 
 import { isWireName } from '@copycat/protocol/internal'
 import { runToEnd } from '@copycat/state-machine'
 import type { LogIndex } from '@copycat/utils'
-import { readCreate, readDeletion, readPreparedCreate, readResourceDeletion } from './manager-fields.ts'
+import { readCreate, readDeletion, readPreparedCreate } from './manager-fields.ts'
 import { readResources } from './manager-snapshot.ts'
 
 /** The description of a transaction lists at most this many of its commands. */
@@ -50,8 +50,6 @@ export class CommandNames {
       }
       case ManagerTag.delete:
         return `delete ${readDeletion(command, 0, length).path}`
-      case ManagerTag.deleteResource:
-        return `delete ${this.pathOf(readResourceDeletion(command, 0, length).id)}`
       case ManagerTag.transaction:
       case ManagerTag.preparedTransaction: {
         const { commands } = readTransaction(command, 0, length)

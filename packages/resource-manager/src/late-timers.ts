@@ -4,7 +4,7 @@ import type { ResourceTable } from './resource-table.ts'
 
 /**
  * Units of work for overdue timers: `minWork` before a command (about 30 timers), and at most `maxWork` after it (as many
- * timers as the largest `putAll` sets).
+ * timers as the largest `setAll` sets).
  */
 const minWork = 64
 const maxWork = 25_000

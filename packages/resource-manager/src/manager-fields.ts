@@ -1,5 +1,5 @@
 import { HeapBuffer } from '@copycat/buffer'
-import { isResourcePath, type ResourceId } from '@copycat/core'
+import { isResourcePath } from '@copycat/core'
 import { readForce, resourceTypeKey } from '@copycat/core/internal'
 import { UnknownOperationError } from '@copycat/protocol'
 import { isWireName } from '@copycat/protocol/internal'
@@ -37,10 +37,6 @@ export function readPreparedCreate(
 
 export function readDeletion(bytes: Uint8Array, start: number, end: number): { path: string; force: boolean } {
   return read(bytes, start, end, (input) => ({ path: input.readString(), force: readForce(input) }))
-}
-
-export function readResourceDeletion(bytes: Uint8Array, start: number, end: number): { id: ResourceId; force: boolean } {
-  return read(bytes, start, end, (input) => ({ id: input.readSafeInteger(), force: readForce(input) }))
 }
 
 export function readKeysQuery(

@@ -52,7 +52,7 @@ const golden = [
   'query 07012f00e807 -> 01052f67617465',
   // of entry 2: ['\0deletion', null]
   'event 020000000000000092a90064656c6574696f6ec0',
-  'command 03020000000000000001 -> nothing',
+  'command 02052f6761746501 -> 01',
   'command 02052f67617465 -> 00',
 ]
 
@@ -66,7 +66,7 @@ describe('the operations of the resource manager', () => {
     await copycat.exists('/gate')
     await copycat.get('/gate', Turnstile)
     await copycat.keys('/')
-    await gate.delete({ force: true })
+    await copycat.delete('/gate', { force: true })
     await copycat.delete('/gate')
     expect(cluster.lines).toEqual(golden)
   })

@@ -27,7 +27,6 @@ describe('An unknown option is refused by name', () => {
     ['create', () => client.create('/gate', Turnstile, wrong)],
     ['delete', () => client.delete('/gate', wrong)],
     ['keys', () => client.keys('/', wrong)],
-    ['delete of a resource', async () => (await client.create('/gate', Turnstile)).delete(wrong)],
     ['withOptions', async () => (await client.create('/gate', Turnstile)).withOptions(wrong)],
     ['a listener', async () => (await client.create('/gate', Turnstile)).onPass(() => {}, wrong)],
     ['open', () => CopycatClient.open(wrong)],

@@ -147,7 +147,7 @@ describe('ResourceManager', () => {
     const { copycat } = cluster()
     const old = await copycat.create('/a', Counter)
     await old.add(5)
-    await old.delete()
+    await copycat.delete('/a')
     const error = await old.add(1).catch((reason: unknown) => reason)
     expect(error).toBeInstanceOf(ResourceDeletedError)
     expect(error).toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED', outcome: 'not-applied', path: '/a' })
@@ -156,7 +156,6 @@ describe('ResourceManager', () => {
     expect(await fresh.value()).toBe(0)
     await expect(old.add(1)).rejects.toBeInstanceOf(ResourceDeletedError)
     await expect(old.value()).rejects.toBeInstanceOf(ResourceDeletedError)
-    await expect(old.delete()).rejects.toBeInstanceOf(ResourceDeletedError)
     expect(await fresh.value()).toBe(0)
   })
 
@@ -176,11 +175,6 @@ describe('ResourceManager', () => {
     for (const end of [[0], [2], [1, 1]])
       await expect(send(2, ...path, ...end)).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION' })
     expect(await copycat.exists('/a')).toBe(true)
-    const id = client.cluster.index - 3
-    await expect(send(3, id, 0, 0, 0, 0, 0, 0, 0, 7)).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION' })
-    await expect(send(3, 255, 0, 0, 0, 0, 0, 0, 0, 1)).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
-    await send(3, id, 0, 0, 0, 0, 0, 0, 0, 1)
-    expect(await copycat.exists('/a')).toBe(false)
   })
 
   it('names both types when the path holds another one', async () => {
@@ -271,7 +265,7 @@ describe('ResourceManager', () => {
     await (await resources.get('/used', Counter))!.add(1)
     await (await resources.get('/deleted', Counter))!.add(1)
     await (await resources.get('/unused', Other))!.value()
-    await deleted.delete()
+    await copycat.delete(deleted.path)
     machines.endSession(user.session, 'closed')
     expect(await used.value()).toBe(-user.session)
     expect(await unused.value()).toBe(0)
@@ -283,7 +277,7 @@ describe('ResourceManager', () => {
     await deleted.addLater(1, 5)
     await kept.addLater(2, 50)
     expect(manager.nextDue).toBe(machines.time + 5)
-    await deleted.delete()
+    await copycat.delete(deleted.path)
     expect(manager.nextDue).toBe(machines.time + 50)
     machines.advance(49)
     expect(await kept.value()).toBe(0)

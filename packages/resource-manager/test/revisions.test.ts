@@ -52,6 +52,6 @@ it('each resource keeps its own revision while passivated and in snapshots, and 
   expect(oldest()).toBe(2)
   cluster.restart(managerAt(3))
   expect([await first.touch(), await second.touch(), oldest()]).toEqual([[2, 3], [3], 3])
-  await Promise.all([first.delete(), second.delete()])
+  await Promise.all([copycat.delete('/first'), copycat.delete('/second')])
   expect(oldest()).toBeUndefined()
 })

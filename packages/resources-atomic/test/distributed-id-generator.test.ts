@@ -16,7 +16,7 @@ describe('DistributedIdGenerator', () => {
       parties: [one, other],
     } = await createFixture(DistributedIdGenerator)
     const first = await one!.resource.nextId()
-    await other!.resource.delete()
+    await other!.copycat.delete('/it')
     const again = await new ResourceClient(other!.client, new Serializer()).create('/it', DistributedIdGenerator)
     expect(await again.nextId()).toBe(first + 3)
     await expect(one!.resource.nextId()).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED', outcome: 'not-applied' })
@@ -28,7 +28,7 @@ describe('DistributedIdGenerator', () => {
     } = await createFixture(DistributedIdGenerator)
     await one!.resource.nextId()
     one!.client.miss(true)
-    await other!.resource.delete()
+    await other!.copycat.delete('/it')
     one!.client.miss(false)
     await expect(one!.resource.nextId()).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
   })

@@ -15,7 +15,7 @@ import { ObservableMap } from './map/observable-map.ts'
  * values are equal if their serialized bytes are equal. So `{ a: 1, b: 2 }` and `{ b: 2, a: 1 }` are different keys, and so are
  * `1` and `1n`.
  *
- * Some methods return `undefined` if the key does not exist. A stored `undefined` looks the same. Use {@link containsKey} to
+ * Some methods return `undefined` if the key does not exist. A stored `undefined` looks the same. Use {@link has} to
  * distinguish them.
  */
 export class DistributedMap<K, V> extends ObservableMap<K, V> {

@@ -62,7 +62,7 @@ export class DistributedMultiMap<K, V> extends Resource {
    * Adds a value to a key. Returns false if the key has this value already. The existing value then keeps its persistence, its
    * time to live and its owner.
    */
-  async put(key: K, value: V, options?: WriteOptions): Promise<boolean> {
+  async add(key: K, value: V, options?: WriteOptions): Promise<boolean> {
     checkOptions(options, writeRules)
     return this.submitDecoded(
       new PutIfAbsent(this.pair(key, value), '', retentionOf(this.callDefaults, options)),
@@ -78,13 +78,13 @@ export class DistributedMultiMap<K, V> extends Resource {
   }
 
   /** Removes one value of a key. Returns whether the key had it. */
-  async remove(key: K, value: V, options?: CallOptions): Promise<boolean> {
+  async delete(key: K, value: V, options?: CallOptions): Promise<boolean> {
     checkOptions(options, callRules)
     return this.submit(new RemoveKey(this.pair(key, value)), options)
   }
 
   /** Removes a key and returns its values. @throws {ResultTooLargeError} in the same case as {@link replaceValues}. */
-  async removeAll(key: K, options?: CallOptions): Promise<V[]> {
+  async deleteAll(key: K, options?: CallOptions): Promise<V[]> {
     checkOptions(options, callRules)
     return this.submitDecoded(new RemoveAllOf(this.keyBytes(key)), this.decodeValues, options)
   }
@@ -93,7 +93,7 @@ export class DistributedMultiMap<K, V> extends Resource {
    * Replaces all values of a key in one step, and returns the previous ones. The persistence and time to live of this call apply
    * to all new values.
    * @throws {ResultTooLargeError} if the previous values do not fit into an answer (about 16 MiB). Then nothing has changed. Use
-   * {@link remove} to remove them one by one. {ConfigurationError} for more than 20 000 values.
+   * {@link delete} to remove them one by one. {ConfigurationError} for more than 20 000 values.
    */
   async replaceValues(key: K, values: Iterable<V>, options?: WriteOptions): Promise<V[]> {
     checkOptions(options, writeRules)
@@ -103,12 +103,12 @@ export class DistributedMultiMap<K, V> extends Resource {
     return this.submitDecoded(new ReplaceAllOf(bytes, pairs, retentionOf(this.callDefaults, options)), this.decodeValues, options)
   }
 
-  async containsKey(key: K, options?: ReadOptions): Promise<boolean> {
+  async has(key: K, options?: ReadOptions): Promise<boolean> {
     return (await this.count(key, options)) > 0
   }
 
   /** Whether a key has this value. */
-  async containsEntry(key: K, value: V, options?: ReadOptions): Promise<boolean> {
+  async hasEntry(key: K, value: V, options?: ReadOptions): Promise<boolean> {
     checkOptions(options, readRules)
     return this.submit(new ContainsKey(this.pair(key, value)), options)
   }

@@ -56,12 +56,12 @@ export class DistributedSet<T> extends Resource {
   }
 
   /** Removes a value. Returns whether the set had it. */
-  async remove(value: T, options?: CallOptions): Promise<boolean> {
+  async delete(value: T, options?: CallOptions): Promise<boolean> {
     checkOptions(options, callRules)
     return this.submit(new RemoveKey(this.bytesOf(value)), options)
   }
 
-  async contains(value: T, options?: ReadOptions): Promise<boolean> {
+  async has(value: T, options?: ReadOptions): Promise<boolean> {
     checkOptions(options, readRules)
     return this.submit(new ContainsKey(this.bytesOf(value)), options)
   }

@@ -110,7 +110,7 @@ export class DistributedSortedMap<V> extends ObservableMap<string, V> {
    * Removes these keys in one step, and returns how many of them existed.
    * @throws {ConfigurationError} for more than 20 000 keys.
    */
-  async removeAll(keys: Iterable<string>, options?: CallOptions): Promise<number> {
+  async deleteAll(keys: Iterable<string>, options?: CallOptions): Promise<number> {
     checkOptions(options, callRules)
     checkIterable('keys', keys)
     return this.submit(new RemoveKeys(Array.from(keys, encodeSortedKey)), options)

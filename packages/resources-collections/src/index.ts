@@ -3,7 +3,7 @@
  *
  * @example
  * const users = await copycat.create('/users', DistributedMap<string, { name: string }>)
- * await users.put('ada', { name: 'Ada Lovelace' })
+ * await users.set('ada', { name: 'Ada Lovelace' })
  * await users.get('ada') // { name: 'Ada Lovelace' }
  * for await (const [id, user] of users) console.log(id, user.name)
  *

@@ -13,22 +13,22 @@ describe('a Buffer and a Uint8Array with equal bytes', () => {
   ])('are equal as %s', async (_, one, other) => {
     const { parties } = await createFixture(DistributedMap<unknown, unknown>, 1)
     const { resource: map } = parties[0]!
-    await map.put(one, one)
-    expect([await map.containsKey(other), await map.containsValue(other)]).toEqual([true, true])
+    await map.set(one, one)
+    expect([await map.has(other), await map.hasValue(other)]).toEqual([true, true])
     expect(await map.replaceIf(other, other, 1)).toBe(true)
     expect(await map.size()).toBe(1)
   })
 
   it('are equal in sets and multimaps', async () => {
     const { resource: set } = (await createFixture(DistributedSet<Uint8Array>, 1)).parties[0]!
-    expect([await set.add(array), await set.add(buffer), await set.contains(buffer)]).toEqual([true, false, true])
+    expect([await set.add(array), await set.add(buffer), await set.has(buffer)]).toEqual([true, false, true])
     const { resource: multiMap } = (await createFixture(DistributedMultiMap<Uint8Array, Uint8Array>, 1)).parties[0]!
-    expect([await multiMap.put(array, buffer), await multiMap.put(buffer, array)]).toEqual([true, false])
+    expect([await multiMap.add(array, buffer), await multiMap.add(buffer, array)]).toEqual([true, false])
   })
 
   it('come back as a Buffer, whose memory belongs to nothing else', async () => {
     const { resource: map } = (await createFixture(DistributedMap<Uint8Array, Uint8Array>, 1)).parties[0]!
-    await map.put(array, array)
+    await map.set(array, array)
     const { resource: queue } = (await createFixture(DistributedQueue<Uint8Array>, 1)).parties[0]!
     await queue.offer(array)
     const read = [await map.get(buffer), await queue.take()]

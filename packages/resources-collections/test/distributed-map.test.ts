@@ -29,8 +29,8 @@ describe('DistributedMap', () => {
     expectTypeOf(map).toEqualTypeOf<DistributedMap<string, { name: string }>>()
     expectTypeOf(map.get('ada')).resolves.toEqualTypeOf<{ name: string } | undefined>()
     expectTypeOf(map.getOrDefault('ada', null)).resolves.toEqualTypeOf<{ name: string } | null>()
-    expectTypeOf(map.remove('ada')).resolves.toEqualTypeOf<{ name: string } | undefined>()
-    expectTypeOf(map.removeIf('ada', { name: '' })).resolves.toEqualTypeOf<boolean>()
+    expectTypeOf(map.delete('ada')).resolves.toEqualTypeOf<{ name: string } | undefined>()
+    expectTypeOf(map.deleteIf('ada', { name: '' })).resolves.toEqualTypeOf<boolean>()
     expectTypeOf(map.withOptions({ timeout: 100 })).toEqualTypeOf<DistributedMap<string, { name: string }>>()
     // @ts-expect-error: a key is a string
     await map.get(7)
@@ -41,9 +41,9 @@ describe('DistributedMap', () => {
 
   it('distinguishes a stored undefined or null from a missing value', async () => {
     const map = await newMap<string, unknown>()
-    await map.put('undefined', undefined)
-    await map.put('null', null)
-    expect(await map.containsKey('undefined')).toBe(true)
+    await map.set('undefined', undefined)
+    await map.set('null', null)
+    expect(await map.has('undefined')).toBe(true)
     expect(await map.getOrDefault('undefined', 'default')).toBe(undefined)
     expect(await map.getOrDefault('null', 'default')).toBe(null)
     expect(await map.getOrDefault('absent', 'default')).toBe('default')
@@ -54,29 +54,29 @@ describe('DistributedMap', () => {
         ['null', null],
       ]),
     )
-    expect(await map.removeIf('undefined', undefined)).toBe(true)
-    expect(await map.containsKey('undefined')).toBe(false)
+    expect(await map.deleteIf('undefined', undefined)).toBe(true)
+    expect(await map.has('undefined')).toBe(false)
   })
 
   it('compares keys and values by their bytes', async () => {
     const map = await newMap<unknown, unknown>()
-    await map.put({ a: 1, b: 2 }, 'first')
+    await map.set({ a: 1, b: 2 }, 'first')
     expect(await map.get({ a: 1, b: 2 })).toBe('first')
     expect(await map.get({ b: 2, a: 1 })).toBe(undefined)
-    await map.put(1, 'number')
+    await map.set(1, 'number')
     expect(await map.get(1n)).toBe(undefined)
-    await map.put('list', [1, new Date(5)])
+    await map.set('list', [1, new Date(5)])
     expect(await map.replaceIf('list', [1, new Date(5)], [])).toBe(true)
     expect(await map.get('list')).toEqual([])
   })
 
   it('rejects a value that cannot be encoded, and changes nothing', async () => {
     const map = await newMap<string, unknown>()
-    const put = map.put('key', () => {})
+    const put = map.set('key', () => {})
     await expect(put).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION' })
     // The result for a key without a value.
     const version = (await map.getVersioned('key'))?.version as number
-    for (const call of [map.replaceIfVersion('key', version, 1), map.removeIfVersion('key', version)]) {
+    for (const call of [map.replaceIfVersion('key', version, 1), map.deleteIfVersion('key', version)]) {
       await expect(call).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'version', outcome: 'not-applied' })
     }
     expect(await map.isEmpty()).toBe(true)
@@ -84,8 +84,8 @@ describe('DistributedMap', () => {
 
   it('sets many values in one step', async () => {
     const map = await newMap<string, number>()
-    await map.put('b', 0)
-    await map.putAll(
+    await map.set('b', 0)
+    await map.setAll(
       new Map([
         ['a', 1],
         ['b', 2],
@@ -97,12 +97,12 @@ describe('DistributedMap', () => {
       ['a', 1],
       ['c', 3],
     ])
-    await map.putAll([])
+    await map.setAll([])
     expect(await map.size()).toBe(3)
     const many = Array.from({ length: 10_001 }, (_, at) => [String(at), at] as const)
-    await expect(map.putAll(many)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', outcome: 'not-applied' })
+    await expect(map.setAll(many)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', outcome: 'not-applied' })
     expect(await map.size()).toBe(3)
-    await map.putAll(many.slice(1))
+    await map.setAll(many.slice(1))
     expect(await map.size()).toBe(10_003)
   })
 
@@ -144,15 +144,15 @@ describe('DistributedMap', () => {
     await fc.assert(
       fc.asyncProperty(fc.array(write, { maxLength: 60 }), fc.integer({ min: 1, max: 7 }), async (writes, pageSize) => {
         const map = await newMap<number, string>()
-        for (let key = 0; key < 20; key++) await map.put(key, 'before')
+        for (let key = 0; key < 20; key++) await map.set(key, 'before')
         const touched = new Set(writes.filter(({ kind }) => kind !== 'put').map(({ key }) => key))
         const seen: number[] = []
         for await (const [key] of map.entries({ pageSize })) {
           seen.push(key)
           for (const { key: written, kind, between } of writes) {
             if (between !== seen.length) continue
-            if (kind !== 'put') await map.remove(written)
-            if (kind !== 'remove') await map.put(written, 'meanwhile')
+            if (kind !== 'put') await map.delete(written)
+            if (kind !== 'remove') await map.set(written, 'meanwhile')
           }
         }
         expect(new Set(seen).size).toBe(seen.length)
@@ -164,12 +164,12 @@ describe('DistributedMap', () => {
 
   it('ends an iteration although another client adds keys faster than it reads', async () => {
     const map = await newMap<number, number>()
-    await map.put(0, 0)
+    await map.set(0, 0)
     let next = 1
     let seen = 0
     for await (const key of map.keys({ pageSize: 1 })) {
       expect(key).toBe(0)
-      await map.putAll([
+      await map.setAll([
         [next++, 0],
         [next++, 0],
       ])
@@ -181,7 +181,7 @@ describe('DistributedMap', () => {
   it('ends a page early if entries are large', async () => {
     const map = await newMap<number, string>()
     const large = 'x'.repeat(200_000)
-    for (let key = 0; key < 5; key++) await map.put(key, large)
+    for (let key = 0; key < 5; key++) await map.set(key, large)
     expect(await collect(map.keys())).toEqual([0, 1, 2, 3, 4])
     expect((await collect(map.values())).every((value) => value === large)).toBe(true)
   })
@@ -189,7 +189,7 @@ describe('DistributedMap', () => {
   it('yields nothing for an empty map', async () => {
     const map = await newMap<number, number>()
     expect(await collect(map)).toEqual([])
-    await map.put(1, 1)
+    await map.set(1, 1)
     await map.clear()
     expect(await collect(map.entries({ pageSize: 1 }))).toEqual([])
     await expect(collect(map.keys({ pageSize: 0 }))).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'pageSize' })
@@ -249,14 +249,14 @@ abstract class KeyValueStep extends KeyStep {
 
 class PutStep extends KeyValueStep {
   async run(model: Model, real: Real): Promise<void> {
-    expect(await real.put(this.key, this.value)).toEqual(this.present(model))
+    expect(await real.set(this.key, this.value)).toEqual(this.present(model))
     this.set(model, this.value)
   }
 }
 
 class PutIfAbsentStep extends KeyValueStep {
   async run(model: Model, real: Real): Promise<void> {
-    expect(await real.putIfAbsent(this.key, this.value)).toEqual(this.present(model))
+    expect(await real.setIfAbsent(this.key, this.value)).toEqual(this.present(model))
     if (!this.has(model)) this.set(model, this.value)
   }
 }
@@ -285,7 +285,7 @@ class ReplaceValueStep extends KeyValueStep {
 
 class RemoveStep extends KeyStep {
   async run(model: Model, real: Real): Promise<void> {
-    expect(await real.remove(this.key)).toEqual(this.present(model))
+    expect(await real.delete(this.key)).toEqual(this.present(model))
     model.delete(identity(this.key))
   }
 }
@@ -293,7 +293,7 @@ class RemoveStep extends KeyStep {
 class RemoveValueStep extends KeyValueStep {
   async run(model: Model, real: Real): Promise<void> {
     const matches = this.has(model) && isSame(this.present(model), this.value)
-    expect(await real.removeIf(this.key, this.value)).toBe(matches)
+    expect(await real.deleteIf(this.key, this.value)).toBe(matches)
     if (matches) model.delete(identity(this.key))
   }
 }
@@ -301,7 +301,7 @@ class RemoveValueStep extends KeyValueStep {
 class GetStep extends KeyStep {
   async run(model: Model, real: Real): Promise<void> {
     expect(await real.get(this.key)).toEqual(this.present(model))
-    expect(await real.containsKey(this.key)).toBe(this.has(model))
+    expect(await real.has(this.key)).toBe(this.has(model))
     expect(await real.getOrDefault(this.key, 'none')).toEqual(this.has(model) ? this.present(model) : 'none')
   }
 }
@@ -315,7 +315,7 @@ class ContainsValueStep extends Step {
   }
 
   async run(model: Model, real: Real): Promise<void> {
-    expect(await real.containsValue(this.value)).toBe([...model.values()].some(([, value]) => isSame(value, this.value)))
+    expect(await real.hasValue(this.value)).toBe([...model.values()].some(([, value]) => isSame(value, this.value)))
   }
 }
 

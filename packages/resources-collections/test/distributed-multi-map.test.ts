@@ -71,13 +71,13 @@ describe('DistributedMultiMap', () => {
           const of = pairs.filter((pair) => pair.key === key)
           const present = of.find((pair) => pair.value === value)
           if (kind === 'put') {
-            expect(await map.put(key, value, options)).toBe(present === undefined)
+            expect(await map.add(key, value, options)).toBe(present === undefined)
             if (present === undefined) put(key, value, party, options)
           } else if (kind === 'remove') {
-            expect(await map.remove(key, value)).toBe(present !== undefined)
+            expect(await map.delete(key, value)).toBe(present !== undefined)
             drop('remove', (pair) => pair === present)
           } else if (kind === 'removeAll') {
-            expect(await map.removeAll(key)).toEqual(of.map((pair) => pair.value))
+            expect(await map.deleteAll(key)).toEqual(of.map((pair) => pair.value))
             drop('remove', (pair) => pair.key === key)
           } else if (kind === 'replaceValues') {
             expect(await map.replaceValues(key, [value, 7])).toEqual(of.map((pair) => pair.value))
@@ -105,8 +105,8 @@ describe('DistributedMultiMap', () => {
           const valuesOfKey = pairs.filter((pair) => pair.key === key).map((pair) => pair.value)
           expect(await map.get(key)).toEqual(valuesOfKey)
           expect(await map.count(key)).toBe(valuesOfKey.length)
-          expect(await map.containsKey(key)).toBe(valuesOfKey.length > 0)
-          expect(await map.containsEntry(key, value)).toBe(valuesOfKey.includes(value))
+          expect(await map.has(key)).toBe(valuesOfKey.length > 0)
+          expect(await map.hasEntry(key, value)).toBe(valuesOfKey.includes(value))
           expect(await map.size()).toBe(pairs.length)
           expect(await map.isEmpty()).toBe(pairs.length === 0)
         }

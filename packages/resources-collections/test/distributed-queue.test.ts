@@ -130,7 +130,7 @@ describe('DistributedQueue', () => {
     await expect(queue.offer('b')).rejects.toMatchObject({ code: 'COPYCAT_QUOTA' })
     expect(await queue.take()).toBe('a')
     await expect(queue.take()).rejects.toMatchObject({ code: 'COPYCAT_QUOTA' })
-    expect(await queue.delete()).toBe(undefined)
+    expect(await copycat.delete('/it')).toBe(true)
     await expect(copycat.create('/other', DistributedQueue)).rejects.toMatchObject({ code: 'COPYCAT_QUOTA' })
   })
 })

@@ -52,7 +52,7 @@ describe('DistributedSet', () => {
               owner: options.persistence === 'EPHEMERAL' ? party : undefined,
             })
           } else if (kind === 'remove') {
-            expect(await set.remove(value)).toBe(model.has(value))
+            expect(await set.delete(value)).toBe(model.has(value))
             if (model.has(value)) drop(value)
           } else if (kind === 'clear') {
             await set.clear()
@@ -71,7 +71,7 @@ describe('DistributedSet', () => {
           expect(values).toEqual([...model.keys()])
           expect(await set.size()).toBe(model.size)
           expect(await set.isEmpty()).toBe(model.size === 0)
-          expect(await set.contains(value)).toBe(model.has(value))
+          expect(await set.has(value)).toBe(model.has(value))
         }
         await settled()
         expect(told).toEqual(expected)
@@ -85,6 +85,6 @@ describe('DistributedSet', () => {
       parties: [one],
     } = await createFixture(DistributedSet<unknown>)
     await expect(one!.resource.add(() => 0)).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION' })
-    await expect(one!.resource.contains(Symbol('s'))).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION' })
+    await expect(one!.resource.has(Symbol('s'))).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION' })
   })
 })

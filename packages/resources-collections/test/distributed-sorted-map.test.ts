@@ -72,14 +72,14 @@ describe('DistributedSortedMap', () => {
         if (kind === 'put' || kind === 'gap') {
           if (kind === 'gap') watcher.client.miss(true)
           for (const key of some) model.put(key, at)
-          await map.putAll(some.map((key) => [key, at]))
+          await map.setAll(some.map((key) => [key, at]))
           if (kind === 'gap') watcher.client.miss(false)
         } else if (kind === 'read') {
           const expected = (paging.reverse ? model.within(range).reverse() : model.within(range)).slice(0, paging.limit)
           expect(await listed(map.entries({ ...range, ...paging }))).toEqual(expected)
           expect(await listed(map.keys({ ...range, ...paging }))).toEqual(expected.map(([key]) => key))
           expect(await listed(map.values({ ...range, ...paging }))).toEqual(expected.map(([, value]) => value))
-        } else if (kind === 'removeAll') expect(await map.removeAll(some)).toBe(some.filter((key) => model.remove(key)).length)
+        } else if (kind === 'removeAll') expect(await map.deleteAll(some)).toBe(some.filter((key) => model.remove(key)).length)
         else if (kind === 'clear' && range.prefix === '') await expect(map.clear(range)).rejects.toThrow('must not be empty')
         else if (kind === 'clear') {
           for (const [key] of model.within(range)) model.remove(key)
@@ -98,7 +98,7 @@ describe('DistributedSortedMap', () => {
     const { cluster, parties } = await createFixture(DistributedSortedMap<number>)
     const map = parties[0]!.resource
     const many = Array.from({ length: 2_500 }, (_, at) => `logs/${at}`).sort()
-    await map.putAll(['logs', ...many, 'logs0'].map((key) => [key, 0]))
+    await map.setAll(['logs', ...many, 'logs0'].map((key) => [key, 0]))
     expect(await listed(map.keys({ prefix: 'logs/', reverse: true, pageSize: 1e6 }))).toEqual(many.toReversed())
     const { index } = cluster
     await map.clear({ prefix: 'logs/' })
@@ -112,13 +112,13 @@ describe('DistributedSortedMap', () => {
     await settled()
     let events = 0
     client.onEvent(() => void (events += 1))
-    for (const key of ['a', 'b/1', `${prefix}1/2`]) await map.put(key, 1)
+    for (const key of ['a', 'b/1', `${prefix}1/2`]) await map.set(key, 1)
     expect([events, (await next).value]).toMatchObject([1, { key: `${prefix}1/2` }])
   })
 
   it.each(['', '\ud800', 7])('refuses the key %j', async (key) => {
     const { parties } = await createFixture(DistributedSortedMap<number>)
-    await expect(parties[0]!.resource.put(key as string, 1)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
+    await expect(parties[0]!.resource.set(key as string, 1)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
   })
 })
 

@@ -12,7 +12,7 @@ describe('DistributedMap, computed', () => {
       parties: [one],
     } = await createFixture(DistributedMap<string, number>)
     const map = one!.resource
-    await map.put('there', 1)
+    await map.set('there', 1)
     const controller = new AbortController()
     const timed = [
       map.compute('a', () => never, { timeout: 100 }),
@@ -52,10 +52,10 @@ describe('DistributedMap, computed', () => {
       parties: [one],
     } = await createFixture(DistributedMap<string, number | null | undefined>)
     const map = one!.resource
-    await map.put('a', undefined)
+    await map.set('a', undefined)
     expect(await map.computeIfPresent('a', () => 1)).toBe(1)
     const quicker = async (): Promise<number> => {
-      await map.put('b', null)
+      await map.set('b', null)
       return 1
     }
     expect(await map.computeIfAbsent('b', quicker)).toBe(null)
@@ -74,7 +74,7 @@ describe.each(['compute', 'computeIfPresent'] as const)('the key of %s', (method
   it('keeps its time to live, unless the call or a default sets one', async () => {
     const { cluster, parties } = await createFixture(DistributedMap<string, number>)
     const map = parties[0]!.resource
-    await map.putAll(Object.entries({ kept: 1, set: 1, default: 1, endless: 1 }), { ttl: 100 })
+    await map.setAll(Object.entries({ kept: 1, set: 1, default: 1, endless: 1 }), { ttl: 100 })
     cluster.advance(60)
     await map[method]('kept', () => 2)
     await map[method]('set', () => 2, { ttl: 100 })
@@ -92,7 +92,7 @@ describe.each(['compute', 'computeIfPresent'] as const)('the key of %s', (method
     const {
       parties: [owner, other],
     } = await createFixture(DistributedMap<string, number>)
-    await owner!.resource.put('a', 1, { persistence: 'EPHEMERAL' })
+    await owner!.resource.set('a', 1, { persistence: 'EPHEMERAL' })
     await other!.resource[method]('a', () => 2)
     other!.client.end('closed')
     other!.client.recover()

@@ -125,10 +125,10 @@ async function run(
   const present = model.entries.get(key)?.value
   switch (kind) {
     case 'put':
-      expect(await map.put(key, value, options)).toBe(present)
+      expect(await map.set(key, value, options)).toBe(present)
       return model.put(key, value, party, options)
     case 'putIfAbsent':
-      expect(await map.putIfAbsent(key, value, options)).toBe(present)
+      expect(await map.setIfAbsent(key, value, options)).toBe(present)
       return present === undefined ? model.put(key, value, party, options) : undefined
     case 'replace':
       expect(await map.replace(key, value, options)).toBe(present)
@@ -140,9 +140,9 @@ async function run(
       const before = await map.getVersioned(key)
       const isBetween = milliseconds < 20
       if (isBetween) {
-        await other.put(key, 7)
+        await other.set(key, 7)
         model.put(key, 7, 1 - party, {})
-        await other.put(key, present ?? 0)
+        await other.set(key, present ?? 0)
         model.put(key, present ?? 0, 1 - party, {})
       }
       expect(await map.replaceIfVersion(key, before?.version ?? 0, value, options)).toBe(!isBetween)
@@ -154,13 +154,13 @@ async function run(
       return next === undefined ? model.remove(key, 'remove') : model.update(key, next, party, options)
     }
     case 'remove':
-      expect(await map.remove(key)).toBe(present)
+      expect(await map.delete(key)).toBe(present)
       return model.remove(key, 'remove')
     case 'removeIfVersion':
-      expect(await map.removeIfVersion(key, (await other.getVersioned(key))?.version ?? 0)).toBe(present !== undefined)
+      expect(await map.deleteIfVersion(key, (await other.getVersioned(key))?.version ?? 0)).toBe(present !== undefined)
       return model.remove(key, 'remove')
     case 'putAll':
-      await map.putAll(
+      await map.setAll(
         [
           ['c', value],
           ['a', value],

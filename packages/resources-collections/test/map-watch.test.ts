@@ -20,9 +20,9 @@ describe('DistributedMap, watched', () => {
     const watch = one!.resource.watch()
     const first = watch.next()
     await settled()
-    await other!.resource.put('a', 1)
-    await other!.resource.put('a', 2)
-    await other!.resource.delete()
+    await other!.resource.set('a', 1)
+    await other!.resource.set('a', 2)
+    await other!.copycat.delete('/it')
     await settled()
     expect(heard).toEqual([1, 2])
     expect(gone).toBe(1)
@@ -43,10 +43,10 @@ describe('DistributedMap, watched', () => {
       const watch = one!.resource.watch()
       const first = watch.next()
       await settled()
-      await other!.resource.put('key', 0)
+      await other!.resource.set('key', 0)
       await first
-      for (let value = 1; value <= count; value++) await other!.resource.put('key', value)
-      await other!.resource.delete()
+      for (let value = 1; value <= count; value++) await other!.resource.set('key', value)
+      await other!.copycat.delete('/it')
       const items: unknown[] = []
       const end = (async () => {
         for await (const item of watch) items.push(item.type === 'gap' ? 'gap' : item.value)
@@ -66,8 +66,8 @@ describe('DistributedMap, watched', () => {
     } = await createFixture(DistributedMap<string, number>)
     const watch = one!.resource.watch()
     const first = watch.next()
-    void other!.resource.put('a', 1)
-    void other!.resource.delete()
+    void other!.resource.set('a', 1)
+    void other!.copycat.delete('/it')
     expect(await first).toMatchObject({ value: { key: 'a', value: 1 } })
     await expect(watch.next()).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
   })
@@ -77,8 +77,8 @@ describe('DistributedMap, watched', () => {
       parties: [one],
     } = await createFixture(DistributedMap<string, number>)
     await one!.resource.onChange(() => undefined)
-    await one!.resource.put('a', 1)
-    await one!.resource.put('b', 2)
+    await one!.resource.set('a', 1)
+    await one!.resource.set('b', 2)
     const watch = one!.resource.watch({ from: 0 })
     expect([await watch.next(), await watch.next()]).toMatchObject([{ value: { key: 'a' } }, { value: { key: 'b' } }])
   })
@@ -89,7 +89,7 @@ describe('DistributedMap, watched', () => {
     } = await createFixture(DistributedMap<string, number>)
     const next = one!.resource.watch().next()
     await settled()
-    await other!.resource.delete()
+    await other!.copycat.delete('/it')
     await expect(next).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
   })
 
@@ -99,10 +99,10 @@ describe('DistributedMap, watched', () => {
     } = await createFixture(DistributedMap<string, number>)
     const watch = one!.resource.watch()
     const first = watch.next()
-    await one!.resource.put('a', 1)
-    await other!.resource.put('a', 2)
+    await one!.resource.set('a', 1)
+    await other!.resource.set('a', 2)
     await settled()
-    await other!.resource.put('a', 3)
+    await other!.resource.set('a', 3)
     expect(await first).toMatchObject({ value: { key: 'a', value: 1 } })
     one!.client.end('expired')
     one!.client.recover()
@@ -116,7 +116,7 @@ describe('DistributedMap, watched', () => {
     const watch = one!.resource.watch()
     one!.client.miss(true)
     const first = watch.next()
-    await other!.resource.put('a', 1)
+    await other!.resource.set('a', 1)
     one!.client.miss(false)
     expect(await first).toEqual({ done: false, value: { type: 'gap' } })
   })
@@ -126,15 +126,15 @@ describe('DistributedMap, watched', () => {
       parties: [one, other],
     } = await createFixture(DistributedMap<string, number>)
     const [map, writer] = [one!.resource, other!.resource]
-    await map.putAll([
+    await map.setAll([
       ['a', 1],
       ['b', 2],
     ])
     const watch = new Reader(map, { initial: true })
-    await writer.put('b', 3)
-    await writer.remove('a')
+    await writer.set('b', 3)
+    await writer.delete('a')
     await settled()
-    await writer.put('c', 4)
+    await writer.set('c', 4)
     await watch.stop()
     const state = new Map<string, number>()
     for (const { type, key, value } of watch.changes)
@@ -158,15 +158,15 @@ describe('DistributedMap, watched', () => {
     const [map, writer] = [one!.resource, other!.resource]
     const first = new Reader(map)
     await settled()
-    await writer.put('a', 1)
+    await writer.set('a', 1)
     await first.stop()
-    await writer.putAll([
+    await writer.setAll([
       ['a', 2],
       ['b', 2],
     ])
-    await writer.remove('a')
+    await writer.delete('a')
     const second = new Reader(map, { from: first.last })
-    await writer.put('c', 3)
+    await writer.set('c', 3)
     await second.stop()
     expect(second.items.map((item) => item.type)).toEqual(['update', 'put', 'remove', 'put'])
     const third = new Reader(map, { from: first.last, key: 'a' })
@@ -183,8 +183,8 @@ describe('DistributedMap, watched', () => {
     const heard: Change[] = []
     await map.onChange((change) => heard.push(change))
     await settled()
-    await writer.put('a', 1)
-    await writer.putAll([
+    await writer.set('a', 1)
+    await writer.setAll([
       ['a', 2],
       ['b', 2],
       ['c', 2],
@@ -213,7 +213,7 @@ describe('DistributedMap, watched', () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedMap<string, number>)
-    await other!.resource.put('a', 1)
+    await other!.resource.set('a', 1)
     const state = new Reader(one!.resource, { initial: true })
     await state.stop()
     expect(state.items).toMatchObject([{ type: 'put', key: 'a', ordinal: 0 }])
@@ -228,13 +228,13 @@ describe('DistributedMap, watched', () => {
     } = await createFixture(DistributedMap<string, number>)
     const watch = new Reader(one!.resource)
     await settled()
-    await other!.resource.put('a', 1)
+    await other!.resource.set('a', 1)
     await settled()
     one!.client.end('expired', true)
-    await other!.resource.put('b', 2)
+    await other!.resource.set('b', 2)
     one!.client.recover()
     await settled()
-    await other!.resource.put('c', 3)
+    await other!.resource.set('c', 3)
     await watch.stop()
     expect(watch.items.map((item) => (item.type === 'gap' ? 'gap' : item.key))).toEqual(['a', 'b', 'c'])
   })
@@ -246,10 +246,10 @@ describe('DistributedMap, watched', () => {
     const [plainWatch, stateWatch] = [new Reader(one!.resource), new Reader(one!.resource, { initial: true })]
     await settled()
     one!.client.end('expired', true)
-    for (let at = 0; at < 2200; at++) await other!.resource.put('a', at)
+    for (let at = 0; at < 2200; at++) await other!.resource.set('a', at)
     one!.client.recover()
     await settled()
-    await other!.resource.put('b', 1)
+    await other!.resource.set('b', 1)
     await plainWatch.stop()
     await stateWatch.stop()
     expect(plainWatch.items.map((item) => (item.type === 'gap' ? 'gap' : item.key))).toEqual(['gap', 'b'])
@@ -264,7 +264,7 @@ describe('DistributedMap, watched', () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedMap<string, number>)
-    await other!.resource.put('a', 1)
+    await other!.resource.set('a', 1)
     const expired = new SessionExpiredError('the session has ended', { outcome: 'unknown' })
     for (let failed = 0; failed < 4; failed++) {
       const watch = new Reader(one!.resource, { initial: true })
@@ -272,7 +272,7 @@ describe('DistributedMap, watched', () => {
       for (let at = 0; at < failed; at++) await Promise.resolve()
       one!.client.failNext(expired)
       await settled()
-      await other!.resource.put('b', failed)
+      await other!.resource.set('b', failed)
       await watch.stop()
       expect(watch.items.at(-1)).toMatchObject({ key: 'b', value: failed })
     }
@@ -285,7 +285,7 @@ describe('DistributedMap, watched', () => {
     const watch = one!.resource.watch()
     const first = watch.next()
     await settled()
-    await other!.resource.put('a', 1)
+    await other!.resource.set('a', 1)
     await first
     const second = watch.next()
     one!.client.end(end)
@@ -299,13 +299,13 @@ describe('DistributedMap, watched', () => {
     const watch = one!.resource.watch()
     const first = watch.next()
     await settled()
-    await other!.resource.put('a', 1)
+    await other!.resource.set('a', 1)
     expect((await first).value).toMatchObject({ key: 'a', value: 1 })
     const second = watch.next()
     one!.client.miss(true)
-    await other!.resource.put('b', 2)
+    await other!.resource.set('b', 2)
     one!.client.miss(false)
-    await other!.resource.put('c', 3)
+    await other!.resource.set('c', 3)
     expect((await second).value).toMatchObject({ key: 'b', value: 2 })
     expect((await watch.next()).value).toMatchObject({ key: 'c', value: 3 })
   })
@@ -314,7 +314,7 @@ describe('DistributedMap, watched', () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedMap<string, number>)
-    await one!.resource.put('a', 1)
+    await one!.resource.set('a', 1)
     const types: string[] = []
     for await (const change of other!.resource.watch({ from: 0, initial: true })) {
       types.push(change.type)
@@ -327,7 +327,7 @@ describe('DistributedMap, watched', () => {
     const cluster = new StateMachineCluster(new ResourceManager([DistributedMap]))
     const copycat = new ResourceClient(new StateMachineClient(cluster), new Serializer())
     const former = await copycat.create('/it', DistributedMap<string, number>)
-    await former.put('a', 1)
+    await former.set('a', 1)
     const { version } = (await former.getVersioned('a'))!
     await copycat.delete('/it')
     const map = await copycat.create('/it', DistributedMap<string, number>)
@@ -344,9 +344,9 @@ describe('DistributedMap, watched', () => {
     } = await createFixture(DistributedMap<string, number>)
     const { client, resource } = one!
     await resource.onChange(() => undefined)
-    await resource.put('a', 0)
+    await resource.set('a', 0)
     const submit = client.submitQuery.bind(client)
-    let write = (): unknown => other!.resource.put('a', 1)
+    let write = (): unknown => other!.resource.set('a', 1)
     client.submitQuery = async (query, decode) => {
       const answer = await submit(query, (bytes) => bytes?.slice())
       await write()
@@ -367,7 +367,7 @@ describe('DistributedMap, watched', () => {
     const watch = one!.resource.watch()
     const first = watch.next()
     await settled()
-    for (let at = 0; at < 1500; at++) await other!.resource.put('a', at)
+    for (let at = 0; at < 1500; at++) await other!.resource.set('a', at)
     const seen: number[] = []
     for (let next = await first; next.done !== true; next = await watch.next()) {
       if (next.value.type !== 'gap') seen.push(next.value.value!)
@@ -395,7 +395,7 @@ describe('DistributedMap, watched', () => {
     const {
       parties: [waiting, reading, late, other],
     } = await createFixture(DistributedMap<string, number>, 4)
-    for (const key of ['a', 'b']) await other!.resource.put(key, 1)
+    for (const key of ['a', 'b']) await other!.resource.set(key, 1)
     const next = waiting!.resource.watch().next()
     await settled()
     waiting!.client.drain()

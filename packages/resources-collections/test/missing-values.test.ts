@@ -21,7 +21,7 @@ describe('a value that is missing by mistake', () => {
     undefined,
   ])('does not widen clear(%o) of a sorted map', async (range) => {
     const map = (await createFixture(DistributedSortedMap<number>)).parties[0]!.resource
-    await map.putAll(Object.entries({ 'ada/1': 1, 'bob/1': 2 }))
+    await map.setAll(Object.entries({ 'ada/1': 1, 'bob/1': 2 }))
     await expect(map.clear(range)).rejects.toMatchObject(refused)
     expect(await map.size()).toBe(2)
     await map.clear({ timeout: undefined as never })
@@ -40,7 +40,7 @@ describe('a value that is missing by mistake', () => {
 
   it.each([undefined, 5, { id: 1 }, 'text'])('is no empty list: replaceValues(key, %o) removes nothing', async (values) => {
     const map = (await createFixture(DistributedMultiMap<string, number>)).parties[0]!.resource
-    await map.put('a', 1)
+    await map.add('a', 1)
     await expect(map.replaceValues('a', values as never)).rejects.toMatchObject(refused)
     expect(await map.get('a')).toEqual([1])
   })

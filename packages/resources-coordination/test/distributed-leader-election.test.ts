@@ -65,7 +65,7 @@ describe('DistributedLeaderElection', () => {
     const told: string[] = []
     await parties[0]!.resource.onChange(() => told.push('changed'), { onDelete: () => told.push('deleted') })
     await parties[0]!.resource.campaign()
-    await parties[1]!.resource.delete({ force: true })
+    await parties[1]!.copycat.delete('/it', { force: true })
     await settled()
     expect(told).toEqual(['changed', 'deleted'])
   })
@@ -252,7 +252,7 @@ describe('DistributedLeaderElection', () => {
     withdrawn.close()
     await settled()
     third!.client.miss(true)
-    await other!.resource.delete({ force: true })
+    await other!.copycat.delete('/it', { force: true })
     await settled()
     expect([...told].sort()).toEqual(['leader ended', 'leader won', 'waiting ended'])
     third!.client.miss(false)

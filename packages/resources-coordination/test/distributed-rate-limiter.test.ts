@@ -211,9 +211,9 @@ describe('DistributedRateLimiter', () => {
   })
 
   it('stops spending when the resource is deleted', async () => {
-    const { other, resource } = await open()
+    const { other, copycat } = await open()
     await allowedOf(other, 16)
-    await resource.delete()
+    await copycat.delete('/it')
     await settled()
     await expect(other.take('ada')).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
   })

@@ -260,13 +260,13 @@ describe('DistributedLock', () => {
     const handle = await one!.resource.lock()
     const waiting = other!.resource.lock()
     await settled()
-    await expect(other!.resource.delete()).rejects.toMatchObject({
+    await expect(other!.copycat.delete('/it')).rejects.toMatchObject({
       code: 'COPYCAT_RESOURCE_HELD',
       outcome: 'not-applied',
       path: '/it',
     })
     expect(handle.signal.aborted).toBe(false)
-    await other!.resource.delete({ force: true })
+    await other!.copycat.delete('/it', { force: true })
     await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED', path: '/it' })
     await settled()
     expect(handle.signal.reason).toMatchObject({ code: 'COPYCAT_LOCK_LOST', message: "'/it' was deleted" })
@@ -283,7 +283,7 @@ describe('DistributedLock', () => {
     await settled()
     expect(handle.signal.aborted).toBe(false)
     one!.client.miss(true)
-    await other!.resource.delete({ force: true })
+    await other!.copycat.delete('/it', { force: true })
     one!.client.miss(false)
     await settled()
     expect(handle.signal.reason).toMatchObject({ code: 'COPYCAT_LOCK_LOST' })

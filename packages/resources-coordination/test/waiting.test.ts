@@ -113,7 +113,7 @@ it('a wait for a deleted lock has an unknown outcome if the event of a grant was
   // The check of the request arrives after the event of the deletion.
   one!.client.failNext(new OverloadedError('on purpose'))
   one!.client.miss(false)
-  const deleting = other!.resource.delete({ force: true })
+  const deleting = other!.copycat.delete('/it', { force: true })
   await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED', outcome: 'unknown', path: '/it' })
   await deleting
 })

@@ -253,11 +253,11 @@ describe('a queue', () => {
   })
 
   it('that is deleted ends its workers and those who wait', async () => {
-    const { queue, hand, warnings } = await openShop()
+    const { copycat, queue, hand, warnings } = await openShop()
     const { worker, runs } = await hand()
     const result = queue.result((await queue.add('a')).id).catch((error: unknown) => error)
     await settled()
-    await queue.delete()
+    await copycat.delete('/jobs')
     expect(await result).toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
     expect([worker.isOpen, runs[0]!.job.signal.aborted, warnings.length]).toEqual([false, true, 1])
   })

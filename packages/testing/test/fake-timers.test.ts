@@ -33,7 +33,7 @@ it.each([
   await earlier.advance(1_000)
   for (const copycat of [await earlier.client(), await later.client(), replica]) {
     const map = await copycat.create('/map', DistributedMap<string, number>)
-    await map.put('a', 1)
+    await map.set('a', 1)
     expect(await map.get('a')).toBe(1)
   }
 })

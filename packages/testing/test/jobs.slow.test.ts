@@ -73,7 +73,7 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
         await sleep(11 * second)
         if (!how.includes('transaction')) return
         await client.transaction(async (t) => {
-          t.on(receipts).put(job.id, ((await t.on(receipts).get(job.id)) ?? 0) + 1)
+          t.on(receipts).set(job.id, ((await t.on(receipts).get(job.id)) ?? 0) + 1)
           t.on(own).complete(job)
         })
       })

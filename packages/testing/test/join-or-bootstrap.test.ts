@@ -32,7 +32,7 @@ async function waits(machines: Machines, opening: Promise<unknown>): Promise<boo
 async function withOrder(machines: Machines, count: number): Promise<CopycatReplica[]> {
   const ids = listOf(count).map(({ id }) => id)
   const replicas = await machines.until(start(machines, ids, count, { bootstrap: 'single' }))
-  await machines.until(replicas[0]!.create('/orders', Orders).then((orders) => orders.put('first', 'paid')))
+  await machines.until(replicas[0]!.create('/orders', Orders).then((orders) => orders.set('first', 'paid')))
   return replicas
 }
 

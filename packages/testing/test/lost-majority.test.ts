@@ -30,9 +30,9 @@ describe('Without any member', () => {
     await cluster.kill(1)
     const controller = new AbortController()
     const calls = watch({
-      put: map.put('a', 1, { timeout: 100 }),
+      put: map.set('a', 1, { timeout: 100 }),
       lock: lock.lock({ timeout: 100 }),
-      abortedPut: map.put('a', 1, { signal: controller.signal }),
+      abortedPut: map.set('a', 1, { signal: controller.signal }),
       abortedLock: lock.lock({ signal: controller.signal }),
     })
     await cluster.advance(50)
@@ -78,9 +78,9 @@ describe('Without a majority', () => {
     await cluster.kill(leader)
     await cluster.kill(goes!)
     const calls = watch({
-      put: map.put('late', 1),
+      put: map.set('late', 1),
       get: map.get('late'),
-      quick: map.put('late', 2, { timeout: 1_000 }),
+      quick: map.set('late', 2, { timeout: 1_000 }),
       tryLock: other.tryLock(1_000),
       onChange: map.onChange(() => undefined),
       release: handle.release(),

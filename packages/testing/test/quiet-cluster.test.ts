@@ -26,8 +26,8 @@ const delays: Record<string, (client: Client) => Promise<() => Promise<boolean>>
   },
   'a time to live': async (client) => {
     const map = await client.create('/codes', DistributedMap)
-    await map.put('code', 4711, { ttl: 40_000 })
-    return async () => !(await map.containsKey('code'))
+    await map.set('code', 4711, { ttl: 40_000 })
+    return async () => !(await map.has('code'))
   },
   'a rate window': async (client) => {
     // The token comes back a window after its block, which lasts a hundredth of one.
@@ -81,9 +81,9 @@ describe('a quiet cluster', () => {
     // The session acknowledges its last results first.
     await cluster.advance(120_000)
     expect(await entriesIn(30_000)).toBe(0)
-    await codes.put('code', 4711, { ttl: 86_400_000 })
+    await codes.set('code', 4711, { ttl: 86_400_000 })
     expect(await entriesIn(30_500)).toBe(30)
-    await codes.remove('code')
+    await codes.delete('code')
     expect(await entriesIn(30_000)).toBe(0)
   })
 

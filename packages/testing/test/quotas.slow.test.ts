@@ -39,13 +39,13 @@ describe('a map that is flooded', { timeout: 120_000 }, () => {
     const client = await cluster.client()
     const [quiet, flooded] = [await client.create('/quiet', DistributedMap), await client.create('/flooded', DistributedMap)]
     const value = 'x'.repeat(20_000)
-    await untilRefused(130, (n) => quiet.put(n, value))
+    await untilRefused(130, (n) => quiet.set(n, value))
     const named = { ...refused, message: expect.stringMatching(/^'\/flooded' is over quota: .* MiB.*delete/) as unknown }
-    expect(await untilRefused(100, (n) => flooded.put(n, value))).toMatchObject(named)
+    expect(await untilRefused(100, (n) => flooded.set(n, value))).toMatchObject(named)
     const checkAlarm = async (): Promise<void> => {
       await cluster.advance(5_000)
-      await expect(cluster.until(flooded.put('more', 1))).rejects.toMatchObject(named)
-      await quiet.put(0, value)
+      await expect(cluster.until(flooded.set('more', 1))).rejects.toMatchObject(named)
+      await quiet.set(0, value)
     }
     await checkAlarm()
     expect(usedPart(cluster)).toBeGreaterThan(0.85)
@@ -66,7 +66,7 @@ describe('a map that is flooded', { timeout: 120_000 }, () => {
     await checkAlarm()
     await flooded.clear()
     await cluster.advance(2_000)
-    await flooded.put('more', 1)
+    await flooded.set('more', 1)
   })
 })
 
@@ -75,12 +75,12 @@ describe('new paths without end', { timeout: 120_000 }, () => {
     await using cluster = await open()
     const client = await cluster.client()
     const quiet = await client.create('/quiet', DistributedMap)
-    await untilRefused(100, (n) => quiet.put(n, 'x'.repeat(20_000)))
+    await untilRefused(100, (n) => quiet.set(n, 'x'.repeat(20_000)))
     // Each of these maps is too small for an alarm of its own.
     expect(await untilRefused(1_000, (n) => client.create(`/${n}`, DistributedMap))).toMatchObject(refused)
     const opened = await (await cluster.client()).create('/quiet', DistributedMap)
     await opened.onChange(() => {})
-    expect(await opened.remove(0)).toHaveLength(20_000)
+    expect(await opened.delete(0)).toHaveLength(20_000)
     expect(usedPart(cluster)).toBeLessThan(1)
   })
 
@@ -91,10 +91,10 @@ describe('new paths without end', { timeout: 120_000 }, () => {
     const create = (n: number): Promise<unknown> => client.create(`/${n}`.padEnd(1_000, '.'), DistributedMap)
     await untilRefused(300, create)
     const quiet = await client.create('/quiet', DistributedMap)
-    while (usedPart(cluster) < 0.75) await quiet.put(await quiet.size(), 'x'.repeat(100_000))
+    while (usedPart(cluster) < 0.75) await quiet.set(await quiet.size(), 'x'.repeat(100_000))
     const message = expect.stringContaining('the table of resources is over quota') as unknown
     expect(await untilRefused(5_000, (n) => create(300 + n))).toMatchObject({ ...refused, message })
-    await quiet.put('more', 1)
+    await quiet.set('more', 1)
   })
 })
 
@@ -133,7 +133,7 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
       async (job) => {
         if (kind === 'plain handlers' || job.data === 'a mail') return
         await client.transaction((tx) => {
-          tx.on(points).put(job.id % 100, 10)
+          tx.on(points).set(job.id % 100, 10)
           tx.on(orders).add('a mail', { delay: 1_000 })
           tx.on(orders).complete(job)
         })
@@ -142,7 +142,7 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
     )
     expect(await drained(cluster, orders)).toMatchObject({ failed: 0 })
     await cluster.advance(2_000)
-    await first.settings.put('a', 1)
+    await first.settings.set('a', 1)
     await first.orders.add('again')
   })
 
@@ -258,5 +258,5 @@ it('P3: workers without end are refused when the reserve is used up', { timeout:
   const register = async (): Promise<unknown> => (await (await cluster.client()).create('/queue', BesiegedQueue)).addWorkers()
   expect(await untilRefused(150, register)).toMatchObject(refused)
   expect(usedPart(cluster)).toBeLessThan(0.95)
-  await other.put('key', 1)
+  await other.set('key', 1)
 })

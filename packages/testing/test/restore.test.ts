@@ -47,7 +47,7 @@ async function draw(copycat: CopycatReplica): Promise<Record<string, number>> {
   await using office = await (await copycat.create('/election', DistributedLeaderElection)).campaign()
   const job = await (await copycat.create('/jobs', DistributedJobQueue<string>)).add('payment')
   const map = await copycat.create('/map', Prices)
-  await map.put('apple', 1)
+  await map.set('apple', 1)
   const { version } = (await map.getVersioned('apple'))!
   const id = await (await copycat.create('/ids', DistributedIdGenerator)).nextId({ blockSize: 1_024 })
   return { token: handle.token, epoch: office.epoch, job: job.id, version, id }
@@ -111,7 +111,7 @@ describe('after a restore', () => {
     await using site = await Site.open()
     const put = async (key: string, value: number, path = '/map'): Promise<number> => {
       const map = await site.copycat.create(path, Prices)
-      await map.put(key, value)
+      await map.set(key, value)
       return (await map.getVersioned(key))!.version
     }
     await (await site.copycat.create('/map', Prices)).onChange(() => undefined)

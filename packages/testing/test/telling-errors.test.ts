@@ -39,10 +39,10 @@ it('a time-out names the operation, the path and the reason, and has the caller 
   await cluster.advance(10_000)
   const limit = { timeout: 500 }
   const calls: Record<string, () => Promise<unknown>> = {
-    'put on /settings': () => map.put('a', 1, limit),
+    'put on /settings': () => map.set('a', 1, limit),
     'get on /settings': () => map.get('a', limit),
     'compute on /settings': () => map.compute('a', () => 1, limit),
-    'delete on /settings': () => map.delete(limit),
+    'delete on /settings': () => client.delete('/settings', limit),
     'subscribe on /settings': () => map.onChange(() => {}, limit),
     'lock on /lock': () => lock.lock(limit),
     'take on /jobs': () => queue.take(limit),
@@ -64,7 +64,7 @@ it('a call that waits for its turn says so, and other errors have the caller in 
   const { cluster, client, map, queue } = await open(1)
   const late = await cluster.until(theCaller(() => queue.take({ timeout: 100 })))
   expect(late.stack).toMatch(/take on \/jobs: the request is still waiting.*theCaller/s)
-  const failing = theCaller(() => map.put('a', 1))
+  const failing = theCaller(() => map.set('a', 1))
   await cluster.until(client.close())
   expect(await failing).toBeInstanceOf(ClosedError)
   expect((await failing).stack).toContain('theCaller')
@@ -87,7 +87,7 @@ it('calls that wait by design take their callTimeout also when the cluster has b
 it('a promise as a key, as a value or inside of one is a missing await', async () => {
   const { map } = await open(1)
   const promise = Promise.resolve(1)
-  await expect(map.put('a', promise)).rejects.toThrow('forgotten await?')
-  await expect(map.put('a', { list: [promise] })).rejects.toThrow('forgotten await?')
+  await expect(map.set('a', promise)).rejects.toThrow('forgotten await?')
+  await expect(map.set('a', { list: [promise] })).rejects.toThrow('forgotten await?')
   await expect(map.get(promise as never)).rejects.toThrow('forgotten await?')
 })

@@ -59,7 +59,7 @@ describe('the time of day', () => {
       (await cluster.replica(1).create('/a', AlarmClock)).read(...alarms)
     const map = (): Promise<DistributedMap<string, number>> => cluster.replica(1).create('/m', DistributedMap<string, number>)
     const start = cluster.now()
-    await (await map()).put('reminder', 1, { ttl: 20 * minute })
+    await (await map()).set('reminder', 1, { ttl: 20 * minute })
     const before = await read(start + 5 * minute, start + 20 * minute)
     await cluster.kill(1)
     await cluster.advance(10 * minute)
@@ -71,9 +71,9 @@ describe('the time of day', () => {
     expect(after.rung.map((date) => Math.round((date - start) / minute))).toEqual([10])
     await cluster.advance(19 * minute)
     expect((await read()).rung.slice(1)).toEqual([start + 20 * minute])
-    expect(await (await map()).containsKey('reminder')).toBe(true)
+    expect(await (await map()).has('reminder')).toBe(true)
     await cluster.advance(2 * minute)
-    expect(await (await map()).containsKey('reminder')).toBe(false)
+    expect(await (await map()).has('reminder')).toBe(false)
   })
 
   it.each([1, 2, 3])('ignores the wrong clock of member %i, whether that leads or follows', async (wrong) => {

@@ -80,7 +80,7 @@ describe('long spans of virtual time', () => {
   it('end a time to live on time', async () => {
     const cluster = await open({ size: 1 })
     const map = await cluster.replica(1).create('/map', DistributedMap<string, string>)
-    await map.put('key', 'value', { ttl: 5 * minute })
+    await map.set('key', 'value', { ttl: 5 * minute })
     await cluster.advance(2 * hour)
     expect(await map.get('key')).toBeUndefined()
   })

@@ -18,7 +18,7 @@ async function work(): Promise<void> {
   const run = async (job: Job<number>): Promise<void> => {
     await delay(50)
     await client.transaction(async (t) => {
-      t.on(effects).put(job.data, ((await t.on(effects).get(job.data)) ?? 0) + 1)
+      t.on(effects).set(job.data, ((await t.on(effects).get(job.data)) ?? 0) + 1)
       completeInTransaction(t, job)
     })
     if (job.data % 10 === 0) throw new Error('the mail server is away')

@@ -11,7 +11,7 @@ const settings = await client.create('/settings', DistributedMap<string, number>
 const acknowledgedAt: number[] = []
 process.once('message', () => process.send!(acknowledgedAt))
 while (process.connected) {
-  await settings.put('count', acknowledgedAt.length, { timeout: 30_000 })
+  await settings.set('count', acknowledgedAt.length, { timeout: 30_000 })
   acknowledgedAt.push(Number(process.hrtime.bigint()) / 1e6)
   await delay(2)
 }

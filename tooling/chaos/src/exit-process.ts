@@ -46,7 +46,7 @@ const applications: Readonly<Record<ExitConfiguration['exit'], Application>> = {
   'request under way': async (configuration) => {
     const client = await clientOf(configuration)
     const map = await client.create('/exit', DistributedMap<string, number>)
-    const put = assert.rejects(map.put('key', 1), { code: 'COPYCAT_CLOSED' })
+    const put = assert.rejects(map.set('key', 1), { code: 'COPYCAT_CLOSED' })
     // It has left, and is not answered yet.
     await nextTurn()
     await Promise.all([client.close(), put])
@@ -89,7 +89,7 @@ const applications: Readonly<Record<ExitConfiguration['exit'], Application>> = {
   draining: async (configuration) => {
     const client = await clientOf(configuration)
     const map = await client.create('/exit', DistributedMap<string, number>)
-    const puts = Array.from({ length: 100 }, (_, key) => map.put(String(key), key))
+    const puts = Array.from({ length: 100 }, (_, key) => map.set(String(key), key))
     await client.drain()
     await Promise.all(puts)
   },
@@ -128,7 +128,7 @@ const applications: Readonly<Record<ExitConfiguration['exit'], Application>> = {
     const [last, ...others] = await replicasOf(configuration)
     const map = await last!.create('/exit', DistributedMap<string, number>)
     await Promise.all(others.map((replica) => replica.close()))
-    const put = assert.rejects(map.put('key', 1), { code: 'COPYCAT_CLOSED' })
+    const put = assert.rejects(map.set('key', 1), { code: 'COPYCAT_CLOSED' })
     await nextTurn()
     await Promise.all([last!.close(), put])
   },
@@ -150,7 +150,7 @@ const applications: Readonly<Record<ExitConfiguration['exit'], Application>> = {
       storage: { module: import.meta.resolve('@copycat/storage'), export: 'Storage', options: { directory } },
       resources: [{ module: import.meta.resolve('@copycat/resources-collections'), export: 'DistributedMap' }],
     })
-    await (await replica.create('/exit', DistributedMap<string, number>)).put('key', 1)
+    await (await replica.create('/exit', DistributedMap<string, number>)).set('key', 1)
     await replica.close()
   },
 }

@@ -47,8 +47,8 @@ async function inOwnSession(path: string, work: (map: DistributedMap<unknown, un
 async function reader(client: CopycatClient): Attacks {
   const map = await client.create('/reader', DistributedMap)
   return {
-    'searches for a value': [300, () => map.containsValue('none')],
-    'searches on followers': [300, () => map.containsValue('none', { consistency: 'SERIALIZABLE' })],
+    'searches for a value': [300, () => map.hasValue('none')],
+    'searches on followers': [300, () => map.hasValue('none', { consistency: 'SERIALIZABLE' })],
     'reads huge pages': [20, () => map.entries({ pageSize: 1e9 }).next()],
     'listens to long keys': [4, async () => (await map.onChange(String(counter++).padStart(900_000), () => {})).close()],
     'leaves many listeners': [
@@ -62,11 +62,11 @@ async function writer(client: CopycatClient): Attacks {
   const map = await client.create('/writer', DistributedMap)
   await map.onChange(() => {})
   return {
-    'floods with small writes': [1_000, () => map.put(counter++ % 1_000, 1)],
-    'lets values expire together': [2, () => map.putAll(newPairs(), { ttl: 5_000 - (Date.now() % 5_000) })],
-    'writes long keys': [1, () => map.put(String(counter++).padStart(1e6), 1, { ttl: 500 })],
-    'leaves ephemeral values': [1, () => inOwnSession('/writer', (own) => own.putAll(newPairs(), { persistence: 'EPHEMERAL' }))],
-    'clears under listeners': [2, () => map.putAll(newPairs(), { ttl: 1e9 }).then(() => map.clear())],
+    'floods with small writes': [1_000, () => map.set(counter++ % 1_000, 1)],
+    'lets values expire together': [2, () => map.setAll(newPairs(), { ttl: 5_000 - (Date.now() % 5_000) })],
+    'writes long keys': [1, () => map.set(String(counter++).padStart(1e6), 1, { ttl: 500 })],
+    'leaves ephemeral values': [1, () => inOwnSession('/writer', (own) => own.setAll(newPairs(), { persistence: 'EPHEMERAL' }))],
+    'clears under listeners': [2, () => map.setAll(newPairs(), { ttl: 1e9 }).then(() => map.clear())],
   }
 }
 

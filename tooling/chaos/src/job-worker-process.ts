@@ -37,7 +37,7 @@ await jobs.work(
     const result = await run(job).finally(note)
     if (kindOf(job.data) === 'ends in a transaction')
       await client.transaction((t) => {
-        t.on(ends).put(job.token, job.data)
+        t.on(ends).set(job.token, job.data)
         t.on(jobs).complete(job, result)
       })
     return result

@@ -36,12 +36,12 @@ export class Ledger {
   /** @returns whether the cluster has stored the value. */
   async put(key: string): Promise<boolean> {
     const write = ++this.lastWrite
-    return this.write(key, write, () => this.map.put(key, `${write} `.padEnd(valueLength, '.')))
+    return this.write(key, write, () => this.map.set(key, `${write} `.padEnd(valueLength, '.')))
   }
 
   /** @returns whether the cluster has removed the value. */
   async remove(key: string): Promise<boolean> {
-    return this.write(key, undefined, () => this.map.remove(key))
+    return this.write(key, undefined, () => this.map.delete(key))
   }
 
   /** Reads a key, linearizably. Never rejects. */

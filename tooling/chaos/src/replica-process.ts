@@ -99,7 +99,7 @@ function machineOf(kind: ReplicaConfiguration['stateMachine']): StateMachine {
 
 async function renewed(replica: CopycatReplica | undefined): Promise<void> {
   const map = await replica?.create('/own', DistributedMap<string, boolean>)
-  await map?.put('key', true)
+  await map?.set('key', true)
 }
 
 function openInWorker(

@@ -59,7 +59,7 @@ async function serve(unavailableReason: string | undefined, tls: string | undefi
   })
   if (unavailableReason === 'timer' || unavailableReason === 'kept') setInterval(() => console.log('tick'), 100)
   if (unavailableReason === 'channel') process.on('message', () => {})
-  const errorName = await map.put('a', 1, { ttl: -1 }).catch((error: Error) => error.name)
+  const errorName = await map.set('a', 1, { ttl: -1 }).catch((error: Error) => error.name)
   const renamed = Object.entries(all).filter(([name, type]) => name.endsWith('Error') && (type as { name: string }).name !== name)
   process.send!({ port: (server.address() as AddressInfo).port, errorName, renamed: renamed.map(([name]) => name) })
   if (unavailableReason === 'failure') await (await replica.create('/brake', Brake)).pull().catch(() => undefined)

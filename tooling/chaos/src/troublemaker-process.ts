@@ -26,7 +26,7 @@ const deeds = {
   async load(copycat: CopycatClient): Promise<void> {
     const map = await copycat.create('/imported', DistributedMap<number, number>)
     for (let key = 0; key < 1_000_000; key++) {
-      await Promise.allSettled(Array.from({ length: 20 }, (_, at) => map.put(at, key)))
+      await Promise.allSettled(Array.from({ length: 20 }, (_, at) => map.set(at, key)))
       if (key === 50) say('loads')
     }
   },

@@ -184,9 +184,9 @@ describe('The example alerts in a real Prometheus', { timeout: 600_000 }, () => 
     const map = await (await client()).create('/map', DistributedMap<number, number>)
     await stage(['CopycatMemberFailed'], async () => {
       damage(3, 'broken')
-      repeat(() => map.put(0, 0), 500)
+      repeat(() => map.set(0, 0), 500)
     })
-    await stage(['CopycatMemberBehind'], () => times(11_000, (key) => map.put(key, key)))
+    await stage(['CopycatMemberBehind'], () => times(11_000, (key) => map.set(key, key)))
   })
 
   it('fire for slow handlers and a slow disk', async () => {
@@ -220,12 +220,12 @@ describe('The example alerts in a real Prometheus', { timeout: 600_000 }, () => 
     let key = 0
     const fillTo = async (part: number): Promise<void> => {
       const reached = `max(copycat_memory_usage_bytes / copycat_memory_limit_bytes) > ${part}`
-      for (; (await prometheus.query(reached)).length === 0; await delay(1_000)) await map.put(key++, 'x'.repeat(300_000))
+      for (; (await prometheus.query(reached)).length === 0; await delay(1_000)) await map.set(key++, 'x'.repeat(300_000))
     }
-    while (key < 25) await map.put(key++, 'x'.repeat(300_000))
+    while (key < 25) await map.set(key++, 'x'.repeat(300_000))
     await stage(['CopycatMemoryRunsLow'], () => fillTo(0.71))
     await stage(['CopycatRoomRunsLow'], () => fillTo(0.81))
-    await stage(['CopycatResourceOverQuota'], () => repeat(() => map.put(key++, 'x'.repeat(300_000))))
+    await stage(['CopycatResourceOverQuota'], () => repeat(() => map.set(key++, 'x'.repeat(300_000))))
     await stage(['CopycatOutOfRoom'], () => cluster.done('limits', 'set', 'maxStateBytes', String(8 * 2 ** 20)))
     await stage(['CopycatClientNearLimit', 'CopycatOverloaded'], async () => {
       await cluster.done('limits', 'set', '--client', '@127.0.0.1', 'maxOperationsPerSecond', '20')

@@ -15,7 +15,7 @@ beforeAll(async () => {
   cluster = await ProcessCluster.start()
   client = await CopycatClient.open({ members: [cluster.addressOf(1)], transport: new TcpTransport() })
   map = await client.create('/map', DistributedMap<string, string>)
-  for (let key = 0; key < 200; key++) await map.put(`key${key}`, 'value'.repeat(20))
+  for (let key = 0; key < 200; key++) await map.set(`key${key}`, 'value'.repeat(20))
 })
 
 afterAll(async () => {
@@ -128,14 +128,14 @@ describe('a log that is not what was written', () => {
     await cluster.kill(3)
     const path = (await segmentsOf(3))[0]!
     await change(path, 512 + 64 + 1_500, (byte) => byte ^ 1)
-    await map.put('later', 'while it was down')
+    await map.set('later', 'while it was down')
     await cluster.startMember(3)
     await cluster.caughtUp()
     expect(await segmentsOf(3, 'quarantine')).toHaveLength(1)
     // Only with the vote of the member does the cluster go on.
     await cluster.kill(2)
     for (let key = 0; key < 200; key++) expect(await map.get(`key${key}`)).toBe('value'.repeat(20))
-    await map.put('later', 'with its vote')
+    await map.set('later', 'with its vote')
     expect(await map.get('later')).toBe('with its vote')
     await cluster.startMember(2)
   })

@@ -23,11 +23,11 @@ async function blockLeader(running: ProcessCluster, milliseconds: number) {
   running.block(leader, milliseconds)
   let puts = 0
   for (const end = performance.now() + milliseconds; performance.now() < end; puts++) {
-    await map.put('key', puts)
+    await map.set('key', puts)
     await delay(5)
   }
   const after = await running.report(leader)
-  await map.put('key', puts)
+  await map.set('key', puts)
   await client.close()
   return { leader, before: before!, after: after!, puts, states }
 }

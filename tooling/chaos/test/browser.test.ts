@@ -39,7 +39,7 @@ describe.skipIf(executablePath === undefined)('a page in a real browser', () => 
     const opened = await browser.newPage()
     await opened.goto(`${page.origin}/?members=${webSocket.join(',')}`)
     await until(async () => (await map.get('page')) !== undefined)
-    await map.put('other', 'greetings from Node.js')
+    await map.set('other', 'greetings from Node.js')
     await until(async () => (await opened.evaluate('typeof finished')) === 'object')
     const story = await opened.evaluate('finished')
     await opened.screenshot({ path: screenshotFile })

@@ -31,7 +31,7 @@ it('getJobs, clean and obliterate of 200,000 jobs hold up no other call', { time
     operator.process.send([call, argument])
     for (longest[call] = 0; !state.isOver; await delay(5)) {
       const start = performance.now()
-      await map.put('key', 1)
+      await map.set('key', 1)
       longest[call] = Math.max(longest[call], Math.round(performance.now() - start))
     }
     return (await answer)[0]

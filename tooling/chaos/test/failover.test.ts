@@ -17,12 +17,12 @@ it(`writes continue after a SIGKILL of the leader: the median of ${kills} is at 
   const gaps: number[] = []
   for (let kill = 0; kill < kills; kill++) {
     const leader = await cluster.leader()
-    await map.put('before', kill)
+    await map.set('before', kill)
     const start = performance.now()
     const killed = cluster.kill(leader)
     await killed
     // One in flight: the first put that is submitted after the kill and acknowledged ends the gap.
-    await map.put('after', kill)
+    await map.set('after', kill)
     gaps.push(performance.now() - start)
     await cluster.startMember(leader)
     await cluster.caughtUp()
@@ -41,7 +41,7 @@ it('a cluster that has just started takes 1000 puts at once within 5 s', async (
   const client = await CopycatClient.open({ members: cluster.addresses, transport: new TcpTransport() })
   const map = await client.create('/burst', DistributedMap<number, string>)
   const start = performance.now()
-  await Promise.all(Array.from({ length: 1_000 }, (_, key) => map.put(key, 'x'.repeat(100))))
+  await Promise.all(Array.from({ length: 1_000 }, (_, key) => map.set(key, 'x'.repeat(100))))
   const took = performance.now() - start
   const size = await map.size()
   await client.close()

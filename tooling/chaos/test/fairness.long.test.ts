@@ -31,7 +31,7 @@ async function start(): Promise<{ cluster: ProcessCluster; client: CopycatClient
   const client = await CopycatClient.open({ members: cluster.members, transport, logger: silentLogger })
   onTestFinished(() => client.close())
   const large = await client.create('/reader', DistributedMap)
-  for (let from = 0; from < 100_000; from += 5_000) await large.putAll(Array.from({ length: 5_000 }, (_, at) => [from + at, 'v']))
+  for (let from = 0; from < 100_000; from += 5_000) await large.setAll(Array.from({ length: 5_000 }, (_, at) => [from + at, 'v']))
   return { cluster, client }
 }
 
@@ -58,7 +58,7 @@ async function honestWriter(client: CopycatClient) {
   const writeWhile = async (goesOn: () => boolean): Promise<void> => {
     while (goesOn()) {
       const before = performance.now()
-      await map.put('number', ++state.written)
+      await map.set('number', ++state.written)
       state.millis.push(performance.now() - before)
     }
   }

@@ -30,7 +30,7 @@ function batch<T>(step: number, item: (id: number) => T): T[] {
 const floods: Readonly<Record<string, Flood>> = {
   'a map': async (client) => {
     const map = await client.create(path, DistributedMap)
-    return (step) => map.putAll(batch(step, (id) => [id, kilobyte] as const))
+    return (step) => map.setAll(batch(step, (id) => [id, kilobyte] as const))
   },
   'a job queue': async (client) => {
     const queue = await client.create(path, DistributedJobQueue)
@@ -118,7 +118,7 @@ it.each(Object.entries(floods))(
     const writeUntil = async (endOf: (start: number) => number): Promise<void> => {
       for (const start = performance.now(); performance.now() < endOf(start); await delay(100)) {
         const sentAt = performance.now()
-        await other.put(writes, writes).finally(() => members.check())
+        await other.set(writes, writes).finally(() => members.check())
         writes += 1
         longestWrite = Math.max(longestWrite, performance.now() - sentAt)
       }

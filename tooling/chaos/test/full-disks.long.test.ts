@@ -186,7 +186,7 @@ describe.skipIf(lack !== undefined)('members with the default options', { timeou
     const map = await client.create('/small', DistributedMap<number, string>)
     let most = 0
     for (let round = 0; round < 1_000; round++) {
-      await Promise.all(Array.from({ length: 1_000 }, (_, key) => map.put(key, String(round).padEnd(100, '.'))))
+      await Promise.all(Array.from({ length: 1_000 }, (_, key) => map.set(key, String(round).padEnd(100, '.'))))
       most = Math.max(most, used())
     }
     console.log(`used ${atStart.toFixed()} MB at the start, ${most.toFixed()} at most, ${used().toFixed()} at the end`)
@@ -208,7 +208,7 @@ describe.skipIf(lack !== undefined)('members with the default options', { timeou
     for (const burst of [0, 7_000, 0]) {
       await Promise.all(Array.from({ length: burst }, () => ledger.putNew()))
       await fill(ledger)
-      const refusal = await probe.put(1, 1).then(() => 'accepted', String)
+      const refusal = await probe.set(1, 1).then(() => 'accepted', String)
       const keys = ledger.keys.filter((key) => key !== 'read all the time')
       console.log(`${keys.length} values of 16 KiB; ${refusal}`)
       expect(refusal).toMatch(/nearly full \(.* free, .* needed\)/)

@@ -20,7 +20,7 @@ function entries(count: number, value: unknown, options: { ttl?: number } = {}):
   return async (client, path) => {
     const map = await client.create(path, DistributedMap)
     const batch = (step: number): [number, unknown][] => Array.from({ length: count }, (_, at) => [step * count + at, value])
-    return (step) => map.putAll(batch(step), options)
+    return (step) => map.setAll(batch(step), options)
   }
 }
 
@@ -79,7 +79,7 @@ it.each<[string, Growth, boolean]>([
       await transport.close()
     })
     const kept = await client.create('/kept', DistributedMap)
-    await kept.putAll(Object.entries({ a: 1, b: 2 }))
+    await kept.setAll(Object.entries({ a: 1, b: 2 }))
     if (hasSessions) {
       const connection = await transport.connect(cluster.members[0]!)
       for (const error of await untilRefused(500, 200_000, (step) => GreedyClient.open(connection, step)))
@@ -95,11 +95,11 @@ it.each<[string, Growth, boolean]>([
     }
 
     await fill('/first')
-    expect([await kept.get('a'), await kept.remove('b')]).toEqual([1, 2])
+    expect([await kept.get('a'), await kept.delete('b')]).toEqual([1, 2])
     await cluster.replace(1)
     expect(await (await client.create('/kept', DistributedMap)).get('a')).toBe(1)
     await client.delete('/first', { force: true })
-    await vi.waitFor(() => kept.put('c', 3), patience)
+    await vi.waitFor(() => kept.set('c', 3), patience)
     await fill('/second')
     expect(await kept.get('c')).toBe(3)
   },

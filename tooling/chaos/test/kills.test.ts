@@ -38,7 +38,7 @@ it(`P2: ${kills} SIGKILLs of random replicas, then of all at once: every unique 
       const work = async (lane: number): Promise<void> => {
         for (let count = 0; !stopped; count++) {
           const key = `${at}/${lane}/${count}`
-          if ((await map.putIfAbsent(key, count)) !== undefined) unexpected.push(key)
+          if ((await map.setIfAbsent(key, count)) !== undefined) unexpected.push(key)
           acknowledged.push(key)
         }
       }

@@ -43,7 +43,7 @@ it.each([
     await using client = await CopycatClient.open({ members, transport: new TcpTransport(), sessionTimeout: 30_000 })
     const map = await client.create('/map', DistributedMap<string, unknown>)
     for (let from = 0; from < entries; from += batchSize)
-      await map.putAll(
+      await map.setAll(
         Array.from({ length: batchSize }, (_, at) => [`key ${from + at}`, at] as const),
         writeOptions,
       )
@@ -52,7 +52,7 @@ it.each([
     const hungAt = (await ask('hang')) as number
     const filler = new Uint8Array(1_000_000)
     await vi.waitUntil(async () => {
-      for (let count = 0; count < 10; count++) await map.put('filler', filler)
+      for (let count = 0; count < 10; count++) await map.set('filler', filler)
       const reports = await Promise.all([cluster.report(1), cluster.report(2)])
       return reports.every((report) => (report?.firstIndex ?? 0) > hungAt + 100)
     }, 300_000)

@@ -33,9 +33,9 @@ async function usePlainReplica(): Promise<void> {
     logger,
   })
   const map = await replica.create('/users', DistributedMap<string, string>)
-  await map.put('ada', 'Ada Lovelace')
+  await map.set('ada', 'Ada Lovelace')
   // @ts-expect-error a number is no string: types that resolve to any would accept it
-  void ((): unknown => map.put('ada', 42))
+  void ((): unknown => map.set('ada', 42))
   const value: string | undefined = await map.get('ada')
   const error: unknown = await map.get('ada', { consistency: 'WRONG' as never }).catch((reason: unknown) => reason)
   const names = await replica.create('/names', Names)
@@ -63,7 +63,7 @@ async function useThreads(): Promise<void> {
     members: ['127.0.0.1:' + port], transport: new TcpTransport(), logger,
   })
   const map = await client.create('/users', DistributedMap<string, string>)
-  await map.put('ada', 'Ada Lovelace')
+  await map.set('ada', 'Ada Lovelace')
   await client.close()
   await replica.close()
 }
@@ -108,7 +108,7 @@ class Users implements OnModuleDestroy {
 
   async add(name: string): Promise<number> {
     const users = await this.replica.create('/users', DistributedMap<string, string>)
-    await users.put(name, name)
+    await users.set(name, name)
     return users.size()
   }
 

@@ -41,7 +41,7 @@ const transport = new TcpTransport()
 const copycat = await CopycatClient.open({ members: [process.argv[2]!], transport })
 const users = await copycat.create('/users', DistributedMap<string, string>)
 const key = 'ada on ' + process.version + ' from ' + process.argv[3]
-const previous: string | undefined = await users.put(key, 'Ada Lovelace')
+const previous: string | undefined = await users.set(key, 'Ada Lovelace')
 const value: string | undefined = await users.get(key)
 if (previous !== undefined || value !== 'Ada Lovelace') throw new Error('put gave ' + previous + ', get gave ' + value)
 await copycat.close()
@@ -58,7 +58,7 @@ import { TcpTransport } from '@copycat/transport-tcp'
 const copycat = await CopycatClient.open({ members: ['127.0.0.1:5001'], transport: new TcpTransport() })
 const users = await copycat.create('/users', DistributedMap<string, string>)
 // @ts-expect-error a number is no string
-await users.put('ada', 42)
+await users.set('ada', 42)
 // @ts-expect-error members are needed
 await CopycatClient.open({ transport: new TcpTransport() })
 `

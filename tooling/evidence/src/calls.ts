@@ -49,7 +49,7 @@ export class Calls {
   async put(key: string): Promise<void> {
     const value = freshValue()
     await this.journal.record('map', { Key: key, Op: 'put', Args: [value] }, async () => {
-      await this.resources.map.put(key, value)
+      await this.resources.map.set(key, value)
       return []
     })
   }
@@ -72,8 +72,8 @@ export class Calls {
       this.client.transaction(async (t) => {
         const view = t.on(this.resources.map)
         const found = [(await view.get(`${bank}/${from}`)) ?? 0, (await view.get(`${bank}/${to}`)) ?? 0] as const
-        view.put(`${bank}/${from}`, found[0] - amount)
-        view.put(`${bank}/${to}`, found[1] + amount)
+        view.set(`${bank}/${from}`, found[0] - amount)
+        view.set(`${bank}/${to}`, found[1] + amount)
         return found
       }),
     )
@@ -122,7 +122,7 @@ export class Calls {
         await delay(100)
         const answer = await this.journal.record('jobs', { Key: job.data, Op: 'finish', Args: [] }, () =>
           this.client.transaction(async (t) => {
-            t.on(map).put(job.data, ((await t.on(map).get(job.data)) ?? 0) + 1)
+            t.on(map).set(job.data, ((await t.on(map).get(job.data)) ?? 0) + 1)
             t.on(jobs).complete(job)
             return []
           }),

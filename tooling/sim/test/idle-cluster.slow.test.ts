@@ -11,7 +11,7 @@ it('an idle cluster with one far timer writes an entry a second, and its files s
   const program: Workload['program'] = async (world) => {
     const client = await world.open()
     const map = await new ResourceClient(client).create('/codes', DistributedMap)
-    await map.put('code', 4711, { ttl: 1_000 * hour })
+    await map.set('code', 4711, { ttl: 1_000 * hour })
     await client.close()
   }
   // An hour of ticks is a hundred such logs. The run ends with I29, which allows a member about 50 KB of files.

@@ -47,7 +47,7 @@ describe('openCopycat', () => {
   it('runs alone without a warning, says so in one line, and keeps the data', async () => {
     const { open, lines, dataDir } = newProject()
     const first = await open()
-    await (await first.create('/a', DistributedMap)).put('key', 1)
+    await (await first.create('/a', DistributedMap)).set('key', 1)
     expect([first.role, first.server?.memberId, (await first.health()).problems]).toEqual(['member', 1, []])
     await using admin = new AdminClient(first.connection)
     expect(await admin.reports()).toMatchObject([{ report: { state: 'leader' } }])

@@ -50,7 +50,7 @@ async function startInstance(memberId: number): Promise<Instance> {
   const storage = new Storage({ directory: path.join(directory, String(memberId)) })
   const name = `shop-${memberId}`
   const replica = await CopycatReplica.open({ memberId, members, transport, storage, resources: allResources, name, logger: {} })
-  await (await replica.create('/settings', DistributedMap<string, number>)).putAll([['free shipping from', 50]])
+  await (await replica.create('/settings', DistributedMap<string, number>)).setAll([['free shipping from', 50]])
   const orders = await replica.create('/orders', DistributedMap<string, string>)
   const mails = await replica.create('/mails', DistributedJobQueue<Mail, string>)
   await mails.work(sendMail, { concurrency: 8 })
@@ -63,7 +63,7 @@ async function startInstance(memberId: number): Promise<Instance> {
   async function takeOrders(): Promise<void> {
     for (let count = 0; isRunning; count++) {
       const to = `customer-${count % 70}@example.org`
-      await Promise.all([orders.put(`${name}/${count}`, to), mails.add({ to, order: count }, { name: 'receipt' })])
+      await Promise.all([orders.set(`${name}/${count}`, to), mails.add({ to, order: count }, { name: 'receipt' })])
       await delay(150 + 100 * Math.sin(count / 15))
     }
   }

@@ -35,8 +35,9 @@ export function on<R extends Resource>(
 }
 
 const ignore = (): void => undefined
-const put = (map: { put(key: unknown, value: unknown): unknown }): unknown => map.put('key', 1)
-const remove = (resource: Resource): unknown => resource.delete()
+const put = (map: DistributedMap<unknown, unknown>): unknown => map.set('key', 1)
+const add = (map: DistributedMultiMap<unknown, unknown>): unknown => map.add('key', 1)
+const remove = async ({ path }: Resource, trial: Trial): Promise<unknown> => (await trial.client()).delete(path, { force: true })
 const endSession = (_resource: Resource, trial: Trial): unknown => trial.endSession()
 const onAbort = (signal: AbortSignal, { callback }: Trial): void => signal.addEventListener('abort', callback)
 
@@ -47,7 +48,7 @@ class Point {
 /** Only another client knows the class of this value. */
 async function putUnreadable(_map: Resource, trial: Trial): Promise<void> {
   const writer = await trial.cluster.client({ serializer: new Serializer().register(Point) })
-  await (await writer.create('/resource', DistributedMap)).put('key', new Point())
+  await (await writer.create('/resource', DistributedMap)).set('key', new Point())
 }
 
 /** Writes and reads a point with a serializer of the test. */
@@ -56,7 +57,7 @@ function coding(serializerOf: (trial: Trial) => Serializer): Scenario {
     await trial.client({ serializer: trial.asOwner(() => serializerOf(trial)) })
     const map = await trial.create(DistributedMap)
     await trial.asOwner(async () => {
-      await map.put('key', new Point())
+      await map.set('key', new Point())
       await Promise.all([map.get('key'), request.run('stranger', () => map.size())])
     })
   }
@@ -125,7 +126,7 @@ export const resourceScenarios: Record<string, Scenario | readonly Scenario[]> =
   'MapResource.compute(change)': on(DistributedMap, (map, t) => map.compute('key', t.returning(1))),
   'MapResource.computeIfAbsent(make)': on(DistributedMap, (map, t) => map.computeIfAbsent('key', t.returning(1))),
   'MapResource.computeIfPresent(change)': on(DistributedMap, (map, t) =>
-    map.put('key', 1).then(() => map.computeIfPresent('key', t.returning(2))),
+    map.set('key', 1).then(() => map.computeIfPresent('key', t.returning(2))),
   ),
   'ObservableMap.onChange(listener)': [
     on(DistributedMap, (map, t) => map.onChange(t.callback), put),
@@ -135,8 +136,8 @@ export const resourceScenarios: Record<string, Scenario | readonly Scenario[]> =
       (map, t) => t.endSession().then(() => put(map)),
     ),
   ],
-  'DistributedMultiMap.onChange(listener)': on(DistributedMultiMap, (map, t) => map.onChange(t.callback), put),
-  'DistributedMultiMap.onChangeOf(listener)': on(DistributedMultiMap, (map, t) => map.onChangeOf('key', t.callback), put),
+  'DistributedMultiMap.onChange(listener)': on(DistributedMultiMap, (map, t) => map.onChange(t.callback), add),
+  'DistributedMultiMap.onChangeOf(listener)': on(DistributedMultiMap, (map, t) => map.onChangeOf('key', t.callback), add),
   'DistributedSet.onAdd(listener)': on(
     DistributedSet,
     (set, t) => set.onAdd(t.callback),
@@ -145,7 +146,7 @@ export const resourceScenarios: Record<string, Scenario | readonly Scenario[]> =
   'DistributedSet.onRemove(listener)': on(
     DistributedSet,
     (set, t) => set.onRemove(t.callback),
-    (set) => set.add(1).then(() => set.remove(1)),
+    (set) => set.add(1).then(() => set.delete(1)),
   ),
   'DistributedTopic.onMessage(listener)': on(
     DistributedTopic,
@@ -191,7 +192,7 @@ export const resourceScenarios: Record<string, Scenario | readonly Scenario[]> =
     on(
       DistributedLeaderElection,
       (election, t) => election.campaign().then(() => election.onElection(ignore, { onDelete: t.callback })),
-      (election) => election.delete({ force: true }),
+      remove,
     ),
   ],
   'ListenerOptions.onGap': on(DistributedTopic, (topic, t) => topic.onMessage(ignore, { onGap: t.callback }), endSession),

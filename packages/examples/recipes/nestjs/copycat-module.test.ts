@@ -14,7 +14,7 @@ class Orders {
 
   async add(id: number): Promise<number> {
     const orders = await this.cluster.copycat.create('/orders', DistributedMap<number, string>)
-    await orders.put(id, 'new')
+    await orders.set(id, 'new')
     return orders.size()
   }
 }

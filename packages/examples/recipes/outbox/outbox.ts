@@ -20,8 +20,8 @@ export async function openShop(
   await outbox.work((job) => confirm(job.data), { concurrency: 10 })
   return (order) =>
     copycat.transaction(async (t) => {
-      if (await t.on(orders).containsKey(order.id)) return
-      t.on(orders).put(order.id, order)
+      if (await t.on(orders).has(order.id)) return
+      t.on(orders).set(order.id, order)
       t.on(outbox).add(order)
     })
 }

@@ -19,7 +19,7 @@ it('fills in defaults, joins concurrent changes, and lets no invalid value reach
   const onInvalid = vi.fn<(error: unknown) => void>()
   const changes = settings.watch(onInvalid)
   expect((await changes.next()).value).toEqual({ pageSize: 50, banner: 'Sale' })
-  await map.put('shop', { pageSize: 'many' })
+  await map.set('shop', { pageSize: 'many' })
   await settings.update({ pageSize: 5 })
   expect((await changes.next()).value).toEqual({ pageSize: 5, banner: '' })
   expect(onInvalid).toHaveBeenCalledOnce()

@@ -45,7 +45,7 @@ async function answer({ method, url }) {
     case 'GET /':
       return [200, `${localSettings.get('greeting') ?? 'Hello'} from ${name()}`]
     case 'PUT /greeting':
-      await settings.put('greeting', searchParams.get('text') ?? 'Hello')
+      await settings.set('greeting', searchParams.get('text') ?? 'Hello')
       return [200, 'changed']
     case 'POST /mails':
       return [202, `job ${(await mails.add(searchParams.get('to') ?? 'nobody')).id}`]

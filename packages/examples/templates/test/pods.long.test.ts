@@ -55,7 +55,7 @@ async function application(
   let [count, last] = [0, Infinity]
   const writing = (async () => {
     for (; count < last; count++) {
-      expect((await map.put('count', count + 1)) ?? 0).toBe(count)
+      expect((await map.set('count', count + 1)) ?? 0).toBe(count)
       await delay(50)
     }
   })()

@@ -8,7 +8,7 @@ import { buggify, cover } from '@copycat/utils/instruments'
 const maxReadBytes = 1 << 20
 
 /**
- * A command of this many bytes, such as a `putAll` of thousands of keys, may block the event loop for longer than one time slice,
+ * A command of this many bytes, such as a `setAll` of thousands of keys, may block the event loop for longer than one time slice,
  * because a command cannot be interrupted.
  */
 const largeCommandBytes = 32 * 1024

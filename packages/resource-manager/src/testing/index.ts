@@ -3,7 +3,7 @@
  *
  * @example
  * const { cluster, parties: [ada, bob] } = await createFixture(DistributedMap<string, number>)
- * await ada.resource.put('visits', 1, { ttl: 1000 })
+ * await ada.resource.set('visits', 1, { ttl: 1000 })
  * cluster.advance(1000) // what is due within a second happens
  * await bob.resource.get('visits') // undefined
  *

@@ -9,6 +9,8 @@ import { StateMachineCluster } from './state-machine-cluster.ts'
 /** One of the clients of a {@link ResourceFixture}, with its instance of the resource. */
 export interface Party<R extends Resource> {
   readonly client: StateMachineClient
+  /** Creates, finds and deletes resources in this party's session. */
+  readonly copycat: ResourceClient
   readonly resource: R
 }
 
@@ -53,7 +55,8 @@ export async function createFixture<R extends Resource>(type: ResourceType<R>, c
   const parties = await Promise.all(
     Array.from({ length: count }, async () => {
       const client = new StateMachineClient(cluster)
-      return { client, resource: await new ResourceClient(client, new Serializer()).create('/it', type) }
+      const copycat = new ResourceClient(client, new Serializer())
+      return { client, copycat, resource: await copycat.create('/it', type) }
     }),
   )
   return { cluster, parties }

@@ -54,11 +54,6 @@ export class LocalMap<K, V> extends LocalCollection<K, V> {
     return this.find(key)?.value
   }
 
-  /** The same as {@link has}, under the name that the map uses. */
-  containsKey(key: K): boolean {
-    return this.has(key)
-  }
-
   /** Iterates over the keys of this moment. */
   keys(): IterableIterator<K> {
     return this.listed()
@@ -91,11 +86,6 @@ export class LocalSortedMap<V> extends LocalMap<string, V> {
 
 /** A local copy of a set. In its changes, `key` is the value that was added or removed. */
 export class LocalSet<T> extends LocalCollection<T, T> {
-  /** The same as {@link has}, under the name that the set uses. */
-  contains(value: T): boolean {
-    return this.has(value)
-  }
-
   [Symbol.iterator](): IterableIterator<T> {
     return this.values()
   }

@@ -47,12 +47,12 @@ export abstract class MapResource<K, V> extends Resource {
   protected override readonly supportsRetention: boolean = true
 
   /** Sets the value of a key and returns the previous value, if any. */
-  put(key: K, value: V, options?: WriteOptions): Promise<V | undefined> {
+  set(key: K, value: V, options?: WriteOptions): Promise<V | undefined> {
     return this.write(options, (retention) => new Put(this.encodeKey(key), this.bytesOf(value), retention), this.decodeValue)
   }
 
   /** Sets the value of a key if it has none. Returns the existing value, or `undefined` if this call has set it. */
-  putIfAbsent(key: K, value: V, options?: WriteOptions): Promise<V | undefined> {
+  setIfAbsent(key: K, value: V, options?: WriteOptions): Promise<V | undefined> {
     return this.write(
       options,
       (retention) => new PutIfAbsent(this.encodeKey(key), this.bytesOf(value), retention),
@@ -64,7 +64,7 @@ export abstract class MapResource<K, V> extends Resource {
    * Sets several values in one step. Readers see either all of them or none.
    * @throws {ConfigurationError} for more than 10 000 entries: servers are blocked while they store them.
    */
-  putAll(entries: Iterable<readonly [K, V]>, options?: WriteOptions): Promise<void> {
+  setAll(entries: Iterable<readonly [K, V]>, options?: WriteOptions): Promise<void> {
     return this.write(
       options,
       (retention) => {
@@ -106,7 +106,8 @@ export abstract class MapResource<K, V> extends Resource {
     return found
   }
 
-  containsKey(key: K, options?: ReadOptions): Promise<boolean> {
+  /** Whether the key has a value. */
+  has(key: K, options?: ReadOptions): Promise<boolean> {
     return this.send(readRules, options, () => new ContainsKey(this.encodeKey(key)), booleanResult.decodeResult)
   }
 
@@ -114,10 +115,10 @@ export abstract class MapResource<K, V> extends Resource {
    * Whether any key has this value. The server scans every entry. A map of more than 32 MiB in memory, about 150,000 small
    * entries, is searched in several queries. A value that is written or removed during such a search may be missed.
    */
-  async containsValue(value: V, options?: ReadOptions): Promise<boolean> {
+  async hasValue(value: V, options?: ReadOptions): Promise<boolean> {
     checkOptions(options, readRules)
     const text = opaqueText(this.bytesOf(value))
-    return this.withinLimit({ ...options, operation: 'containsValue' }, async (limits) => {
+    return this.withinLimit({ ...options, operation: 'hasValue' }, async (limits) => {
       const each = { ...options, ...limits }
       let search = await this.submit(new ContainsValue(text), each)
       while (search.next !== 0) search = await this.submit(new SearchValue(search.next, search.through, text), each)
@@ -125,13 +126,13 @@ export abstract class MapResource<K, V> extends Resource {
     })
   }
 
-  /** Removes a key and returns its previous value, if any. */
-  remove(key: K, options?: CallOptions): Promise<V | undefined> {
+  /** Removes a key. Unlike `delete` of `Map`, it returns the previous value, if any, so only one of several callers gets it. */
+  delete(key: K, options?: CallOptions): Promise<V | undefined> {
     return this.send(callRules, options, () => new Remove(this.encodeKey(key)), this.decodeValue)
   }
 
   /** Removes a key if it has this value. Returns whether it did. */
-  removeIf(key: K, value: V, options?: CallOptions): Promise<boolean> {
+  deleteIf(key: K, value: V, options?: CallOptions): Promise<boolean> {
     return this.send(
       callRules,
       options,
@@ -182,7 +183,7 @@ export abstract class MapResource<K, V> extends Resource {
   }
 
   /** Removes a key if it has not changed since {@link getVersioned} returned this version. Returns whether it did. */
-  removeIfVersion(key: K, version: LogIndex, options?: CallOptions): Promise<boolean> {
+  deleteIfVersion(key: K, version: LogIndex, options?: CallOptions): Promise<boolean> {
     return this.send(
       callRules,
       options,
@@ -222,7 +223,7 @@ export abstract class MapResource<K, V> extends Resource {
         const version = present?.version ?? 0
         const isDone =
           value === undefined
-            ? await this.removeIfVersion(key, version, limits)
+            ? await this.deleteIfVersion(key, version, limits)
             : await this.submit(new PutIfVersion(this.encodeKey(key), version, this.bytesOf(value), retention), limits)
         if (isDone) return value
       }
@@ -246,7 +247,7 @@ export abstract class MapResource<K, V> extends Resource {
         if (present !== undefined) return present.value
         made ??= { value: await meanwhile(make()) }
         const { value } = made
-        // Not `putIfAbsent`: if another client has stored `undefined`, its result would look like no value.
+        // Not `setIfAbsent`: if another client has stored `undefined`, its result would look like no value.
         if (value === undefined || (await this.replaceIfVersion(key, 0, value, { ...options, ...limits }))) return value
       }
     })

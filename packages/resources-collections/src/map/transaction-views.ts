@@ -9,36 +9,36 @@ export interface MapView<K, V> {
   get(key: K): Promise<V | undefined>
   /** Returns the values of these keys, in one round trip. Keys without a value are missing in the result. */
   getAll(keys: Iterable<K>): Promise<Map<K, V>>
-  containsKey(key: K): Promise<boolean>
+  has(key: K): Promise<boolean>
   /** Returns the number of keys. To count its own writes, the transaction also reads whether each written key exists. */
   size(): Promise<number>
-  put(key: K, value: V, options?: RetentionOptions): void
-  remove(key: K): void
+  set(key: K, value: V, options?: RetentionOptions): void
+  delete(key: K): void
 }
 
 /** A set in a transaction. */
 export interface SetView<T> {
-  contains(value: T): Promise<boolean>
+  has(value: T): Promise<boolean>
   size(): Promise<number>
   /** Adds a value. If the set has it already, it keeps its persistence, its time to live and its owner. */
   add(value: T, options?: RetentionOptions): void
-  remove(value: T): void
+  delete(value: T): void
 }
 
 /** A multimap in a transaction. It works on single pairs, because a key can have any number of values. */
 export interface MultiMapView<K, V> {
-  containsEntry(key: K, value: V): Promise<boolean>
+  hasEntry(key: K, value: V): Promise<boolean>
   /** Returns the number of pairs. */
   size(): Promise<number>
   /** Adds a pair. If the multimap has it already, it keeps its persistence, its time to live and its owner. */
-  put(key: K, value: V, options?: RetentionOptions): void
-  remove(key: K, value: V): void
+  add(key: K, value: V, options?: RetentionOptions): void
+  delete(key: K, value: V): void
 }
 
 /** @param defaults for options that a write does not set. */
 export function setView<T>(parts: TransactionParts, encode: (value: T) => Uint8Array, defaults: RetentionOptions): SetView<T> {
   return {
-    contains: async (value) => {
+    has: async (value) => {
       const key = opaqueText(encode(value))
       const own = parts.written.get(key)
       return own === undefined ? parts.read(new ContainsKey(key)) : !(own instanceof RemoveKey)
@@ -59,7 +59,7 @@ export function setView<T>(parts: TransactionParts, encode: (value: T) => Uint8A
       // `PutIfAbsent`, so that an existing value gets the new retention.
       else if (own instanceof RemoveKey) parts.write(new Put(key, '', retention), key)
     },
-    remove: (value) => {
+    delete: (value) => {
       const key = opaqueText(encode(value))
       parts.write(new RemoveKey(key), key)
     },
@@ -72,7 +72,7 @@ export function mapView<K, V>(
   serializer: Serializer,
   defaults: RetentionOptions,
 ): MapView<K, V> {
-  const { contains, size, remove } = setView(parts, encodeKey, defaults)
+  const keys = setView(parts, encodeKey, defaults)
   const entriesOf = async (key: K): Promise<[K, V][]> => {
     const text = opaqueText(encodeKey(key))
     const own = parts.written.get(text)
@@ -83,13 +83,13 @@ export function mapView<K, V>(
   return {
     get: async (key) => (await entriesOf(key))[0]?.[1],
     getAll: async (keys) => new Map((await Promise.all(Array.from(keys, entriesOf))).flat()),
-    containsKey: contains,
-    size,
-    put: (key, value, options) => {
+    has: keys.has,
+    size: keys.size,
+    set: (key, value, options) => {
       const text = opaqueText(encodeKey(key))
       parts.write(new Put(text, serializer.encode(value), checkedRetention(defaults, options)), text)
     },
-    remove,
+    delete: keys.delete,
   }
 }
 
@@ -100,9 +100,9 @@ export function multiMapView<K, V>(
 ): MultiMapView<K, V> {
   const pairs = setView<[K, V]>(parts, (pair) => encodePair(...pair), defaults)
   return {
-    containsEntry: (key, value) => pairs.contains([key, value]),
+    hasEntry: (key, value) => pairs.has([key, value]),
     size: pairs.size,
-    put: (key, value, options) => pairs.add([key, value], options),
-    remove: (key, value) => pairs.remove([key, value]),
+    add: (key, value, options) => pairs.add([key, value], options),
+    delete: (key, value) => pairs.delete([key, value]),
   }
 }

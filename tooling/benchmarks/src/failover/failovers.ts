@@ -43,7 +43,7 @@ export async function failOver(cluster: ProcessCluster, blow: Blow): Promise<Fai
   await delay(signalTakes)
   const took = await Promise.all(
     maps.map(async (map) => {
-      await map.put('key', blow)
+      await map.set('key', blow)
       return performance.now() - start
     }),
   )

@@ -26,7 +26,7 @@ async function main(): Promise<string[]> {
   const copycat = await CopycatClient.open({ members: addresses, transport: new WebSocketClient(), strategy: () => addresses })
   show('connected over WebSocket')
   const map = await copycat.create('/shared', DistributedMap<string, string>)
-  await map.put('page', 'written by the page')
+  await map.set('page', 'written by the page')
   show(`the page wrote, and read: ${await map.get('page')}`)
   let seen = await map.get('other')
   while (seen === undefined) {

@@ -88,7 +88,7 @@ export class SimulatedWorker {
   private async completeInTransaction(job: Job, token: string): Promise<void> {
     const { actor, oracle, receipts } = this.place
     const body = (transaction: Transaction): true => {
-      transaction.on(receipts).put(`${job.name}/${job.attemptsStarted}`, true)
+      transaction.on(receipts).set(`${job.name}/${job.attemptsStarted}`, true)
       this.backend.completeIn(transaction, { ...job, token } as never, job.attemptsStarted)
       return true
     }

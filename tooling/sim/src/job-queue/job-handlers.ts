@@ -136,7 +136,7 @@ export class JobHandlers {
     const { client } = run.worker
     const write = (t: Transaction): void => {
       t.on(client.queue).complete(job, job.token)
-      t.on(client.receipts).put(job.token, true)
+      t.on(client.receipts).set(job.token, true)
     }
     run.isCompleting = true
     if (await this.jobCalls.transaction(client, write, true)) this.callOracle.committed(job.token)

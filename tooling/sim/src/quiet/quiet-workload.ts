@@ -119,8 +119,8 @@ export class QuietWorkload implements Workload {
       void this.delays.add({ what: `${what} of ${millis} ms`, dueAt: world.now() + lasts, before, isOver })
     if (this.random.chance(2, 3)) {
       const map = await resources.create('/codes', DistributedMap<string, true>)
-      await map.put(name, true, { ttl: millis })
-      add('a time to live', millis, async () => !(await map.containsKey(name, limits)))
+      await map.set(name, true, { ttl: millis })
+      add('a time to live', millis, async () => !(await map.has(name, limits)))
     } else {
       const limit = (await resources.create('/limits', DistributedRateLimiter)).of(name, { max: 1, duration: millis })
       await limit.take('key')

@@ -22,7 +22,7 @@ const map: OpenFlood = async (resources, path) => {
   const entries = await resources.create(path, DistributedMap<string, number>, limits)
   return {
     grow: (n) =>
-      entries.putAll(
+      entries.setAll(
         Array.from({ length: 25 }, (_, at): [string, number] => [`${n}-${at}`, n]),
         limits,
       ),

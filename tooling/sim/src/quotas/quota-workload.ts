@@ -126,7 +126,7 @@ export class QuotaWorkload implements Workload {
     const keys = batch === quietBatches ? [0] : Array.from({ length: batchLength }, (_, at) => batch * batchLength + at)
     await this.calls.attempt('put', actor, async () => {
       const refusal = await refusalOf(
-        quiet.putAll(
+        quiet.setAll(
           keys.map((key): [number, number] => [key, batch]),
           limits,
         ),

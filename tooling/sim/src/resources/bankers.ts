@@ -88,9 +88,9 @@ export class Bankers {
     const body = async (t: Transaction): Promise<string> => {
       refused()
       const receipt = (latest = `sent/${++this.runs}`)
-      for (const { delta, branch, account } of legs) t.on(branch).put(account, ((await t.on(branch).get(account)) ?? 0) + delta)
+      for (const { delta, branch, account } of legs) t.on(branch).set(account, ((await t.on(branch).get(account)) ?? 0) + delta)
       t.on(bank.transfers).add(1)
-      t.on(bank.receipts).put(receipt, amount)
+      t.on(bank.receipts).set(receipt, amount)
       t.on(bank.journal).add(receipt, { attempts: Infinity, backoff: { delay: 100, factor: 1 } })
       return receipt
     }
@@ -113,7 +113,7 @@ export class Bankers {
     // The session may end meanwhile, and another client may book the transfer.
     if (actor.random.chance(1, 4)) await calls.rest(actor, 1_500)
     const body = (t: Transaction): void => {
-      t.on(receipts).put(`booked/${job.data}`, 0)
+      t.on(receipts).set(`booked/${job.data}`, 0)
       t.on(journal).complete(job)
       t.on(bookings).add(1)
     }

@@ -34,7 +34,7 @@ export class Lifetimes {
     const startedAt = world.now()
     const put = (options: { readonly ttl?: number }) =>
       this.calls.attempt('put', actor, async () => {
-        await map.put(key, value, { timeout: deadline, ...options })
+        await map.set(key, value, { timeout: deadline, ...options })
         return true
       })
     if ((await put({ ttl })) === undefined) return
@@ -42,14 +42,14 @@ export class Lifetimes {
     if (random.chance(1, 3)) {
       if ((await put({})) === undefined) return
       await world.sleep(ttl)
-      if ((await this.calls.attempt('containsKey', actor, () => map.containsKey(key, { timeout: deadline }))) === false)
+      if ((await this.calls.attempt('has', actor, () => map.has(key, { timeout: deadline }))) === false)
         this.calls.ports.fail('I45', `${key} of /ttl is gone after the time-to-live of the value before it`)
-      await this.calls.attempt('remove', actor, () => map.remove(key, { timeout: deadline }))
+      await this.calls.attempt('remove', actor, () => map.delete(key, { timeout: deadline }))
       return
     }
     await this.calls.rest(actor, random.chance(1, 2) ? random.integer(ttl) : ttl * (1 + 2 * drift) + ttlGrace)
     const askedAt = world.now()
-    const isThere = await this.calls.attempt('containsKey', actor, () => map.containsKey(key, { timeout: deadline }))
+    const isThere = await this.calls.attempt('has', actor, () => map.has(key, { timeout: deadline }))
     if (isThere === false && world.now() < startedAt + ttl * (1 - 2 * drift))
       this.calls.ports.fail('I45', `${key} of /ttl is gone after less than its ${ttl} ms`)
     if (isThere === true && this.calls.isCalm(putAt) && askedAt > putAt + ttl * (1 + drift) + ttlGrace)
@@ -62,13 +62,13 @@ export class Lifetimes {
     if (map === undefined) return
     const { random, world } = actor
     const [key, value] = ['d', ++this.lastId]
-    await this.calls.attempt('put', actor, () => map.put(key, value, { timeout: deadline }), undefined, true)
+    await this.calls.attempt('put', actor, () => map.set(key, value, { timeout: deadline }), undefined, true)
     if (random.chance(2, 3)) return
     const gone = await this.calls.attempt(
       'delete',
       actor,
       async () => {
-        await map.delete({ timeout: deadline })
+        await actor.resources.delete(path, { timeout: deadline })
         return true
       },
       undefined,
@@ -98,7 +98,7 @@ export class Lifetimes {
     if (random.chance(1, 2)) {
       const session = actor.session.id
       await this.calls.attempt('put', actor, () =>
-        map.put(++this.lastId, { session }, { timeout: deadline, persistence: 'EPHEMERAL', ttl: 20_000 }),
+        map.set(++this.lastId, { session }, { timeout: deadline, persistence: 'EPHEMERAL', ttl: 20_000 }),
       )
       return
     }

@@ -37,7 +37,7 @@ export class Writers {
         'put',
         actor,
         record({ type: 'set', value }),
-        () => map.put(key, value, { timeout: deadline }),
+        () => map.set(key, value, { timeout: deadline }),
         (previous) => ({ previous: previous ?? null }),
       )
       return
@@ -77,7 +77,7 @@ export class Writers {
       await actor.world.sleep(actor.random.integer(1_500))
       // Several events at once: when a connection ends, some of them may have arrived and others not.
       await Promise.all(
-        watched.map((key) => this.calls.attempt('put', actor, () => map.put(key, ++this.lastId, { timeout: deadline }))),
+        watched.map((key) => this.calls.attempt('put', actor, () => map.set(key, ++this.lastId, { timeout: deadline }))),
       )
     }
     listener?.close()

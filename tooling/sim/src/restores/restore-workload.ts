@@ -137,7 +137,7 @@ export class RestoreWorkload implements Workload {
   private async put({ resources }: Actor): Promise<void> {
     const before = this.outside.highest.version
     const map = await resources.create('/map', DistributedMap<string, number>, limited)
-    await map.put('key', before, limited)
+    await map.set('key', before, limited)
     this.got('version', (await map.getVersioned('key', limited))!.version, before)
   }
 

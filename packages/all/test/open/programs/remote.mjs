@@ -18,7 +18,7 @@ const commands = {
   clusterId: () => copycat.server.status.clusterId,
   voters: () => copycat.server.cluster.members.flatMap(({ id, type }) => (type === 'voter' ? [id] : [])).sort((a, b) => a - b),
   remove: (id) => copycat.server.cluster.remove(id),
-  put: async (key, value) => void (await (await map()).put(key, value)),
+  put: async (key, value) => void (await (await map()).set(key, value)),
   get: async (key) => (await map()).get(key),
   exists: (timeout) => copycat.exists('/map', { timeout }),
   ticket: async () => (await copycat.create('/tickets', resources[0])).next(),
@@ -31,7 +31,7 @@ const commands = {
     const written = await map()
     const write = async () => {
       for (let at = 0; !writer.isStopped; at++) {
-        await written.put(`${process.pid}/${at}`, at)
+        await written.set(`${process.pid}/${at}`, at)
         console.log(`wrote ${process.pid}/${at}`)
         await delay(10)
       }
@@ -59,7 +59,7 @@ const commands = {
       console.log('job began')
       await jobsMayGoOn
       await delay(data)
-      await commands.put('job', 'done')
+      await commands.set('job', 'done')
       console.log('job ended')
     })
   },
@@ -67,7 +67,7 @@ const commands = {
   async loop() {
     const written = await map()
     void (async () => {
-      for (;;) await written.put('loop', 1)
+      for (;;) await written.set('loop', 1)
     })()
   },
   listen: (signal) => void process.once(signal ?? 'SIGTERM', () => console.log('own listener')),

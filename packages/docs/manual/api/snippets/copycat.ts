@@ -6,7 +6,7 @@ import { TestCluster } from '@copycat/testing'
 // #region use
 async function rename(copycat: Copycat, id: number, name: string): Promise<void> {
   const names = await copycat.create('/names', DistributedMap<number, string>)
-  await names.put(id, name)
+  await names.set(id, name)
 }
 // #endregion use
 

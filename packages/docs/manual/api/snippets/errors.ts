@@ -10,11 +10,11 @@ const paid = await copycat.create('/paid', DistributedMap<string, boolean>)
 // #region outcome
 async function markPaid(order: string): Promise<void> {
   try {
-    await paid.put(order, true, { timeout: 1000 })
+    await paid.set(order, true, { timeout: 1000 })
   } catch (error) {
     if (!CopycatError.is(error) || error.outcome === 'applied') throw error
     // Not applied, or unknown: to mark an order twice does no harm.
-    await paid.put(order, true)
+    await paid.set(order, true)
   }
 }
 // #endregion outcome

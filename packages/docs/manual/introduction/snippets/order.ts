@@ -7,12 +7,12 @@ const copycat = await cluster.client()
 
 // #region await
 const stock = await copycat.create('/stock', DistributedMap<string, number>)
-await stock.put('apples', 3)
+await stock.set('apples', 3)
 console.log(await stock.get('apples')) // 3
 // #endregion await
 
 // #region together
-const [, , apples] = await Promise.all([stock.put('apples', 4), stock.put('apples', 5), stock.get('apples')])
+const [, , apples] = await Promise.all([stock.set('apples', 4), stock.set('apples', 5), stock.get('apples')])
 console.log(apples) // 5
 // #endregion together
 

@@ -24,7 +24,7 @@ const replicas = await Promise.all(
 )
 const client = await CopycatClient.open({ members, transport: new UnixTransport(), logger })
 const prices = await client.create('/prices', DistributedMap<string, number>)
-await prices.put('tea', 3)
+await prices.set('tea', 3)
 // #endregion cluster
 
 assert.equal(await prices.get('tea'), 3)

@@ -25,7 +25,7 @@ const points = await copycat.create('/points', DistributedMap<string, number>)
 
 async function reward(job: Job<{ user: string }>): Promise<void> {
   await copycat.transaction(async (t) => {
-    t.on(points).put(job.data.user, ((await t.on(points).get(job.data.user)) ?? 0) + 10)
+    t.on(points).set(job.data.user, ((await t.on(points).get(job.data.user)) ?? 0) + 10)
     completeInTransaction(t, job, 'rewarded')
   })
 }

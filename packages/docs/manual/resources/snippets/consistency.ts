@@ -7,7 +7,7 @@ const copycat = await cluster.client()
 
 // #region levels
 const seats = await copycat.create('/seats', DistributedMap<string, string>)
-await seats.put('12A', 'Ada')
+await seats.set('12A', 'Ada')
 const owner = await seats.get('12A') // up to date
 const sold = await seats.size({ consistency: 'SERIALIZABLE' }) // good enough for a page of statistics
 

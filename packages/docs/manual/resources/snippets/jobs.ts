@@ -92,7 +92,7 @@ const points = await copycat.create('/points', DistributedMap<string, number>)
 await orders.work((job) =>
   copycat.transaction(async (t) => {
     const { customer } = job.data
-    t.on(points).put(customer, ((await t.on(points).get(customer)) ?? 0) + 10)
+    t.on(points).set(customer, ((await t.on(points).get(customer)) ?? 0) + 10)
     t.on(mails).add({ to: customer })
     t.on(orders).complete(job)
   }),

@@ -10,7 +10,7 @@ const settings = await copycat.create('/settings', DistributedSortedMap<boolean>
 await using flags = await settings.local({ prefix: 'flags/' })
 flags.onChange(({ key, value }) => console.log(key, 'is now', value))
 
-await settings.put('flags/new checkout', true)
+await settings.set('flags/new checkout', true)
 console.log(flags.get('flags/new checkout')) // true, without a promise and without a request
 // #endregion flags
 assert.equal(flags.get('flags/new checkout'), true)

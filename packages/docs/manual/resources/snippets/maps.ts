@@ -7,8 +7,8 @@ const copycat = await cluster.client()
 
 // #region basics
 const stock = await copycat.create('/stock', DistributedMap<string, number>)
-await stock.put('apples', 3)
-await stock.putAll([
+await stock.set('apples', 3)
+await stock.setAll([
   ['pears', 5],
   ['plums', 8],
 ]) // all in one step
@@ -34,7 +34,7 @@ assert.deepEqual(seen, ['apples: 1', 'pears: 5', 'plums: 8'])
 
 // #region sorted
 const visits = await copycat.create('/visits', DistributedSortedMap<number>)
-await visits.putAll(Object.entries({ 'ada/2026-01': 4, 'ada/2026-02': 7, 'bob/2026-01': 1 }))
+await visits.setAll(Object.entries({ 'ada/2026-01': 4, 'ada/2026-02': 7, 'bob/2026-01': 1 }))
 for await (const latest of visits.values({ prefix: 'ada/', reverse: true, limit: 1 })) console.log(latest) // 7
 await visits.clear({ prefix: 'ada/' })
 // #endregion sorted

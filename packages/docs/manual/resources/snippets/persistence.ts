@@ -7,9 +7,9 @@ const [copycat, other] = [await cluster.client(), await cluster.client()]
 
 // #region modes
 const workers = await copycat.create('/workers', DistributedMap<string, string>)
-await workers.put('worker-1', '10.0.0.7:8080', { persistence: 'EPHEMERAL' })
-await workers.put('maintenance', 'back in a minute', { ttl: 60_000 })
-await workers.put('region', 'eu-west')
+await workers.set('worker-1', '10.0.0.7:8080', { persistence: 'EPHEMERAL' })
+await workers.set('maintenance', 'back in a minute', { ttl: 60_000 })
+await workers.set('region', 'eu-west')
 // #endregion modes
 
 const seen = (await other.get('/workers', DistributedMap<string, string>))!

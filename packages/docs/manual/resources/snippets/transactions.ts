@@ -10,16 +10,16 @@ type Basket = Record<string, number>
 const stock = await copycat.create('/stock', DistributedMap<string, number>)
 const orders = await copycat.create('/orders', DistributedMap<string, Basket>)
 const sales = await copycat.create('/sales', DistributedAtomicLong)
-await stock.putAll(Object.entries({ apples: 3, pears: 1 }))
+await stock.setAll(Object.entries({ apples: 3, pears: 1 }))
 
 const order = (id: string, basket: Basket) =>
   copycat.transaction(async (t) => {
-    if (await t.on(orders).containsKey(id)) return true
+    if (await t.on(orders).has(id)) return true
     const left = await t.on(stock).getAll(Object.keys(basket))
     const wanted = Object.entries(basket)
     if (wanted.some(([fruit, count]) => (left.get(fruit) ?? 0) < count)) return false
-    for (const [fruit, count] of wanted) t.on(stock).put(fruit, left.get(fruit)! - count)
-    t.on(orders).put(id, basket)
+    for (const [fruit, count] of wanted) t.on(stock).set(fruit, left.get(fruit)! - count)
+    t.on(orders).set(id, basket)
     t.on(sales).add(1)
     return true
   })
@@ -30,15 +30,15 @@ console.log(await order('bob 1', { apples: 1, pears: 1 })) // false, and the app
 assert.deepEqual([await stock.get('apples'), await sales.get()], [1, 1n])
 
 const accounts = await copycat.create('/accounts', DistributedMap<string, number>)
-await accounts.put('ada', 100)
+await accounts.set('ada', 100)
 // #region transfer
 const transfer = (from: string, to: string, amount: number) =>
   copycat.transaction(async (t) => {
     const view = t.on(accounts)
     const balance = (await view.get(from)) ?? 0
     if (balance < amount) throw new RangeError(`${from} has only ${balance}`)
-    view.put(from, balance - amount)
-    view.put(to, ((await view.get(to)) ?? 0) + amount)
+    view.set(from, balance - amount)
+    view.set(to, ((await view.get(to)) ?? 0) + amount)
   })
 await transfer('ada', 'bob', 30)
 
@@ -56,7 +56,7 @@ const { id } = await unbilled.add('ada 1')
 await unbilled.work(async (job) => {
   const invoice = await writeInvoice(job.data) // the work stays outside
   await copycat.transaction((t) => {
-    t.on(invoices).put(job.data, invoice)
+    t.on(invoices).set(job.data, invoice)
     t.on(unbilled).complete(job)
     t.on(mails).add(job.data)
   })
@@ -70,7 +70,7 @@ const lock = await copycat.create('/stocktaking', DistributedLock)
 await using handle = await lock.lock()
 await copycat.transaction((t) => {
   t.require(handle)
-  t.on(stock).put('pears', 40)
+  t.on(stock).set('pears', 40)
 })
 // #endregion requires
 assert.equal(await stock.get('pears'), 40)

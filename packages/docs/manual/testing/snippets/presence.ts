@@ -4,7 +4,7 @@ import { DistributedMap } from '@copycat/resources-collections'
 /** Registers this instance for as long as its session lasts. */
 export async function announce(copycat: Copycat, name: string): Promise<void> {
   const instances = await copycat.create('/instances', DistributedMap<string, string>)
-  await instances.put(name, 'here', { persistence: 'EPHEMERAL' })
+  await instances.set(name, 'here', { persistence: 'EPHEMERAL' })
 }
 
 /** How many instances are there now. */

@@ -16,7 +16,7 @@ export async function openCopycatStore({ host, port }: StoreAddress): Promise<St
   const client = await connect()
   const map = await client.create('/benchmark', DistributedMap<string, string>)
   return {
-    put: (key, value) => map.put(key, value),
+    put: (key, value) => map.set(key, value),
     get: (key) => map.get(key),
     getSerializable: (key) => map.get(key, serializable),
     openLocker: async () => {
