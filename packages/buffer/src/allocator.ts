@@ -1,6 +1,5 @@
 import type { Buffer } from './buffer.ts'
 import { ChunkPool } from './chunk-pool.ts'
-import type { PoolOptions } from './chunk-pool.ts'
 import { DirectBuffer } from './direct-buffer.ts'
 import { HeapBuffer } from './heap-buffer.ts'
 import { largestCapacity, checkCapacities } from './memory.ts'
@@ -43,8 +42,8 @@ abstract class PooledAllocator {
   }
   #leased = 0
 
-  constructor(create: (size: number) => Uint8Array, options: PoolOptions) {
-    this.#pool = new ChunkPool(create, options)
+  constructor(create: (size: number) => Uint8Array) {
+    this.#pool = new ChunkPool(create)
   }
 
   /** Number of buffers that were allocated and not yet released. If it only grows, there is a leak. */
@@ -70,9 +69,8 @@ abstract class PooledAllocator {
  * another buffer, so copy bytes that you keep.
  */
 export class PooledHeapAllocator extends PooledAllocator implements BufferAllocator {
-  /** @throws {ConfigurationError} for an invalid option. */
-  constructor(options: PoolOptions = {}) {
-    super((size) => new Uint8Array(size), options)
+  constructor() {
+    super((size) => new Uint8Array(size))
   }
 
   allocate(initialCapacity = 4096, maxCapacity: number = largestCapacity): HeapBuffer {
@@ -86,12 +84,9 @@ export class PooledHeapAllocator extends PooledAllocator implements BufferAlloca
  * do not have.
  */
 export class PooledDirectAllocator extends PooledAllocator implements BufferAllocator {
-  /**
-   * @throws {ConfigurationError} for an invalid option.
-   * @throws {TypeError} from `allocate`, if there is no SharedArrayBuffer.
-   */
-  constructor(options: PoolOptions = {}) {
-    super((size) => new Uint8Array(allocateShared(size, size)), options)
+  /** @throws {TypeError} from `allocate`, if there is no SharedArrayBuffer. */
+  constructor() {
+    super((size) => new Uint8Array(allocateShared(size, size)))
   }
 
   allocate(initialCapacity = 4096, maxCapacity: number = largestCapacity): DirectBuffer {

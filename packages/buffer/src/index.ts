@@ -17,7 +17,6 @@ export type { BufferInput, Endian } from './buffer-input.ts'
 export type { BufferOutput } from './buffer-output.ts'
 export type { Buffer } from './buffer.ts'
 export type { Bytes } from './bytes.ts'
-export type { PoolOptions } from './chunk-pool.ts'
 export { DirectBuffer } from './direct-buffer.ts'
 export { DirectBytes } from './direct-bytes.ts'
 export {

@@ -6,11 +6,12 @@ import {
   UnpooledDirectAllocator,
   UnpooledHeapAllocator,
 } from '../src/index.ts'
-import type { PoolOptions } from '../src/index.ts'
+
+const mebibyte = 1024 * 1024
 
 const pools = [
-  ['PooledHeapAllocator', (options?: PoolOptions) => new PooledHeapAllocator(options)],
-  ['PooledDirectAllocator', (options?: PoolOptions) => new PooledDirectAllocator(options)],
+  ['PooledHeapAllocator', () => new PooledHeapAllocator()],
+  ['PooledDirectAllocator', () => new PooledDirectAllocator()],
 ] as const
 
 describe.each(pools)('%s', (_name, create) => {
@@ -44,19 +45,19 @@ describe.each(pools)('%s', (_name, create) => {
   })
 
   it('C9: counts used and unused memory, and keeps no more than allowed', () => {
-    const pool = create({ maxIdleBytes: 1024 })
-    const buffers = Array.from({ length: 8 }, () => pool.allocate(256))
-    expect([pool.leased, pool.idleBytes]).toEqual([8, 0])
+    const pool = create()
+    const buffers = Array.from({ length: 20 }, () => pool.allocate(mebibyte))
+    expect([pool.leased, pool.idleBytes]).toEqual([20, 0])
     for (const buffer of buffers) buffer.release()
-    expect([pool.leased, pool.idleBytes]).toEqual([0, 1024])
-    pool.allocate(256)
-    expect([pool.leased, pool.idleBytes]).toEqual([1, 768])
+    expect([pool.leased, pool.idleBytes]).toEqual([0, 16 * mebibyte])
+    pool.allocate(mebibyte)
+    expect([pool.leased, pool.idleBytes]).toEqual([1, 15 * mebibyte])
   })
 
   it('keeps no memory above the largest size, but still allocates such buffers', () => {
-    const pool = create({ maxChunkBytes: 1024 })
-    const buffer = pool.allocate(5000).writeUint8(1, 4999)
-    expect(buffer.capacity).toBe(5000)
+    const pool = create()
+    const buffer = pool.allocate(mebibyte + 1).writeUint8(1, mebibyte)
+    expect(buffer.capacity).toBe(mebibyte + 1)
     buffer.release()
     expect(pool.idleBytes).toBe(0)
     pool.allocate(1000).release()
@@ -73,15 +74,8 @@ describe.each(pools)('%s', (_name, create) => {
     expect(pool.idleBytes).toBe(256 + 4096)
   })
 
-  it('refuses invalid options', () => {
-    for (const options of [{ maxIdleBytes: -1 }, { maxChunkBytes: 0.5 }, { maxIdleBytes: NaN }]) {
-      expect(() => create(options)).toThrow(expect.objectContaining({ code: 'COPYCAT_CONFIGURATION' }))
-    }
-    expect(create({ maxIdleBytes: 0 }).allocate(1).release()).toBe(true)
-  })
-
-  it('stays within its limit over a hundred thousand buffers', () => {
-    const pool = create({ maxIdleBytes: 64 * 1024 })
+  it('reuses its memory over a hundred thousand buffers', () => {
+    const pool = create()
     for (let i = 0; i < 100_000; i++)
       pool
         .allocate(i % 3000, 4000)

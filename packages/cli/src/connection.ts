@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import {
   type Environment,
-  type EnvironmentOptions,
+  type GivenSettings,
   findLocalDirectory,
   LocalClusterTransport,
   localMember,
@@ -104,9 +104,9 @@ function originOf({ members, sources, dataDir }: Settings, path: string, hasLoca
  * Converts the connection flags to the settings that `COPYCAT_*` variables also set.
  * @throws {CommandFailure} if the secret file cannot be read.
  */
-export function connectionSettings({ members, clusterId, client, secretFile }: ConnectionOptions): EnvironmentOptions {
+export function connectionSettings({ members, clusterId, client, secretFile }: ConnectionOptions): GivenSettings {
   const secret = secretFile === undefined ? undefined : textOf(secretFile).trimEnd()
-  return definedOptions({ members, clusterId, client, secret }) as EnvironmentOptions
+  return definedOptions({ members, clusterId, client, secret }) as GivenSettings
 }
 
 /** The certificates that the options name. */

@@ -4,6 +4,7 @@ import { Serializer } from '@copycat/serializer'
 import type { Transport } from '@copycat/transport'
 import {
   bindAsyncContext,
+  checkCallback,
   checkDuration,
   checkInteger,
   checkOptions,
@@ -13,10 +14,10 @@ import {
   type Logger,
   loggerOf,
   type LoggerTarget,
-  type OptionRules,
   SystemContext,
   warningLogger,
 } from '@copycat/utils'
+import { defaultsOf, type OptionTable, rulesOf, withTuning } from '@copycat/utils/flow'
 import { checkRecoveryStrategy, type RecoveryStrategy } from './recovery.ts'
 import { type ConnectionStrategy, leaderFirst, withFallback } from './connection/connection-strategy.ts'
 
@@ -63,8 +64,6 @@ export interface RaftClientOptions {
   readonly recovery?: RecoveryStrategy
   /** Milliseconds for one attempt to connect. @default 1000 */
   readonly connectTimeout?: number
-  /** Milliseconds in which a server must answer a request. After that, the client sends it to another server. @default 5000 */
-  readonly requestTimeout?: number
   /**
    * Shortest stall of the event loop in milliseconds that the client reports. A stall is measured to within a quarter of this.
    * `Infinity`: none.
@@ -73,20 +72,6 @@ export interface RaftClientOptions {
   readonly stallThreshold?: number
   /** Which servers to try, and in which order. @default leaderFirst */
   readonly strategy?: ConnectionStrategy
-  /** Commands that may be in flight, with 8 MiB at most, and as many queries; more wait in the client. @default 1024 */
-  readonly maxInFlight?: number
-  /** Operations that may wait in the client, with 256 MiB at most. More are refused with `OverloadedError`. @default 100_000 */
-  readonly maxQueueSize?: number
-  /**
-   * Longest wait in milliseconds that the client accepts because of a slow server. If more operations wait than the server
-   * answers in that time at its current rate, further calls reject with `OverloadedError`. A quarter of `maxInFlight` may wait at
-   * any rate. `Infinity`: only `maxQueueSize` counts.
-   *
-   * While no server is connected, nothing is refused for this reason. Calls that joined an overlong queue during that time may
-   * still be refused when the next server is no faster.
-   * @default 2000
-   */
-  readonly maxQueueDelay?: number
   /** Largest command in bytes. Larger ones are refused with `ConfigurationError`. @default 8 MiB */
   readonly maxEntrySize?: number
 }
@@ -97,92 +82,70 @@ export interface ClientDrainOptions {
   readonly timeout?: number
 }
 
-/** Options with every default filled in. */
+/** Options with every default filled in, and the constants of a client. */
 export type ResolvedRaftClientOptions = Required<Omit<RaftClientOptions, 'signal' | 'logger' | 'clusterId'>>
-  & Pick<RaftClientOptions, 'signal' | 'clusterId'> & { readonly logger: Logger }
+  & Pick<RaftClientOptions, 'signal' | 'clusterId'>
+  & typeof constants & { readonly logger: Logger }
 
-/** The defaults of {@link RaftClientOptions}. */
-export const raftClientDefaults: Readonly<{
-  sessionTimeout: number
-  stallThreshold: number
-  openTimeout: number
-  connectTimeout: number
-  requestTimeout: number
-  callTimeout: number
-  recovery: RecoveryStrategy
-  strategy: ConnectionStrategy
-  maxInFlight: number
-  maxQueueSize: number
-  maxQueueDelay: number
-  maxEntrySize: number
-}> = Object.freeze({
-  sessionTimeout: 0,
-  stallThreshold: 1_000,
-  openTimeout: 30_000,
-  connectTimeout: 1_000,
+/** See `Tuning` for their meaning. */
+const constants: Readonly<Record<'requestTimeout' | 'maxInFlight' | 'maxQueueSize' | 'maxQueueDelay', number>> = {
   requestTimeout: 5_000,
-  callTimeout: 30_000,
-  recovery: 'recover',
-  strategy: leaderFirst,
   maxInFlight: 1_024,
   maxQueueSize: 100_000,
   maxQueueDelay: 2_000,
-  maxEntrySize: 8 * 1024 * 1024,
-})
+}
 
-const optionRules: OptionRules<RaftClientOptions> = Object.freeze({
-  members: true,
-  transport: true,
-  clusterId: checkClusterId,
-  name: true,
-  context: true,
-  logger: true,
-  serializer: true,
-  sessionTimeout: true,
-  openTimeout: true,
-  signal: true,
-  callTimeout: true,
-  recovery: true,
-  connectTimeout: true,
-  requestTimeout: true,
-  stallThreshold: true,
-  strategy: true,
-  maxInFlight: true,
-  maxQueueSize: true,
-  maxQueueDelay: true,
-  maxEntrySize: true,
-})
+function checkLimit(option: string, value: unknown): void {
+  checkDuration(option, value, { allowInfinity: true })
+}
 
-/** Checks the options and fills in the defaults. @throws {ConfigurationError} naming option, value and rule. */
+/** Every option, with its rule and its default. */
+const table: OptionTable<RaftClientOptions> = {
+  members: {},
+  transport: {},
+  clusterId: { check: checkClusterId },
+  name: {},
+  context: {},
+  logger: {},
+  serializer: {},
+  sessionTimeout: { check: (option, value) => checkInteger(option, value, 0, 0xffff_ffff), default: 0 },
+  openTimeout: { check: checkLimit, default: 30_000 },
+  signal: {},
+  callTimeout: { check: checkLimit, default: 30_000 },
+  recovery: { check: (_option, value) => checkRecoveryStrategy(value as RecoveryStrategy), default: 'recover' },
+  connectTimeout: { check: checkDuration, default: 1_000 },
+  stallThreshold: { check: checkLimit, default: 1_000 },
+  strategy: { check: checkCallback, default: leaderFirst },
+  maxEntrySize: { check: (option, value) => checkInteger(option, value, 1), default: 8 * 1024 * 1024 },
+}
+
+/**
+ * Checks the options and fills in the defaults. Call it once, in the async context of the application's call.
+ * @throws {ConfigurationError} naming option, value and rule.
+ */
 export function resolveRaftClientOptions(options: RaftClientOptions): ResolvedRaftClientOptions {
-  checkOptions(options, optionRules)
+  checkOptions(options, rulesOf(table))
   const { context = new SystemContext() } = options
-  const resolved: ResolvedRaftClientOptions = {
-    ...raftClientDefaults,
+  const resolved = {
+    ...defaultsOf(table),
+    ...withTuning(constants, options),
     context,
     name: claimedName(context.processName?.() ?? ''),
     serializer: options.serializer ?? new Serializer(),
     ...definedOptions(options),
     logger: loggerOf(options.logger ?? warningLogger(), 'client', context),
-  }
-  if (!Array.isArray(resolved.members) || resolved.members.length === 0)
-    throw new ConfigurationError('members', resolved.members, 'must name at least one server')
-  for (const member of resolved.members as readonly MemberAddress[]) parseAddress(member)
-  if (typeof resolved.transport !== 'object' || resolved.transport === null)
-    throw new ConfigurationError('transport', resolved.transport, 'must be a Transport')
-  for (const option of ['connectTimeout', 'requestTimeout'] as const) checkDuration(option, resolved[option])
-  for (const option of ['openTimeout', 'callTimeout', 'stallThreshold', 'maxQueueDelay'] as const)
-    checkDuration(option, resolved[option], { allowInfinity: true })
-  checkClientName(resolved.name)
-  checkRecoveryStrategy(resolved.recovery)
-  if (typeof resolved.strategy !== 'function') throw new ConfigurationError('strategy', resolved.strategy, 'must be a function')
-  checkInteger('sessionTimeout', resolved.sessionTimeout, 0, 0xffff_ffff)
-  for (const option of ['maxInFlight', 'maxQueueSize', 'maxEntrySize'] as const) checkInteger(option, resolved[option], 1)
-  const strategy = withFallback(resolved.strategy, resolved.logger)
+  } as ResolvedRaftClientOptions
+  const { members, transport, name, recovery, strategy, logger } = resolved
+  if (!Array.isArray(members) || members.length === 0)
+    throw new ConfigurationError('members', members, 'must name at least one server')
+  for (const member of members as readonly MemberAddress[]) parseAddress(member)
+  if (typeof transport !== 'object' || transport === null)
+    throw new ConfigurationError('transport', transport, 'must be a Transport')
+  checkClientName(name)
   return Object.freeze({
     ...resolved,
-    recovery: typeof resolved.recovery === 'function' ? bindAsyncContext(resolved.recovery) : resolved.recovery,
-    // The default strategy must not keep the async context of the caller alive.
-    strategy: options.strategy === undefined ? strategy : bindAsyncContext(strategy),
+    recovery: typeof recovery === 'function' ? bindAsyncContext(recovery) : recovery,
+    // The connection recognises `leaderFirst` by identity. It cannot fail, and must not keep the caller's async context alive.
+    strategy: strategy === leaderFirst ? strategy : bindAsyncContext(withFallback(strategy, logger)),
   })
 }

@@ -1,47 +1,12 @@
-import type { BufferOutput } from '@copycat/buffer'
-import { type Command, Consistency, type Query, SessionExpiredError } from '@copycat/protocol'
+import type { Command, Query } from '@copycat/protocol'
 import type { ClusterView } from '@copycat/protocol/internal'
-import type { Connection } from '@copycat/transport'
-import {
-  AbortListeners,
-  assert,
-  bindAsyncContext,
-  type Channel,
-  type CopycatError,
-  type InstanceTest,
-  Lifecycle,
-  type Listener,
-  listenerLogger,
-  Listeners,
-  Opening,
-  type SessionId,
-  shareClass,
-  type Timer,
-} from '@copycat/utils'
-import { cover } from '@copycat/utils/instruments'
-import { CallDeadlines } from './operations/call-deadlines.ts'
+import { type InstanceTest, type Listener, shareClass } from '@copycat/utils'
+import { ClientCore } from './client-core.ts'
+import type { QueryOptions } from './operations/query-options.ts'
+import { type ClientDrainOptions, type RaftClientOptions, resolveRaftClientOptions } from './options.ts'
 import type { RaftSession, SessionState } from './raft-session.ts'
-import { ClusterConnection } from './connection/cluster-connection.ts'
-import { CommandSender } from './operations/command-sender.ts'
-import { Draining } from './draining.ts'
-import { closedError } from './errors.ts'
-import { EventReceiver } from './event-receiver.ts'
-import {
-  type ClientDrainOptions,
-  type RaftClientOptions,
-  resolveRaftClientOptions,
-  type ResolvedRaftClientOptions,
-} from './options.ts'
-import { type CallLimits, PendingOperation, type SubmitOptions } from './operations/pending-operation.ts'
-import { checkStaleness, type QueryOptions } from './operations/query-options.ts'
-import { QuerySender } from './operations/query-sender.ts'
-import { decideRecovery, type SessionRecovery } from './recovery.ts'
-import { backoff, RetryBudget } from './operations/retry-budget.ts'
-import { byteLimits, type SenderEvents, type SenderOptions } from './operations/sender-ports.ts'
-import { SessionManager } from './session-manager.ts'
+import type { SessionRecovery } from './recovery.ts'
 import type { ClientStall } from './stall-watch.ts'
-import { submitOperation } from './submit-operation.ts'
-import { Unregistration } from './unregistration.ts'
 
 /**
  * A client of a Raft cluster. It has one session at a time. The cluster applies its commands once and in the order of the calls,
@@ -50,81 +15,10 @@ import { Unregistration } from './unregistration.ts'
 export class RaftClient {
   static readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'RaftClient')
 
-  private readonly options: ResolvedRaftClientOptions
-  private readonly lifecycle: Lifecycle = new Lifecycle('the client')
-  private readonly senderOptions: SenderOptions
-  private readonly senderEvents: SenderEvents
-  private readonly connection: ClusterConnection
-  private readonly receiver: EventReceiver
-  private readonly limits: CallLimits
-  private readonly recoveries: Listeners<SessionRecovery>
-  private commands: CommandSender
-  private queries: QuerySender
-  private lastRequest = 0
-  private readonly sessionManager: SessionManager
-  private serving: Connection | undefined
-  private opening: Opening | undefined
-  /** Whether the session has expired and the recovery strategy chose `close`, so that no new session is registered. */
-  private hasGivenUp = false
-  /** The permanent error that has closed the client. */
-  private failure: Error | undefined
-  private readonly draining: Draining
-  /** Set while the client closes. */
-  private unregistration: Unregistration | undefined
+  private readonly core: ClientCore
 
-  private constructor(options: RaftClientOptions) {
-    this.options = resolveRaftClientOptions(options)
-    const { context, logger } = this.options
-    this.senderOptions = { ...byteLimits, ...this.options, budget: new RetryBudget(context) }
-    this.senderEvents = {
-      settling: () => this.current?.assess(),
-      answered: (sentAt, appliedIndex) => {
-        this.queries.wasAnswered(appliedIndex)
-        this.sessionManager.renewed(sentAt)
-      },
-      commandsSent: () => this.queries.commandsSent(),
-      progressed: () => this.connection.progressed(),
-      mustWait: (eventIndex) => this.receiver.mustWait(eventIndex),
-      hold: (eventIndex, settle) => this.receiver.hold(eventIndex, settle),
-      interrupted: (connection, error) => this.connection.retry(connection, error),
-      lost: (error) => this.expire(error),
-    }
-    this.limits = {
-      context,
-      aborts: new AbortListeners(logger),
-      deadlines: new CallDeadlines(context, this.options.callTimeout),
-      unavailableReason: () => this.unavailableReason,
-    }
-    this.recoveries = new Listeners(listenerLogger(logger, context))
-    this.draining = new Draining({
-      context,
-      logger,
-      isOpen: () => this.lifecycle.isOpen,
-      isIdle: () => this.commands.isIdle && this.queries.isIdle,
-      millisSinceLastAck: () => this.millisSinceLastAck,
-    })
-    this.commands = new CommandSender(this.senderOptions, this.senderEvents)
-    this.queries = new QuerySender(this.senderOptions, this.senderEvents, this.commands)
-    this.receiver = new EventReceiver(this.options, {
-      delivering: (index) => this.queries.saw(index),
-      isAwaitingAnswers: () => this.commands.isAwaitingAnswers || this.queries.isAwaitingAnswers,
-      rebind: () => void this.sessionManager.renewNow(true),
-      leave: () => this.serving?.close(),
-      acknowledge: () => void this.sessionManager.renewNow(false),
-      ended: (error) => this.expire(error),
-    })
-    this.connection = new ClusterConnection(this.options, {
-      handshake: (connection) => this.handshake(connection),
-      ready: (connection) => this.resume(connection),
-      lost: () => this.pause(),
-    })
-    this.sessionManager = new SessionManager(this.options, this.connection, this.receiver, {
-      isStopping: () => this.isStopping,
-      serving: () => this.serving,
-      acknowledgedSequence: () => this.commands.acknowledgedSequence,
-      recovered: (previous, session) => this.recovered(previous, session),
-      expired: (error) => this.expire(error),
-    })
+  private constructor(core: ClientCore) {
+    this.core = core
   }
 
   /**
@@ -133,170 +27,40 @@ export class RaftClient {
    * {AbortedError} when the `signal` fires.
    */
   static async open(options: RaftClientOptions): Promise<RaftClient> {
-    const client = new RaftClient(options)
-    await client.lifecycle.open(() => client.start())
-    client.options.context.nextTurn(() => client.receiver.resume())
-    return client
+    return new RaftClient(await ClientCore.open(resolveRaftClientOptions(options)))
   }
 
   /** The current session. After a recovery it is another object. */
   get session(): RaftSession {
-    assert(this.current !== undefined, 'an open client has a session')
-    return this.current
-  }
-
-  /** Calls `callback` with each new state of the session, also after a recovery, as `onStateChange` of the session does. */
-  onStateChange(callback: (state: SessionState) => void): Listener {
-    return this.sessionManager.states.add(callback)
+    return this.core.session
   }
 
   /** Whether the client accepts calls, and the application has not begun to drain or close it. */
   get isOpen(): boolean {
-    return !this.closing.aborted && this.refusal() === undefined
-  }
-
-  /** Fires when the application begins to drain or close the client, but not when the client fails. */
-  get closing(): AbortSignal {
-    return this.draining.signal
-  }
-
-  /**
-   * Tells running handlers to stop. Fires 2 seconds before a drain times out, but not before half of the drain's timeout has
-   * passed. Also fires when the client is closed or fails permanently.
-   */
-  get stopping(): AbortSignal {
-    return this.draining.stopping
-  }
-
-  /** Whether the client is closed or has failed permanently. It then rejects all calls and registers no new session. */
-  get isClosed(): boolean {
-    return this.refusal(true) !== undefined
-  }
-
-  /**
-   * Registers work for which {@link drain} waits. Returns a function to call when it is done.
-   * @param outlivesSession if false, draining stops waiting for the work when the session ends.
-   */
-  beginWork(outlivesSession: boolean = false): () => void {
-    return this.draining.beginWork(outlivesSession)
-  }
-
-  /** The id of the present session. */
-  get sessionId(): SessionId {
-    return this.session.id
-  }
-
-  /** The session timeout that the cluster has granted, in milliseconds. */
-  get sessionTimeout(): number {
-    return this.session.timeout
-  }
-
-  /** A diagnostics channel of the client's context. */
-  channel(name: string): Channel {
-    return this.options.context.channel(name)
+    return this.core.isOpen
   }
 
   /** The leader and the members, as a server last reported them. */
   get cluster(): ClusterView {
-    return this.connection.cluster
+    return this.core.cluster
   }
 
   /** `host:port` of the connected server, if there is one. */
   get connectedTo(): string | undefined {
-    return this.connection.connectedTo
+    return this.core.connectedTo
   }
 
   /**
    * Submits an operation. Resolves with its result once the operation is durable on a majority of the servers and applied.
    * Rejects with an error whose `outcome` says whether it may have taken effect.
    */
-  submit<R>(operation: Command<R> | Query<R>, options: QueryOptions = {}): Promise<R> {
-    return submitOperation(this, this.options.serializer, operation, options)
+  submit<R>(operation: Command<R> | Query<R>, options?: QueryOptions): Promise<R> {
+    return this.core.submit(operation, options)
   }
 
-  /**
-   * Submits a command whose payload is written by `write`, straight into the frame.
-   * @param decode receives a view of the result, and must copy what it keeps.
-   */
-  submitCommand<R>(
-    write: (out: BufferOutput) => void,
-    decode: (bytes: Uint8Array | undefined) => R,
-    options: SubmitOptions = {},
-  ): Promise<R> {
-    return this.enqueue(decode, options, (operation) => this.commands.add(operation, write))
-  }
-
-  /** Submits a query in the same way as {@link submitCommand}. */
-  submitQuery<R>(
-    write: (out: BufferOutput) => void,
-    decode: (bytes: Uint8Array | undefined) => R,
-    options: QueryOptions = {},
-  ): Promise<R> {
-    const { consistency = Consistency.LINEARIZABLE, maxStaleness } = options
-    return this.enqueue(decode, options, (operation) => {
-      if (maxStaleness !== undefined) checkStaleness(consistency, maxStaleness)
-      this.queries.add(operation, { consistency, maxStaleness }, write)
-    })
-  }
-
-  /** Returns a new request id. State machines use it to recognise a request of this session, and to address events to it. */
-  nextRequest(): number {
-    this.lastRequest += 1
-    return this.lastRequest
-  }
-
-  /** Resolves after a random wait around `average` milliseconds (100). For callers that submit again after a refusal. */
-  backoff(average?: number): Promise<void> {
-    return backoff(this.options.context, average)
-  }
-
-  /** The current time of this process's monotonic clock, in milliseconds. */
-  monotonic(): number {
-    return this.options.context.monotonic()
-  }
-
-  /** Calls `callback` after this many milliseconds, in the async context of this call. */
-  after(milliseconds: number, callback: () => void): Timer {
-    const { context } = this.options
-    return context.timer(context.monotonic() + milliseconds, bindAsyncContext(callback))
-  }
-
-  /** Milliseconds after which a call without a timeout of its own rejects, or `Infinity`. */
-  get callTimeout(): number {
-    return this.options.callTimeout
-  }
-
-  /** Milliseconds since the client sent the last message that the cluster has acknowledged. */
-  get millisSinceLastAck(): number {
-    return this.session.age
-  }
-
-  /** Why calls get no answer, as far as the client knows: for instance `no leader is known`. */
-  get unavailableReason(): string {
-    return this.connection.unavailableReason
-  }
-
-  /** The current session lease: how long the application may rely on the session. */
-  get lease(): RaftSession['lease'] {
-    return this.session.lease
-  }
-
-  /**
-   * Calls `callback` with the bytes of each event, as `onReceive` of the session does with decoded events. The bytes are a view:
-   * copy what is kept.
-   */
-  onEvent(callback: (bytes: Uint8Array) => void): Listener {
-    return this.receiver.onEvent(callback)
-  }
-
-  /** Calls `callback` with all events of each log entry together, before {@link onEvent} delivers the first of them. */
-  onEventBatch(callback: (events: readonly Uint8Array[]) => void): Listener {
-    return this.receiver.batchListeners.add(callback)
-  }
-
-  /** Calls `callback` where events are missing, as `onGap` of the session does. */
-  onGap(callback: () => void): Listener {
-    return this.receiver.onGap(callback)
+  /** Calls `callback` with each new state of the session, also after a recovery, as `onStateChange` of the session does. */
+  onStateChange(callback: (state: SessionState) => void): Listener {
+    return this.core.onStateChange(callback)
   }
 
   /**
@@ -304,7 +68,7 @@ export class RaftClient {
    * `recovery`. It is called before any waiting call is sent, so that it can restore what the old session held.
    */
   onRecover(callback: (recovery: SessionRecovery) => void): Listener {
-    return this.recoveries.add(callback)
+    return this.core.onRecover(callback)
   }
 
   /**
@@ -312,182 +76,23 @@ export class RaftClient {
    * stall.
    */
   onStall(callback: (stall: ClientStall) => void): Listener {
-    return this.sessionManager.onStall(callback)
+    return this.core.onStall(callback)
   }
 
   /**
    * Settles every call, ends the session and releases all resources. If the cluster does not answer within a second, the session
    * expires later by itself. Closing twice does nothing.
-   * @param failure the error that forces the client to close, if any. It is the `cause` with which calls reject.
    */
-  close(failure?: Error): Promise<void> {
-    if (failure === undefined) this.draining.begin()
-    return this.lifecycle.close(() => this.stop(failure))
+  close(): Promise<void> {
+    return this.core.close()
   }
 
-  /** Fires {@link closing}, so that no new work begins. Calls are accepted until {@link drain} or {@link close}. */
-  quiesce(): void {
-    this.draining.begin()
-  }
-
-  /**
-   * Waits until the application has finished its work in progress (see {@link beginWork}), which may need calls. Then refuses new
-   * calls, except those with `whileDraining`, waits for the calls in flight, and closes.
-   */
-  async drain(options?: ClientDrainOptions): Promise<void> {
-    await this.draining.run(options)
-    await this.close()
+  /** Rejects new calls, except those with `whileDraining`, waits for the calls in flight, and closes. */
+  drain(options?: ClientDrainOptions): Promise<void> {
+    return this.core.drain(options)
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
-  }
-
-  private enqueue<R>(
-    decode: (bytes: Uint8Array | undefined) => R,
-    options: SubmitOptions,
-    add: (operation: PendingOperation) => void,
-  ): Promise<R> {
-    return new Promise<R>((resolve, reject) => {
-      const operation = new PendingOperation(decode, resolve, reject)
-      const refusal = this.refusal(options.whileDraining)
-      if (refusal === undefined) operation.begin(options, this.limits, add)
-      else operation.reject(refusal)
-    })
-  }
-
-  private refusal(whileDraining = false): CopycatError | undefined {
-    if (this.lifecycle.state !== 'open' || (this.draining.isRefusing && !whileDraining))
-      return closedError(this.failure, 'not-applied')
-    if (this.hasGivenUp && this.current !== undefined)
-      return new SessionExpiredError(`session ${this.current.id} has ended`, { outcome: 'not-applied' })
-    return undefined
-  }
-
-  private async start(): Promise<void> {
-    const { context, openTimeout } = this.options
-    const opening = (this.opening = new Opening(context, this.options, {
-      timedOut: () => `no server registered a session within ${openTimeout} ms; ${this.connection.connectionErrors}`,
-      aborted: () => `the opening was aborted; ${this.connection.connectionErrors}`,
-    }))
-    try {
-      await opening.step(async () => this.connection.start())
-      await opening.succeeded
-    } catch (error) {
-      this.sessionManager.stop()
-      this.connection.stop()
-      this.current?.end('CLOSED')
-      throw error
-    } finally {
-      opening.end()
-    }
-  }
-
-  /**
-   * Sends the first message on each connection. It registers the session or binds it to this server, or ends it if the client
-   * closes.
-   */
-  private async handshake(connection: Connection): Promise<void> {
-    const { current, unregistration } = this
-    const { logger } = this.options
-    if (unregistration !== undefined) return unregistration.send(connection)
-    this.receiver.listen(connection, (error) => {
-      logger.warn(`server ${connection.remoteAddress} sent events that cannot be decoded`, error)
-      connection.close()
-    })
-    if (current === undefined || current.hasEnded) await this.sessionManager.register(connection)
-    else await this.sessionManager.renew(connection, true)
-  }
-
-  private recovered(previous: RaftSession, session: RaftSession): void {
-    cover('raft-client.recovered')
-    this.recoveries.notify({ previous, session, missed: { after: this.queries.seen, through: session.id } })
-    this.options.context.nextTurn(() => this.receiver.resume())
-  }
-
-  private resume(connection: Connection): void {
-    const { current } = this
-    // The client was closed during the handshake.
-    if (this.unregistration !== undefined) return this.unregistration.sendOrRetry(connection)
-    if (current === undefined) return
-    this.serving = connection
-    // The client is closing: `stop` is about to unregister the session over this connection.
-    if (this.isStopping) return
-    if (current.hasEnded) {
-      // The session ended during the handshake: register the next one here.
-      this.connection.retry(connection, new SessionExpiredError(`session ${current.id} has ended`))
-      return
-    }
-    this.commands.resume(current.id, connection)
-    this.queries.resume(current.id, connection)
-    this.opening?.succeed()
-  }
-
-  private pause(): void {
-    this.serving = undefined
-    this.commands.pause()
-    this.queries.pause()
-  }
-
-  /** The cluster has ended the session. */
-  private expire(error: CopycatError): void {
-    const { current, serving, commands, queries } = this
-    this.unregistration?.finish()
-    if (current === undefined || current.hasEnded) return
-    cover('raft-client.session-expired')
-    // Settles the answers that wait for events.
-    this.receiver.end()
-    this.draining.forgetWork()
-    const action = decideRecovery(this.options, { session: current, error })
-    this.pause()
-    if (action === 'close') {
-      this.hasGivenUp = true
-      this.sessionManager.stop()
-      this.connection.stop()
-      this.opening?.fail(error)
-    } else {
-      // Do this before `current.end`, because its state listeners may already submit calls for the next session.
-      this.sessionManager.prepareNext()
-      this.commands = new CommandSender(this.senderOptions, this.senderEvents)
-      this.queries = new QuerySender(this.senderOptions, this.senderEvents, this.commands, queries.seen)
-    }
-    current.end('EXPIRED')
-    const reason = (outcome: 'unknown' | 'not-applied'): CopycatError =>
-      new SessionExpiredError(error.message, { outcome, cause: error })
-    queries.failAll(reason)
-    commands.failAll(reason)
-    if (action === 'close') {
-      this.limits.deadlines.stop()
-      this.draining.end()
-    }
-    if (action === 'recover' && serving !== undefined) this.connection.retry(serving, error)
-  }
-
-  private get current(): RaftSession | undefined {
-    return this.sessionManager.session
-  }
-
-  private get isStopping(): boolean {
-    return this.lifecycle.state === 'closing' || this.lifecycle.state === 'closed'
-  }
-
-  private async stop(failure: Error | undefined): Promise<void> {
-    const { serving, current } = this
-    this.sessionManager.stop()
-    this.receiver.end()
-    this.pause()
-    this.failure = failure
-    for (const sender of [this.commands, this.queries]) sender.failAll((outcome) => closedError(failure, outcome))
-    this.limits.deadlines.stop()
-    const isRegistered = current !== undefined && !current.hasEnded
-    // Signal handlers and listeners before unregistering, which lets the cluster give the session's locks to other clients.
-    this.draining.end()
-    current?.end('CLOSED')
-    if (isRegistered) {
-      this.unregistration = new Unregistration(this.options, this.sessionManager, this.connection)
-      if (serving !== undefined) this.unregistration.sendOrRetry(serving)
-      await this.unregistration.done
-    }
-    this.connection.stop()
   }
 }

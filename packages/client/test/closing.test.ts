@@ -1,11 +1,12 @@
 import { MessageType } from '@copycat/protocol/internal'
+import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it } from 'vitest'
-import type { RaftClient } from '../src/index.ts'
+import type { ClientCore } from '../src/internal.ts'
 import { command, end, fate } from './fates.ts'
 import { ScriptedCluster } from './scripted-cluster.ts'
 
 /** States in which a client can be when it is closed. */
-const situations: readonly (readonly [string, (cluster: ScriptedCluster, client: RaftClient) => Promise<unknown>])[] = [
+const situations: readonly (readonly [string, (cluster: ScriptedCluster, client: ClientCore) => Promise<unknown>])[] = [
   ['idle', async () => {}],
   [
     'without a majority',
@@ -101,7 +102,7 @@ const situations: readonly (readonly [string, (cluster: ScriptedCluster, client:
 describe('RaftClient.close', () => {
   it.each(situations)('settles in time and releases everything: %s', async (_, prepare) => {
     const cluster = new ScriptedCluster()
-    const client = await cluster.client({ recovery: 'recover', maxQueueSize: 10, maxInFlight: 1 })
+    const client = await cluster.client({ recovery: 'recover', ...tuned({ maxQueueSize: 10, maxInFlight: 1 }) })
     await prepare(cluster, client)
     const last = command(client)
     const closed = fate(client.close())
@@ -170,7 +171,7 @@ describe('RaftClient.close', () => {
 describe('RaftClient.drain', () => {
   it('refuses new calls and waits for those in flight', async () => {
     const cluster = new ScriptedCluster()
-    const client = await cluster.client({ requestTimeout: 100 })
+    const client = await cluster.client(tuned({ requestTimeout: 100 }))
     cluster.unanswered.add(MessageType.commands)
     const inFlight = command(client)
     await cluster.context.settle()

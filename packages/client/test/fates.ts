@@ -1,5 +1,6 @@
 import { CopycatError } from '@copycat/utils'
-import type { QueryOptions, RaftClient } from '../src/index.ts'
+import type { QueryOptions } from '../src/index.ts'
+import type { ClientCore } from '../src/internal.ts'
 import type { ScriptedCluster } from './scripted-cluster.ts'
 
 /** How a call ends: `ok`, or the code and outcome of its error. */
@@ -17,7 +18,7 @@ export function fate(call: Promise<unknown>): { text: string } {
 }
 
 /** A command, and how it ends. */
-export const command = (client: RaftClient, options: QueryOptions = {}): { text: string } =>
+export const command = (client: ClientCore, options: QueryOptions = {}): { text: string } =>
   fate(
     client.submitCommand(
       (out) => out.writeUint8(1),
@@ -26,7 +27,7 @@ export const command = (client: RaftClient, options: QueryOptions = {}): { text:
     ),
   )
 /** A query, and how it ends. */
-export const query = (client: RaftClient, options: QueryOptions = {}): { text: string } =>
+export const query = (client: ClientCore, options: QueryOptions = {}): { text: string } =>
   fate(
     client.submitQuery(
       (out) => out.writeUint8(1),
@@ -36,7 +37,7 @@ export const query = (client: RaftClient, options: QueryOptions = {}): { text: s
   )
 
 /** Closes a client, whatever the cluster does. */
-export async function end({ context }: ScriptedCluster, client: RaftClient): Promise<void> {
+export async function end({ context }: ScriptedCluster, client: ClientCore): Promise<void> {
   const closed = client.close()
   await context.advance(1_100)
   await closed

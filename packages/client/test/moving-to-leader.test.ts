@@ -1,13 +1,14 @@
 import { MessageType } from '@copycat/protocol/internal'
 import { describe, expect, it } from 'vitest'
-import { anyServer, type RaftClient, type RaftClientOptions } from '../src/index.ts'
+import { anyServer, leaderFirst, type RaftClientOptions } from '../src/index.ts'
+import type { ClientCore } from '../src/internal.ts'
 import { command, end } from './fates.ts'
 import { ScriptedCluster } from './scripted-cluster.ts'
 
 const members = ['a', 'b', 'c'].map((host, at) => ({ id: at + 1, host, port: 1 }))
 
 /** A client that has landed on the follower `b`, because `a` and `c` did not answer its first dials. */
-async function landed(options: Partial<RaftClientOptions> = {}): Promise<{ cluster: ScriptedCluster; client: RaftClient }> {
+async function landed(options: Partial<RaftClientOptions> = {}): Promise<{ cluster: ScriptedCluster; client: ClientCore }> {
   const cluster = new ScriptedCluster()
   cluster.view = { leader: 0, members }
   for (const host of ['a', 'c']) cluster.hidden.add(host)
@@ -30,6 +31,13 @@ describe('A client at a follower', () => {
     expect(client.connectedTo).toBe('c:1')
     expect(cluster.registrations).toHaveLength(1)
     expect(cluster.connections.filter(({ isOpen }) => isOpen)).toHaveLength(1)
+    await end(cluster, client)
+  })
+
+  it('also moves if leaderFirst is passed explicitly', async () => {
+    const { cluster, client } = await landed({ strategy: leaderFirst })
+    await cluster.context.advance(500)
+    expect(client.connectedTo).toBe('a:1')
     await end(cluster, client)
   })
 

@@ -1,5 +1,6 @@
 import { Consistency } from '@copycat/protocol'
 import { encodeEvents, MessageType } from '@copycat/protocol/internal'
+import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it } from 'vitest'
 import { command, end, query } from './fates.ts'
 import { ScriptedCluster } from './scripted-cluster.ts'
@@ -56,7 +57,7 @@ describe('Program order', () => {
 
   it('queries wait until the commands before them can be sent, and SERIALIZABLE ones do not', async () => {
     const cluster = new ScriptedCluster()
-    const client = await cluster.client({ maxInFlight: 1 })
+    const client = await cluster.client(tuned({ maxInFlight: 1 }))
     cluster.delay = 100
     command(client)
     await cluster.context.advance(1)
@@ -75,7 +76,7 @@ describe('Program order', () => {
 
   it('queries do not wait for commands that were cancelled before they were sent', async () => {
     const cluster = new ScriptedCluster()
-    const client = await cluster.client({ maxInFlight: 1 })
+    const client = await cluster.client(tuned({ maxInFlight: 1 }))
     cluster.delay = 100
     command(client)
     await cluster.context.advance(1)

@@ -2,8 +2,10 @@ import { Consistency, Query } from '@copycat/protocol'
 import { encodeEvents, MessageType } from '@copycat/protocol/internal'
 import { SerializationError } from '@copycat/serializer'
 import { silentLogger } from '@copycat/utils'
+import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it } from 'vitest'
 import { type QueryOptions, RaftClient } from '../src/index.ts'
+import type { ClientCore } from '../src/internal.ts'
 import { command, end, fate, query } from './fates.ts'
 import { ScriptedCluster } from './scripted-cluster.ts'
 
@@ -16,9 +18,9 @@ class Weak extends Query<void> {
 async function slow(
   call: typeof command,
   count: number,
-): Promise<{ cluster: ScriptedCluster; client: RaftClient; calls: { text: string }[] }> {
+): Promise<{ cluster: ScriptedCluster; client: ClientCore; calls: { text: string }[] }> {
   const cluster = new ScriptedCluster()
-  const client = await cluster.client({ maxInFlight: 1, maxQueueSize: 50 })
+  const client = await cluster.client(tuned({ maxInFlight: 1, maxQueueSize: 50 }))
   cluster.delay = 300
   const calls: { text: string }[] = []
   for (let turn = 0; turn < count; turn++) {
@@ -56,7 +58,7 @@ describe('RaftClient calls', () => {
 
   it('leave the queue when they are cancelled', async () => {
     const cluster = new ScriptedCluster()
-    const client = await cluster.client({ maxQueueSize: 2 })
+    const client = await cluster.client(tuned({ maxQueueSize: 2 }))
     cluster.kill()
     await cluster.context.settle()
     const first = [command(client, { timeout: 10 }), command(client, { timeout: 10 }), command(client)]
@@ -248,7 +250,7 @@ describe('RaftClient under overload', () => {
 
   it('stays with a server that delays keep-alives to its next heartbeat, despite a short request timeout', async () => {
     const cluster = new ScriptedCluster()
-    const client = await cluster.client({ requestTimeout: 100 })
+    const client = await cluster.client(tuned({ requestTimeout: 100 }))
     cluster.keepAliveDelay = 150
     await cluster.context.advance(5_000)
     expect(cluster.timesOf(MessageType.keepAlive).length).toBeGreaterThan(5)
@@ -258,7 +260,7 @@ describe('RaftClient under overload', () => {
 
   it('refuses in a later turn, so that a loop that submits again at once does not block answers', async () => {
     const cluster = new ScriptedCluster()
-    const client = await cluster.client({ maxQueueSize: 1 })
+    const client = await cluster.client(tuned({ maxQueueSize: 1 }))
     const calls = [command(client), command(client)]
     await new Promise(setImmediate)
     expect(calls.map(({ text }) => text)).toEqual(['open', 'open'])

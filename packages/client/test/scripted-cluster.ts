@@ -24,7 +24,8 @@ import {
   TransportError,
 } from '@copycat/transport'
 import { AbortedError, silentLogger } from '@copycat/utils'
-import { RaftClient, type RaftClientOptions } from '../src/index.ts'
+import type { RaftClientOptions } from '../src/index.ts'
+import { ClientCore, resolveRaftClientOptions } from '../src/internal.ts'
 import { VirtualContext } from './virtual-context.ts'
 
 /** How the servers treat requests. */
@@ -106,8 +107,8 @@ export class ScriptedCluster implements Transport {
 
   async close(): Promise<void> {}
 
-  async client(options: Partial<RaftClientOptions> = {}): Promise<RaftClient> {
-    const opening = RaftClient.open({
+  async client(options: Partial<RaftClientOptions> = {}): Promise<ClientCore> {
+    const resolved = resolveRaftClientOptions({
       members: ['a:1', 'b:1', 'c:1'],
       transport: this,
       context: this.context,
@@ -115,6 +116,7 @@ export class ScriptedCluster implements Transport {
       sessionTimeout: 1_000,
       ...options,
     })
+    const opening = ClientCore.open(resolved)
     opening.catch(() => undefined)
     await this.context.advance(0)
     return opening

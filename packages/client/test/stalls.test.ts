@@ -1,11 +1,12 @@
 import { channel } from 'node:diagnostics_channel'
 import { silentLogger } from '@copycat/utils'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import type { ClientStall, RaftClient } from '../src/index.ts'
+import type { ClientStall } from '../src/index.ts'
+import type { ClientCore } from '../src/internal.ts'
 import { ScriptedCluster } from './scripted-cluster.ts'
 import type { VirtualContext } from './virtual-context.ts'
 
-async function closed(client: RaftClient, context: VirtualContext): Promise<void> {
+async function closed(client: ClientCore, context: VirtualContext): Promise<void> {
   const closing = client.close()
   await context.advance(2_000)
   await closing

@@ -1,4 +1,5 @@
 import { checkCommandFrame, commandFrameHeaderBytes, isRefused, MessageType, recordEnd } from '@copycat/protocol/internal'
+import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it } from 'vitest'
 import { command, end, query } from './fates.ts'
 import { ScriptedCluster } from './scripted-cluster.ts'
@@ -25,7 +26,7 @@ function recordsOf(cluster: ScriptedCluster): boolean[][] {
 describe('Calls that get no answer', () => {
   it('K2: end after callTimeout, each counted from its beginning, with one timer for all', async () => {
     const cluster = new ScriptedCluster()
-    const client = await cluster.client({ requestTimeout: 100_000, sessionTimeout: 0 })
+    const client = await cluster.client({ ...tuned({ requestTimeout: 100_000 }), sessionTimeout: 0 })
     cluster.unanswered.add(MessageType.commands).add(MessageType.queries)
     const timers = cluster.context.timerCount
     const calls = [command(client), query(client)]

@@ -1,13 +1,12 @@
-import {
-  type ClientDrainOptions,
-  type ClientStall,
-  RaftClient,
-  type RaftClientOptions,
-  type RaftSession,
-  type SessionRecovery,
-  type SessionState,
+import type {
+  ClientDrainOptions,
+  ClientStall,
+  RaftClientOptions,
+  RaftSession,
+  SessionRecovery,
+  SessionState,
 } from '@copycat/client'
-import { type ResolvedRaftClientOptions, resolveRaftClientOptions } from '@copycat/client/internal'
+import { ClientCore, type ResolvedRaftClientOptions, resolveRaftClientOptions } from '@copycat/client/internal'
 import { type Health, type HealthProblem, SessionExpiredError } from '@copycat/protocol'
 import {
   ClosedError,
@@ -36,7 +35,7 @@ const terminalCodes = ['COPYCAT_SESSION_EXPIRED', 'COPYCAT_CLOSED'] as const
 
 /** The components that exist once the client is open. */
 interface Parts {
-  readonly client: RaftClient
+  readonly client: ClientCore
   readonly resources: ResourceClient
 }
 
@@ -175,7 +174,7 @@ export class CopycatClient implements Copycat {
     this.parts?.client.quiesce()
   }
 
-  /** Lets the work in progress and the calls in flight end, then closes, as `drain` of {@link RaftClient} does. */
+  /** Lets the work in progress and the calls in flight end, then closes, as `drain` of `RaftClient` does. */
   drain(options?: ClientDrainOptions): Promise<void> {
     if (this.closing !== undefined) return this.closing
     if (this.parts === undefined) return this.close()
@@ -191,7 +190,7 @@ export class CopycatClient implements Copycat {
     return draining
   }
 
-  /** Closes the client, as `close` of {@link RaftClient} does. Aborts an opening, and cuts short a {@link drain}. */
+  /** Closes the client, as `close` of `RaftClient` does. Aborts an opening, and cuts short a {@link drain}. */
   close(failure?: Error): Promise<void> {
     if (this.closing === undefined) this.changedAt = Math.floor(this.options.context.wall())
     this.opening.abort()
@@ -204,7 +203,7 @@ export class CopycatClient implements Copycat {
     return this.close()
   }
 
-  private get client(): RaftClient {
+  private get client(): ClientCore {
     return this.opened.client
   }
 
@@ -220,7 +219,7 @@ export class CopycatClient implements Copycat {
   private async start(): Promise<void> {
     const { context, logger, serializer, signal: given } = this.options
     const signal = given === undefined ? this.opening.signal : AbortSignal.any([given, this.opening.signal])
-    const client = await RaftClient.open({ ...this.options, signal }).catch((cause: unknown) => {
+    const client = await ClientCore.open({ ...this.options, signal }).catch((cause: unknown) => {
       if (this.closing === undefined) throw cause
       throw new ClosedError('the client was closed before it had opened', { outcome: 'not-applied', cause })
     })

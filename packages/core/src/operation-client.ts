@@ -50,7 +50,7 @@ export interface QueryRequirements extends OperationOptions {
   readonly maxStaleness?: number
 }
 
-/** The part of `RaftClient` that resources use. */
+/** What resources need of a client. */
 export interface OperationClient {
   /**
    * Sends a command. `write` is called once, before this method returns. `decode` receives a view: it must copy what it keeps.

@@ -82,7 +82,7 @@ export class Cluster {
   /** A client that only ever talks to the leader of this moment, or only to one that follows it. */
   async clientAt(
     role: 'leader' | 'follower',
-    options: Partial<Pick<RaftClientOptions, 'name' | 'sessionTimeout' | 'requestTimeout' | 'recovery'>> = {},
+    options: Partial<Pick<RaftClientOptions, 'name' | 'sessionTimeout' | 'recovery'>> = {},
   ): Promise<RaftClient> {
     const { memberId } = await this.leader()
     const member = this.members.find(({ id }) => (id === memberId) === (role === 'leader'))!

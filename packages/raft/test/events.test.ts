@@ -1,3 +1,4 @@
+import { tuned } from '@copycat/utils/flow'
 import { afterEach, describe, expect, it } from 'vitest'
 import type { RaftClient } from '@copycat/client'
 import type { ClientSession } from '@copycat/state-machine'
@@ -135,7 +136,7 @@ describe('events', () => {
       () => new Greeter(),
     )
     await cluster.openAll()
-    const client = await cluster.clientAt(role, { requestTimeout: 600_000 })
+    const client = await cluster.clientAt(role, tuned({ requestTimeout: 600_000 }))
     const notes = heard(client)
     await client.submit(new Notes())
     expect(notes).toEqual(['welcome'])

@@ -19,7 +19,7 @@ export class BorrowedSession {
 
   constructor(client: RaftClient) {
     this.id = client.session.id
-    this.key = client['sessionManager']['key']
+    this.key = client['core']['sessionManager']['key']
   }
 
   /** A renewal that acknowledges nothing, and leaves the session on its connection. */

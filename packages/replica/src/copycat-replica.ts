@@ -38,6 +38,8 @@ import {
   checkIsListed,
   checkReplicaOptions,
   type CopycatReplicaOptions,
+  picked,
+  serverOptionsOf,
   threadStart,
   type WorkerReplicaOptions,
 } from './options.ts'
@@ -372,17 +374,8 @@ export class CopycatReplica implements Copycat {
 }
 
 /** Runs the server in this thread. @throws {ConfigurationError} */
-function inThisThread({
-  resources,
-  serializer,
-  thread: _thread,
-  threadOptions: _threadOptions,
-  recovery: _recovery,
-  callTimeout: _callTimeout,
-  stallThreshold: _stallThreshold,
-  name: _name,
-  ...options
-}: CopycatReplicaOptions): StartServer {
+function inThisThread(options: CopycatReplicaOptions): StartServer {
+  const { resources, serializer } = options
   const checkDeterminism = options.checkDeterminism ?? checksDeterminismByDefault(options.context)
   const make = (): ResourceManager =>
     new ResourceManager(resources, {
@@ -393,7 +386,7 @@ function inThisThread({
   // Construct it once here, so that invalid resource types make the replica's constructor throw.
   make()
   return async (signal, begun) => {
-    const server = await RaftServer.open({ ...options, signal, stateMachine: make() }, begun)
+    const server = await RaftServer.open({ ...serverOptionsOf(options), signal, stateMachine: make() }, begun)
     return hostInThisThread(server, picked(options, 'context', 'logger'))
   }
 }
@@ -411,10 +404,4 @@ async function serializerOf(
   if (options.serializer === undefined) return {}
   if (options.thread !== 'worker') return { serializer: options.serializer }
   return { serializer: (await load(options.serializer, 'serializer')) as NonNullable<CopycatReplicaOptions['serializer']> }
-}
-
-/** The named options that are present. */
-function picked<O extends object, K extends keyof O>(options: O, ...names: readonly K[]): Pick<O, K> {
-  const present = names.filter((name) => name in options)
-  return Object.fromEntries(present.map((name) => [name, options[name]])) as Pick<O, K>
 }

@@ -124,23 +124,23 @@ export function checkIsListed(wanted: ResourceType, options: AnyReplicaOptions):
   )
 }
 
+/** The options that a replica passes on to its server. */
+export function serverOptionsOf<Options extends AnyReplicaOptions>(
+  options: Options,
+): Pick<Options, keyof RaftServerOptions & keyof Options> {
+  return picked(options, ...(Object.keys(commonRules) as (keyof RaftServerOptions & keyof Options)[]))
+}
+
+/** The named options that are present. */
+export function picked<O extends object, K extends keyof O>(options: O, ...names: readonly K[]): Pick<O, K> {
+  const present = names.filter((name) => name in options)
+  return Object.fromEntries(present.map((name) => [name, options[name]])) as Pick<O, K>
+}
+
 /** The message that starts a worker thread. @throws {ConfigurationError} naming an option that cannot be sent to a thread. */
 export function threadStart(options: WorkerReplicaOptions): Omit<ThreadStart, 'port'> {
-  const {
-    thread: _thread,
-    threadOptions: _threadOptions,
-    logger: _logger,
-    recovery: _recovery,
-    callTimeout: _callTimeout,
-    stallThreshold: _stallThreshold,
-    name: _name,
-    signal: _signal,
-    transport,
-    storage,
-    resources,
-    serializer,
-    ...plain
-  } = options
+  const { transport, storage, resources, serializer } = options
+  const { transport: _transport, storage: _storage, logger: _logger, signal: _signal, ...plain } = serverOptionsOf(options)
   if ('context' in plain)
     throw new ConfigurationError(
       'context',

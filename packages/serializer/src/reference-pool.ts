@@ -1,13 +1,9 @@
 import { ReleasedBufferError } from '@copycat/buffer'
 import type { ReferenceCounted } from '@copycat/buffer'
-import { checkInteger } from '@copycat/utils'
 import type { TypePool } from './type-serializer.ts'
 
-/** Settings of a {@link ReferencePool}. */
-export interface ReferencePoolOptions {
-  /** Maximum unused objects in the pool. Further ones are left to the garbage collector. @default 256 */
-  maxIdle?: number
-}
+/** Maximum unused objects in a pool. Further ones are left to the garbage collector. */
+const maxIdle = 256
 
 /**
  * A pool of objects of one class. The serializer reads into them again and again. To use a pool, make it the static field `pool`
@@ -15,17 +11,11 @@ export interface ReferencePoolOptions {
  */
 export class ReferencePool<T extends PooledObject> implements TypePool<T> {
   readonly #create: (pool: ReferencePool<T>) => T
-  readonly #maxIdle: number
   readonly #idle: T[] = []
 
-  /**
-   * @param create creates an object. It must pass this pool to the constructor of `PooledObject`.
-   * @throws {ConfigurationError}
-   */
-  constructor(create: (pool: ReferencePool<T>) => T, { maxIdle = 256 }: ReferencePoolOptions = {}) {
-    checkInteger('maxIdle', maxIdle, 0)
+  /** @param create creates an object. It must pass this pool to the constructor of `PooledObject`. */
+  constructor(create: (pool: ReferencePool<T>) => T) {
     this.#create = create
-    this.#maxIdle = maxIdle
   }
 
   /** Number of unused objects. */
@@ -42,7 +32,7 @@ export class ReferencePool<T extends PooledObject> implements TypePool<T> {
 
   /** For {@link PooledObject}: returns an object without references to the pool. */
   recycle(object: T): void {
-    if (this.#idle.length < this.#maxIdle) this.#idle.push(object)
+    if (this.#idle.length < maxIdle) this.#idle.push(object)
   }
 }
 

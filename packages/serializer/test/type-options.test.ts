@@ -20,7 +20,7 @@ class Money {
 }
 
 class Frame extends PooledObject {
-  static readonly pool: ReferencePool<Frame> = new ReferencePool<Frame>((pool) => new Frame(pool), { maxIdle: 2 })
+  static readonly pool: ReferencePool<Frame> = new ReferencePool<Frame>((pool) => new Frame(pool))
   content: unknown
 
   writeObject(output: BufferOutput, serializer: Serializer): void {
@@ -142,8 +142,9 @@ describe('a class with a pool', () => {
       .encode([frame, frame, frame, new Money(1n)])
     const idle = Frame.pool.idle
     expect(() => serializer.readObject(bytes)).toThrow(/id 2 is not registered/)
-    expect([idle, Frame.pool.idle]).toEqual([1, 2])
-    expect(() => new ReferencePool<Frame>((pool) => new Frame(pool), { maxIdle: -1 })).toThrow(/maxIdle/)
+    expect([idle, Frame.pool.idle]).toEqual([1, 3])
+    for (let count = 0; count < 300; count++) new Frame(Frame.pool).release()
+    expect(Frame.pool.idle).toBe(256)
   })
 
   it('keeps no fields of an earlier use', () => {

@@ -9,6 +9,7 @@ import {
   type MemberId,
   shareClass,
 } from '@copycat/utils'
+import { withTuning } from '@copycat/utils/flow'
 import type { FileSystem } from './file-system.ts'
 import { MemberDirectory } from './member/member-directory.ts'
 import type { BootstrapRecord, MemberStorage } from './member/member-storage.ts'
@@ -36,12 +37,6 @@ export interface StorageOptions {
    * @default 64 MiB; 1 MiB at level `MEMORY`
    */
   readonly maxSegmentSize?: number
-  /**
-   * How much of the log's end stays in memory, in bytes, for followers and for the state machine. Entries that are not synced yet
-   * stay in any case.
-   * @default 32 MiB
-   */
-  readonly cacheBytes?: number
   /** @default the file system of Node.js for `DISK`; a new `MemoryFileSystem` at each opening for `MEMORY` */
   readonly fileSystem?: FileSystem
 }
@@ -57,12 +52,13 @@ export interface StorageMember {
 export const storageDefaults: Readonly<{
   level: StorageLevel
   maxSegmentSize: number
-  cacheBytes: number
 }> = Object.freeze({
   level: 'DISK',
   maxSegmentSize: 64 * 1024 * 1024,
-  cacheBytes: 32 * 1024 * 1024,
 })
+
+/** Bytes of the log's end that stay in memory, for followers and for the state machine. */
+const cacheBytes = 32 * 1024 * 1024
 
 /** Size in bytes of a log segment while the replicated state is small. Segments then grow to an eighth of the state's size. */
 const minSegmentSize = 4 * 1024 * 1024
@@ -77,17 +73,18 @@ export class Storage {
   static readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'Storage')
 
   private readonly options: StorageOptions & typeof storageDefaults
+  private readonly cacheBytes: number
 
   /** @throws {ConfigurationError} when an option is invalid. */
   constructor(options: StorageOptions) {
     const memory = options.level === 'MEMORY' ? { maxSegmentSize: memorySegmentSize } : {}
     this.options = Object.freeze({ ...storageDefaults, ...memory, ...definedOptions(options) })
-    const { level, directory, maxSegmentSize, cacheBytes } = this.options
+    this.cacheBytes = withTuning({ cacheBytes }, options).cacheBytes
+    const { level, directory, maxSegmentSize } = this.options
     if (level !== 'DISK' && level !== 'MEMORY') throw new ConfigurationError('level', level, "must be 'DISK' or 'MEMORY'")
     if (level === 'DISK' && (typeof directory !== 'string' || directory === ''))
       throw new ConfigurationError('directory', directory, "must name a folder at level 'DISK'")
     checkInteger('maxSegmentSize', maxSegmentSize, 2048)
-    checkInteger('cacheBytes', cacheBytes, 0)
   }
 
   /** Builds a `Storage` with one call for each option. */
@@ -127,7 +124,7 @@ export class Storage {
   }
 
   private openDirectory(member: StorageMember, cause?: QuarantineCause): Promise<MemberStorage> {
-    const { level, directory, maxSegmentSize, cacheBytes } = this.options
+    const { level, directory, maxSegmentSize } = this.options
     const fileSystem = this.options.fileSystem ?? (level === 'MEMORY' ? new MemoryFileSystem() : new NodeFileSystem())
     return MemberDirectory.open(
       {
@@ -136,7 +133,7 @@ export class Storage {
         directory: directory ?? 'memory',
         minSegmentSize,
         maxSegmentSize,
-        cacheBytes,
+        cacheBytes: this.cacheBytes,
         hasReserve: level === 'DISK',
       },
       cause,
@@ -176,10 +173,6 @@ export class StorageBuilder implements Builder<Storage> {
 
   withMaxSegmentSize(maxSegmentSize: number): StorageBuilder {
     return new StorageBuilder({ ...this.options, maxSegmentSize })
-  }
-
-  withCacheBytes(cacheBytes: number): StorageBuilder {
-    return new StorageBuilder({ ...this.options, cacheBytes })
   }
 
   withFileSystem(fileSystem: FileSystem): StorageBuilder {

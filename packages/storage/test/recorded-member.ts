@@ -1,6 +1,7 @@
 import { type Block, type Log, type MemberStorage, MemoryFileSystem, Storage, type StoredSnapshot } from '@copycat/storage'
 import type { LogOwner } from '@copycat/storage/internal'
 import { type HardState, type LogIndex, type LogPosition, silentLogger, SystemContext, type Term } from '@copycat/utils'
+import { tuned } from '@copycat/utils/flow'
 import { expect } from 'vitest'
 
 const context = new SystemContext()
@@ -41,7 +42,7 @@ export interface OpenMember {
 
 /** Opens the directory of a member, as a server does. @param reason why the member starts over; undefined: it does not. */
 export async function openMember(fileSystem: MemoryFileSystem, directory: string = 'data', reason?: Error): Promise<OpenMember> {
-  const storage = new Storage({ directory, fileSystem, maxSegmentSize: 4_096, cacheBytes: 500 })
+  const storage = new Storage({ directory, fileSystem, maxSegmentSize: 4_096, ...tuned({ cacheBytes: 500 }) })
   const owner = { memberId: 1, context, logger: silentLogger }
   const member = await (reason === undefined ? storage.open(owner) : storage.resetAndRejoin(owner, reason))
   try {

@@ -219,7 +219,7 @@ export class TestCluster implements AsyncDisposable {
       await this.kill(id)
     }
     this.updated.set(id, resources)
-    const { upgradeAfter = raftServerDefaults.upgradeAfter } = this.options
+    const { upgradeAfter = raftServerDefaults.upgradeAfter! } = this.options
     if (upgradeAfter < Infinity) this.settlingTime = Math.max(this.settlingTime, upgradeAfter + minSettlingTime)
     await this.restart(id)
     const { server } = this.replica(id)

@@ -5,6 +5,7 @@ import { DistributedMap } from '@copycat/resources-collections'
 import { DistributedLock } from '@copycat/resources-coordination'
 import { TcpTransport } from '@copycat/transport-tcp'
 import { silentLogger } from '@copycat/utils'
+import { tuned } from '@copycat/utils/flow'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { GreedyClient } from '../src/greedy-client.ts'
 import { ProcessCluster } from '../src/process-cluster.ts'
@@ -71,7 +72,11 @@ it.each<[string, Growth, boolean]>([
   async (_, growth, hasSessions) => {
     const cluster = await ProcessCluster.start({ size: 1, nodeOptions: ['--max-old-space-size=512'], openTimeout: patience })
     const transport = new TcpTransport({ heartbeatInterval: patience, connectTimeout: patience, logger: silentLogger })
-    const times = { sessionTimeout: 5 * patience, callTimeout: patience, requestTimeout: patience, maxQueueDelay: Infinity }
+    const times = {
+      sessionTimeout: 5 * patience,
+      callTimeout: patience,
+      ...tuned({ requestTimeout: patience, maxQueueDelay: Infinity }),
+    }
     const client = await CopycatClient.open({ members: cluster.members, transport, logger: silentLogger, ...times })
     onTestFinished(async () => {
       await cluster.stop()

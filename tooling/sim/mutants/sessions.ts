@@ -262,14 +262,14 @@ export const sessions: readonly Mutant[] = [
     profile: ['short-sessions', 'expiring-clients', 'recovering-clients', 'pipelined-commands'],
     edits: [
       {
-        file: 'client/src/raft-client.ts',
+        file: 'client/src/client-core.ts',
         replace: `
           this.sessionManager.prepareNext()
           this.commands = new CommandSender(this.senderOptions, this.senderEvents)`,
         by: 'this.sessionManager.prepareNext()',
       },
       {
-        file: 'client/src/raft-client.ts',
+        file: 'client/src/client-core.ts',
         replace: 'commands.failAll(reason)',
         by: "if (action === 'close') commands.failAll(reason)",
       },

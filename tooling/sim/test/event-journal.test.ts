@@ -1,4 +1,4 @@
-import type { RaftClient } from '@copycat/client'
+import type { ClientCore } from '@copycat/client/internal'
 import { describe, expect, it } from 'vitest'
 import { EventJournal } from '../src/store/event-journal.ts'
 
@@ -22,7 +22,7 @@ class Bench {
         this.gap = callback
       },
     })
-    this.journal.watch({ session } as unknown as RaftClient, 'a client')
+    this.journal.watch({ session } as unknown as ClientCore, 'a client')
   }
 
   /** Delivers events to the client by their numbers; 0 is a gap. */

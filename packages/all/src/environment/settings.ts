@@ -23,8 +23,6 @@ export interface EnvironmentOptions {
   readonly dataDir?: string
   /** `COPYCAT_SECRET`: at least 16 random bytes, the same for all members. It keeps strangers out, but encrypts nothing. */
   readonly secret?: string
-  /** `COPYCAT_CLIENT`: the client name to authenticate as, with `secret`. @default none: `secret` is the members' secret */
-  readonly client?: string
   /**
    * `COPYCAT_CLUSTER_ID`: the id that the first start has logged, and that `copycat status` shows. With it, a member never
    * bootstraps a cluster, and members and clients refuse every other one. @default none
@@ -32,13 +30,19 @@ export interface EnvironmentOptions {
   readonly clusterId?: string
   /** `COPYCAT_BOOTSTRAP`: as `bootstrap` of `CopycatReplica.open`. A list of one member needs `single`. @default 'all' */
   readonly bootstrap?: 'all' | 'majority' | 'single'
-  /** `COPYCAT_JOIN`, `true` or `false`: a member never bootstraps, and may take an id that was removed. @default false */
-  readonly join?: boolean
   /**
    * `COPYCAT_LISTEN`: where a member listens, as `host` or `host:port`.
    * @default its own entry in `members` if that is an IP address or `localhost`; otherwise all addresses of the machine
    */
   readonly listen?: string | { readonly host?: string; readonly port?: number }
+}
+
+/** Adds the settings that `openCopycat` reads only from variables. The command `copycat` also has flags for them. */
+export interface GivenSettings extends EnvironmentOptions {
+  /** `COPYCAT_CLIENT`: the client name to authenticate as, with `secret`. @default none: `secret` is the members' secret */
+  readonly client?: string
+  /** `COPYCAT_JOIN`, `true` or `false`: a member never bootstraps, and may take an id that was removed. @default false */
+  readonly join?: boolean
   /** `COPYCAT_RESTORE`: a backup with which a new cluster begins, as `restore` of `CopycatReplica.open`. @default none */
   readonly restore?: string
   /**
@@ -48,8 +52,8 @@ export interface EnvironmentOptions {
   readonly ignoreHashesBefore?: Date | string
 }
 
-/** The variable of each option. */
-export const variables: Readonly<Record<keyof EnvironmentOptions, string>> = Object.freeze({
+/** The variable of each setting. */
+export const variables: Readonly<Record<keyof GivenSettings, string>> = Object.freeze({
   members: 'COPYCAT_MEMBERS',
   memberId: 'COPYCAT_ID',
   dataDir: 'COPYCAT_DATA_DIR',
@@ -64,23 +68,23 @@ export const variables: Readonly<Record<keyof EnvironmentOptions, string>> = Obj
 })
 
 /** The options and variables, parsed and checked one by one. */
-export interface Settings extends Omit<EnvironmentOptions, 'members' | 'listen' | 'ignoreHashesBefore'> {
+export interface Settings extends Omit<GivenSettings, 'members' | 'listen' | 'ignoreHashesBefore'> {
   readonly ignoreHashesBefore?: Date
   readonly members?: readonly Member[]
   readonly listen?: { readonly host?: string; readonly port?: number }
   /** The name that error messages use for each setting: the option if that was given, otherwise the environment variable. */
-  readonly sources: Readonly<Record<keyof EnvironmentOptions, string>>
+  readonly sources: Readonly<Record<keyof GivenSettings, string>>
 }
 
 /**
  * Reads the settings. An empty variable counts as absent, so that a manifest can have a place for it.
  * @throws {ConfigurationError} naming the variable or option.
  */
-export function readSettings(options: EnvironmentOptions, env: Environment): Settings {
-  const names = Object.keys(variables) as (keyof EnvironmentOptions)[]
+export function readSettings(options: GivenSettings, env: Environment): Settings {
+  const names = Object.keys(variables) as (keyof GivenSettings)[]
   const sources = { ...variables }
   for (const name of names) if (options[name] !== undefined) sources[name] = name
-  const read = <T>(name: keyof EnvironmentOptions, parse: (value: unknown, source: string) => T): T | undefined => {
+  const read = <T>(name: keyof GivenSettings, parse: (value: unknown, source: string) => T): T | undefined => {
     const text = env[variables[name]]?.trimEnd()
     const value = options[name] ?? (text === '' ? undefined : text)
     return value === undefined ? refuseMisspelling(name, env) : parse(value, sources[name])
@@ -113,7 +117,7 @@ export function secretsOf({ secret, client }: Pick<Settings, 'secret' | 'client'
 /** Rewrites a `ConfigurationError` to name the environment variable from which the option came. Other errors are unchanged. */
 export function withSource(error: unknown, { sources }: Settings): unknown {
   if (!(error instanceof ConfigurationError) || !Object.hasOwn(sources, error.option)) return error
-  const source = sources[error.option as keyof EnvironmentOptions]
+  const source = sources[error.option as keyof GivenSettings]
   const message = error.message.replace(
     `option ${error.option} `,
     `${source.startsWith('--') ? 'option' : 'variable'} ${source} `,
@@ -125,7 +129,7 @@ export function withSource(error: unknown, { sources }: Settings): unknown {
  * Refuses a variable such as `COPYCAT_CLUSTERID` or `COPYCAT_MEMBER_ID` in place of the right one. If it were ignored, the
  * process would run without its protection, or as a client. Other unknown names pass, because platforms and programs set some.
  */
-function refuseMisspelling(name: keyof EnvironmentOptions, env: Environment): undefined {
+function refuseMisspelling(name: keyof GivenSettings, env: Environment): undefined {
   const stemOf = (variable: string): string => variable.toUpperCase().replace(/[^A-Z]|S$/g, '')
   const stems = [stemOf(variables[name]), stemOf(`COPYCAT_${name}`)]
   const wrong = Object.keys(env).find((each) => each !== variables[name] && stems.includes(stemOf(each)) && env[each] !== '')

@@ -1,5 +1,5 @@
 import { copycatVersion } from '@copycat/raft/internal'
-import { bindAsyncContext, ConfigurationError, withoutAsyncContext } from '@copycat/utils'
+import { ConfigurationError, withoutAsyncContext } from '@copycat/utils'
 import { placementOf, temporaryPlacementOf } from '../environment/placement.ts'
 import { readSettings } from '../environment/settings.ts'
 import type { CopycatInstance } from './copycat-instance.ts'
@@ -65,9 +65,9 @@ export async function openCopycat(options: OpenCopycatOptions = {}): Promise<Cop
   return instance
 }
 
-function requestOf(given: OpenCopycatOptions): Request {
+function requestOf(options: OpenCopycatOptions): Request {
   const { env } = process
-  checkOpenOptions(given)
+  checkOpenOptions(options)
   // The build would bootstrap a cluster on the build machine, or run jobs there, and would bake their data into static pages.
   if (env['NEXT_PHASE'] === 'phase-production-build') {
     const message =
@@ -75,8 +75,6 @@ function requestOf(given: OpenCopycatOptions): Request {
       + "and in a page only after `await connection()` of 'next/server'"
     throw new ConfigurationError('NEXT_PHASE', env['NEXT_PHASE'], 'must not be that of `next build`', message)
   }
-  const { recovery } = given
-  const options = { ...given, ...(typeof recovery === 'function' && { recovery: bindAsyncContext(recovery) }) }
   const settings = readSettings(options, env)
   const placement = temporaryPlacementOf(settings, env) ?? placementOf(settings, { env, role: options.role })
   return { options, settings, placement }

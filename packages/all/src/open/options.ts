@@ -1,21 +1,26 @@
 import type { ResourceType } from '@copycat/core'
-import { serverOptionRules } from '@copycat/raft/internal'
-import type { CopycatReplicaOptions, ThreadOptions } from '@copycat/replica'
+import type { CopycatReplicaOptions } from '@copycat/replica'
 import type { TcpTransportOptions } from '@copycat/transport-tcp'
-import { checkBoolean, checkDuration, checkOptions, ConfigurationError, type LoggerTarget } from '@copycat/utils'
-import { type EnvironmentOptions, variables } from '../environment/settings.ts'
-
-/** Options of a replica that {@link openCopycat} sets itself, or redeclares with another type or default. */
-type Chosen = 'transport' | 'storage' | 'context' | 'signal' | 'resources' | 'thread' | 'threadOptions' | 'logger' | 'openTimeout'
+import {
+  checkBoolean,
+  checkDuration,
+  checkOptions,
+  ConfigurationError,
+  type LoggerTarget,
+  type OptionRules,
+} from '@copycat/utils'
+import { oneOf } from '@copycat/utils/flow'
+import type { EnvironmentOptions } from '../environment/settings.ts'
 
 /**
- * Options of {@link openCopycat}. It also takes the options of `CopycatReplica.open` that tune a member, such as `sessionTimeout`
- * and `permissions`. A client ignores those that only members have.
+ * Options of {@link openCopycat}. A client ignores those that only members have. For anything else that a member or a client can
+ * be given, such as other timeouts for elections, use `CopycatReplica.open` or `CopycatClient.open`.
  */
 export interface OpenCopycatOptions
   extends
     EnvironmentOptions,
-    Omit<CopycatReplicaOptions, keyof EnvironmentOptions | Chosen>,
+    Pick<CopycatReplicaOptions, 'sessionTimeout' | 'callTimeout' | 'serializer'>,
+    Pick<CopycatReplicaOptions, 'permissions' | 'maxMemoryBytes' | 'upgradeAfter' | 'checkDeterminism'>,
     Pick<TcpTransportOptions, 'tls' | 'secrets' | 'insecure'> {
   /**
    * The application's own types of resources. The built-in ones are always there. A URL names a module: all types and lists of
@@ -29,8 +34,6 @@ export interface OpenCopycatOptions
    * loop. The blocked process itself still loses its session and its locks after the session timeout. @default 'main'
    */
   readonly thread?: 'main' | 'worker'
-  /** Options of the worker thread, with `thread: 'worker'`. */
-  readonly threadOptions?: ThreadOptions
   /**
    * Receives all log lines of the member, the client and the transport.
    * @default warnings through `process.emitWarning`, and one line on the standard error that says what the process has become
@@ -56,44 +59,38 @@ export interface OpenCopycatOptions
   readonly drainTimeout?: number
 }
 
-const {
-  transport: _transport,
-  storage: _storage,
-  stateMachine: _machine,
-  context: _context,
-  signal: _signal,
-  ...rules
-} = serverOptionRules
+/** `true`: checked with its variable, or by the transport, client or member that gets it. */
+const rules: OptionRules<OpenCopycatOptions> = {
+  members: true,
+  memberId: true,
+  dataDir: true,
+  secret: true,
+  clusterId: true,
+  bootstrap: true,
+  listen: true,
+  tls: true,
+  secrets: true,
+  insecure: true,
+  resources: (option, value) => {
+    if (!Array.isArray(value)) throw new ConfigurationError(option, value, 'must be a list of types of resources, or of URLs')
+  },
+  role: oneOf('auto', 'client'),
+  thread: oneOf('main', 'worker'),
+  logger: true,
+  waitForCluster: checkBoolean,
+  openTimeout: (option, value) => checkDuration(option, value, { allowInfinity: true }),
+  handleSignals: checkBoolean,
+  drainTimeout: (option, value) => checkDuration(option, value, { allowZero: true }),
+  sessionTimeout: true,
+  callTimeout: true,
+  serializer: true,
+  permissions: true,
+  maxMemoryBytes: true,
+  upgradeAfter: true,
+  checkDeterminism: true,
+}
 
 /** @throws {ConfigurationError} */
 export function checkOpenOptions(options: OpenCopycatOptions): void {
-  const others = [
-    ...Object.keys(variables),
-    'tls',
-    'secrets',
-    'insecure',
-    'threadOptions',
-    'serializer',
-    'recovery',
-    'callTimeout',
-    'stallThreshold',
-    'name',
-  ]
-  checkOptions(options, {
-    ...rules,
-    ...Object.fromEntries(others.map((name) => [name, true] as const)),
-    resources: (option, value) => {
-      if (!Array.isArray(value)) throw new ConfigurationError(option, value, 'must be a list of types of resources, or of URLs')
-    },
-    role: (option, value) => {
-      if (value !== 'auto' && value !== 'client') throw new ConfigurationError(option, value, "must be 'auto' or 'client'")
-    },
-    thread: (option, value) => {
-      if (value !== 'main' && value !== 'worker') throw new ConfigurationError(option, value, "must be 'main' or 'worker'")
-    },
-    waitForCluster: checkBoolean,
-    handleSignals: checkBoolean,
-    openTimeout: (option, value) => checkDuration(option, value, { allowInfinity: true }),
-    drainTimeout: (option, value) => checkDuration(option, value, { allowZero: true }),
-  })
+  checkOptions(options, rules)
 }

@@ -32,9 +32,6 @@ export interface Plan {
   readonly directory?: SharedDirectory
 }
 
-/** Options of `openCopycat` that must not be passed on to `CopycatReplica`, in addition to those in {@link variables}. */
-const ownOptions = ['tls', 'secrets', 'insecure', 'role', 'waitForCluster', 'handleSignals', 'drainTimeout']
-
 /**
  * Builds the transport and the options of client and member. For a member, it also creates the directory.
  * @throws (rejects) {ConfigurationError}
@@ -47,29 +44,28 @@ export async function planOf(request: Request): Promise<Plan> {
   const directory = 'dataDir' in placement ? new SharedDirectory(placement.dataDir) : undefined
   const logger = options.logger ?? warningLogger()
   const transport = transportOf({ ...settings, ...definedOptions({ secret }) } as Settings, options, members, logger)
-  const { sessionTimeout, callTimeout, recovery, name, serializer, connectTimeout, requestTimeout } = options
+  const { sessionTimeout, callTimeout, serializer, thread, permissions, maxMemoryBytes, upgradeAfter, checkDeterminism } = options
   const { clusterId, bootstrap, join, restore, ignoreHashesBefore } = settings
   // In development, compilers often block the event loop, so warn only about stalls long enough to end the session.
-  const { stallThreshold = isConfigured ? undefined : (sessionTimeout ?? 5_000) } = options
-  const shared = { stallThreshold, sessionTimeout, callTimeout, recovery, name, serializer, connectTimeout, requestTimeout }
+  const stallThreshold = isConfigured ? undefined : (sessionTimeout ?? 5_000)
+  const shared = { stallThreshold, sessionTimeout, callTimeout, serializer, members, clusterId, logger }
   const clientTransport = placement.kind === 'local' ? new LocalClusterTransport(directory!, transport) : transport
-  const client = definedOptions({ ...shared, members, clusterId, transport: clientTransport, logger }) as RaftClientOptions
+  const client = definedOptions({ ...shared, transport: clientTransport }) as RaftClientOptions
   const plan = { transport, client, ...(directory !== undefined && { directory }) }
   // Nobody else could run a temporary cluster, so there even a script with the role `client` runs the member.
   if (placement.kind === 'client' || (options.role === 'client' && placement.kind !== 'temporary')) return plan
   const place =
     placement.kind === 'member'
-      ? { memberId: placement.memberId, listen: placement.listen, bootstrap }
-      : { memberId: 1, upgradeAfter: options.upgradeAfter ?? 0, bootstrap: 'local' }
-  const tuning = Object.entries(options).filter(([option]) => !ownOptions.includes(option) && !(option in variables))
+      ? { memberId: placement.memberId, listen: placement.listen, upgradeAfter, bootstrap }
+      : { memberId: 1, upgradeAfter: upgradeAfter ?? 0, bootstrap: 'local' }
   const replica = definedOptions({
-    ...Object.fromEntries(tuning),
+    ...shared,
     ...place,
-    members,
-    stallThreshold,
-    clusterId,
+    thread,
+    permissions,
+    maxMemoryBytes,
+    checkDeterminism,
     join,
-    logger,
     restore,
     ignoreHashesBefore,
     transport,

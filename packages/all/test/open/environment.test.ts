@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { parseMembers } from '../../src/environment/member-list.ts'
-import { ensureLocalCluster, type Environment, type EnvironmentOptions, placementOf, readSettings } from '../../src/internal.ts'
+import { ensureLocalCluster, type Environment, type GivenSettings, placementOf, readSettings } from '../../src/internal.ts'
 
 const shop = { COPYCAT_MEMBERS: 'shop-{0..2}.shop', COPYCAT_SECRET: 'x'.repeat(32), COPYCAT_DATA_DIR: '/nowhere' }
 
-function place(env: Environment, hostname = 'laptop', options: EnvironmentOptions = {}): ReturnType<typeof placementOf> {
+function place(env: Environment, hostname = 'laptop', options: GivenSettings = {}): ReturnType<typeof placementOf> {
   return placementOf(readSettings(options, env), { env, hostname })
 }
 

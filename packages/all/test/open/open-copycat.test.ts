@@ -144,7 +144,8 @@ describe('openCopycat', () => {
     [{ members: '127.0.0.1:1', openTimeout: 50 }, /is a client, because .* COPYCAT_ID is not set/],
     [{ thread: 'workers' }, /thread must be 'main' or 'worker'/],
     [{ directory: 'data' }, /unknown option directory.*dataDir/],
-    [{ electionTimeout: -1 }, /electionTimeout must be a positive/],
+    [{ maxMemoryBytes: -1 }, /maxMemoryBytes must be/],
+    [{ electionTimeout: 900 }, /unknown option electionTimeout/],
     [
       {
         thread: 'worker',

@@ -3,7 +3,7 @@ import type { CopycatReplicaOptions, TcpTransportOptions } from '@copycat/all'
 import {
   ensureLocalCluster,
   type Environment,
-  type EnvironmentOptions,
+  type GivenSettings,
   localMember,
   type Placement,
   placementOf,
@@ -122,8 +122,8 @@ function readAll(
   }
   const { id: memberId, dataDir, listen, bootstrap, join, restore } = flags
   const flagged = definedOptions({ ...connectionSettings(common), memberId, dataDir, listen, bootstrap, join, restore })
-  const given = readSettings(flagged as EnvironmentOptions, ownEnv)
-  const stored = readSettings(file as EnvironmentOptions, {})
+  const given = readSettings(flagged as GivenSettings, ownEnv)
+  const stored = readSettings(file as GivenSettings, {})
   const sources = { ...stored.sources }
   for (const name of Object.keys(sources) as (keyof Settings['sources'])[])
     if (given[name] !== undefined)

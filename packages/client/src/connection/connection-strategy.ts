@@ -43,8 +43,6 @@ export const followersFirst: ConnectionStrategy = ({ addresses, leader, random }
  * would never reconnect.
  */
 export function withFallback(strategy: ConnectionStrategy, logger: Pick<Logger, 'warn'>): ConnectionStrategy {
-  // `leaderFirst` cannot fail, and callers compare it by identity, so do not wrap it.
-  if (strategy === leaderFirst) return strategy
   return (servers) => {
     try {
       const chosen = strategy(servers)

@@ -64,11 +64,9 @@ export class QueueLimit {
       if (waiting >= this.maxLast) this.admitProvisionally(operation, waiting)
       return
     }
-    if (this.max === maxQueueSize) throw new OverloadedError(`the queue is full: ${maxQueueSize} operations wait (maxQueueSize)`)
+    if (this.max === maxQueueSize) throw new OverloadedError(`the queue is full: ${maxQueueSize} operations wait`)
     cover('queue-limit.too-slow')
-    throw new OverloadedError(
-      `the server is too slow: ${waiting} operations wait, more than it answers in ${maxQueueDelay} ms (maxQueueDelay)`,
-    )
+    throw new OverloadedError(`the server is too slow: ${waiting} operations wait, more than it answers in ${maxQueueDelay} ms`)
   }
 
   /** `count` operations were answered, and `waiting` others still wait. */
@@ -125,9 +123,7 @@ export class QueueLimit {
       cover('queue-limit.shed')
       excess -= 1
       operation.reject(
-        new OverloadedError(
-          `the server is too slow: more operations wait than it answers in ${this.options.maxQueueDelay} ms (maxQueueDelay)`,
-        ),
+        new OverloadedError(`the server is too slow: more operations wait than it answers in ${this.options.maxQueueDelay} ms`),
       )
     }
   }

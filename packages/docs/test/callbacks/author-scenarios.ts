@@ -1,5 +1,6 @@
-import { defineResource, event, type EventRequest, type RaftClient, type ResourceContext } from '@copycat/all'
+import { defineResource, event, type EventRequest, type ResourceContext } from '@copycat/all'
 import type { BufferOutput } from '@copycat/buffer'
+import type { ClientCore } from '@copycat/client/internal'
 import { ValueDecoder } from '@copycat/core/kit'
 import { OverloadedError, writeOperation } from '@copycat/protocol'
 import { Serializer } from '@copycat/serializer'
@@ -29,7 +30,7 @@ function sending(name: string, operation: Ping | Ask, open: (t: Trial) => Promis
   }
 }
 
-const raftClient = (t: Trial): Promise<RaftClient> => t.raftServer().then(() => t.raftClient())
+const raftClient = (t: Trial): Promise<ClientCore> => t.raftServer().then(() => t.raftClient())
 const context = async (t: Trial): Promise<ResourceContext> => (await t.create(OwnResource))['~context']
 
 /** The next command is refused once, so that the client asks whether to send it again. */
@@ -134,6 +135,6 @@ export const authorScenarios: Record<string, Scenario | readonly Scenario[]> = {
   ),
   ...sending('ResourceContext.submitCommand', new Ping(), (t) => context(t).then((own) => own.submitCommand.bind(own))),
   ...sending('ResourceContext.submitQuery', new Ask(), (t) => context(t).then((own) => own.submitQuery.bind(own))),
-  ...sending('RaftClient.submitCommand', new Ping(), (t) => raftClient(t).then((raft) => raft.submitCommand.bind(raft))),
-  ...sending('RaftClient.submitQuery', new Ask(), (t) => raftClient(t).then((raft) => raft.submitQuery.bind(raft))),
+  ...sending('OperationClient.submitCommand', new Ping(), (t) => raftClient(t).then((raft) => raft.submitCommand.bind(raft))),
+  ...sending('OperationClient.submitQuery', new Ask(), (t) => raftClient(t).then((raft) => raft.submitQuery.bind(raft))),
 }

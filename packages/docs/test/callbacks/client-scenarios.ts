@@ -1,13 +1,6 @@
-import {
-  type CopycatClient,
-  type CopycatReplica,
-  drainOnSignals,
-  LocalNetwork,
-  LocalTransport,
-  type RaftClient,
-  TcpTransport,
-} from '@copycat/all'
+import { type CopycatClient, type CopycatReplica, drainOnSignals, LocalNetwork, LocalTransport, TcpTransport } from '@copycat/all'
 import { AdminClient, leaderFirst } from '@copycat/client'
+import type { ClientCore } from '@copycat/client/internal'
 import { writeOperation } from '@copycat/protocol'
 import type { RaftServer } from '@copycat/raft'
 import type { Transport } from '@copycat/transport'
@@ -30,12 +23,12 @@ function using<T>(open: (trial: Trial) => Promise<T>) {
 const client = using((t) => t.client())
 const replica = using((t) => t.replica())
 const oneOfThree = using((t) => t.replica(3))
-const raftClient = using(async (t) => (await t.create(OwnResource))['~context'].client as RaftClient)
+const raftClient = using(async (t) => (await t.create(OwnResource))['~context'].client as ClientCore)
 const bareClient = using((t) => t.raftServer().then(() => t.raftClient()))
 
 const endSession = (copycat: Pick<CopycatClient, 'session'>, t: Trial): unknown => t.endSession(copycat)
 const close = (opened: { close(): unknown }): unknown => opened.close()
-const ping = (raft: RaftClient): unknown => raft.submit(new Ping())
+const ping = (raft: ClientCore): unknown => raft.submit(new Ping())
 const serverOf = ({ server }: CopycatReplica): RaftServer => server as unknown as RaftServer
 
 async function halt(copycat: CopycatReplica): Promise<void> {
@@ -92,15 +85,15 @@ export const clientScenarios: Record<string, Scenario | readonly Scenario[]> = {
     (raft, t) => raft.onStall(t.callback),
     (_, t) => t.stall(),
   ),
-  'RaftClient.onGap(callback)': raftClient((raft, t) => raft.onGap(t.callback), endSession),
-  'RaftClient.onEvent(callback)': bareClient((raft, t) => raft.onEvent(t.callback), ping),
-  'RaftClient.onEventBatch(callback)': bareClient((raft, t) => raft.onEventBatch(t.callback), ping),
-  'RaftClient.after(callback)': raftClient(
+  'OperationClient.onGap(callback)': raftClient((raft, t) => raft.onGap(t.callback), endSession),
+  'OperationClient.onEvent(callback)': bareClient((raft, t) => raft.onEvent(t.callback), ping),
+  'OperationClient.onEventBatch(callback)': bareClient((raft, t) => raft.onEventBatch(t.callback), ping),
+  'OperationClient.after(callback)': raftClient(
     (raft, t) => raft.after(10, t.callback),
     (_, t) => t.cluster.advance(10),
   ),
-  'RaftClient.stopping': raftClient((raft, t) => raft.stopping.addEventListener('abort', t.callback), close),
-  'RaftClient.closing': raftClient((raft, t) => raft.closing.addEventListener('abort', t.callback), close),
+  'OperationClient.stopping': raftClient((raft, t) => raft.stopping.addEventListener('abort', t.callback), close),
+  'OperationClient.closing': raftClient((raft, t) => raft.closing.addEventListener('abort', t.callback), close),
   'RaftSession.onStateChange(callback)': raftClient(({ session }, t) => session.onStateChange(t.callback), close),
   'RaftSession.onGap(callback)': raftClient(({ session }, t) => session.onGap(t.callback), endSession),
   'RaftSession.onReceive(callback)': bareClient(({ session }, t) => session.onReceive(t.callback), ping),

@@ -10,7 +10,6 @@ import {
   LocalNetwork,
   LocalTransport,
   Query,
-  RaftClient,
   type RaftClientOptions,
   Resource,
   type ResourceType,
@@ -19,6 +18,7 @@ import {
   Subscribers,
   type TransactionParts,
 } from '@copycat/all'
+import { ClientCore, resolveRaftClientOptions } from '@copycat/client/internal'
 import { RaftServer } from '@copycat/raft'
 import { type TestClientOptions, TestCluster } from '@copycat/testing'
 import { silentLogger } from '@copycat/utils'
@@ -151,8 +151,9 @@ export class Trial {
   }
 
   /** A client of {@link raftServer}. */
-  async raftClient(options: Partial<RaftClientOptions> = {}): Promise<RaftClient> {
-    return this.closing(await RaftClient.open({ ...this.clientOptions, logger: silentLogger, ...options }))
+  async raftClient(options: Partial<RaftClientOptions> = {}): Promise<ClientCore> {
+    const resolved = resolveRaftClientOptions({ ...this.clientOptions, logger: silentLogger, ...options })
+    return this.closing(await ClientCore.open(resolved))
   }
 
   async realReplica(options: Partial<CopycatReplicaOptions>): Promise<CopycatReplica> {

@@ -48,8 +48,8 @@ export class Cluster extends ClusterAdmin {
 
   /**
    * Switches leader leases on or off for the whole cluster. Call it on the leader. While they are on, the leader answers
-   * `LINEARIZABLE_LEASE` queries without asking the other servers. That is safe as long as no clock is off by more than
-   * `maxClockDriftRatio`. A leader whose connections have closed is then replaced only after an election timeout. Resolves when
+   * `LINEARIZABLE_LEASE` queries without asking the other servers. That is safe as long as no clock runs more than 10 % too fast
+   * or too slow. A leader whose connections have closed is then replaced only after an election timeout. Resolves when
    * the switch is committed and applied here.
    * @throws (rejects) {NotLeaderError}; {IndeterminateError} when leadership was lost meanwhile.
    */

@@ -10,6 +10,7 @@ import {
   type ClusterLimits,
   type LoggerTarget,
   loggerOf,
+  checkBoolean,
   checkDuration,
   checkInteger,
   checkOptions,
@@ -22,6 +23,7 @@ import {
   SystemContext,
   warningLogger,
 } from '@copycat/utils'
+import { defaultsOf, oneOf, type OptionTable, rulesOf, withTuning } from '@copycat/utils/flow'
 import { checksDeterminismByDefault } from './development.ts'
 
 /**
@@ -125,12 +127,6 @@ export interface RaftServerOptions extends Partial<ClusterLimits> {
   /** Milliseconds between the leader's heartbeats. @default 150 */
   readonly heartbeatInterval?: number
   /**
-   * How far the rate of a member's monotonic clock may be off, as a fraction from 0 to less than 0.5; the same on all members.
-   * Leader leases are shorter than an election timeout by twice this fraction. Too low: stale reads.
-   * @default 0.1
-   */
-  readonly maxClockDriftRatio?: number
-  /**
    * Milliseconds without a keep-alive or request after which a session may expire, unless its client asks for another value.
    * @default 5000
    */
@@ -157,17 +153,6 @@ export interface RaftServerOptions extends Partial<ClusterLimits> {
    */
   readonly permissions?: readonly Permission[]
   /**
-   * The most commands that may wait on the leader to be applied, with at most 64 MiB in total. Further ones are refused with
-   * `COPYCAT_OVERLOADED`. Each client gets a fair share, and one session at most a quarter. Too low: short bursts are refused.
-   * Too high: the backlog lasts long after an overload. @default 65_536
-   */
-  readonly maxPendingCommands?: number
-  /**
-   * Bytes by which the log must grow before this server takes a snapshot, or the size of its last snapshot if that is more. Too
-   * low: snapshots cost much time and wear the disk. Too high: a larger log. Tests set it low. @default 16 MiB
-   */
-  readonly snapshotThresholdBytes?: number
-  /**
    * Stops the server when a handler of its state machine uses a clock, random numbers, a timer or I/O, because these differ from
    * server to server. The error names the line. For this, it replaces these functions while such a handler runs. That is
    * meant for development.
@@ -180,8 +165,6 @@ export interface RaftServerOptions extends Partial<ClusterLimits> {
   readonly signal?: AbortSignal
   /** Milliseconds for one attempt to connect to another member. @default 1000 */
   readonly connectTimeout?: number
-  /** Milliseconds for one request to another member. @default 5000 */
-  readonly requestTimeout?: number
 }
 
 /** Where a server listens. What is absent comes from its own entry in `members`. */
@@ -191,46 +174,13 @@ export interface ListenOptions {
   readonly port?: number
 }
 
-/** The rules for `checkOptions`: which options exist. Most values are checked later, in `resolveRaftServerOptions`. */
-export const serverOptionRules: OptionRules<RaftServerOptions> = Object.freeze({
-  memberId: true,
-  members: true,
-  clusterId: checkClusterId,
-  join: true,
-  type: true,
-  rejoin: true,
-  upgradeAfter: true,
-  listen: true,
-  bootstrap: true,
-  restore: true,
-  ignoreHashesBefore: checkDate,
-  transport: true,
-  storage: true,
-  stateMachine: true,
-  context: true,
-  logger: true,
-  electionTimeout: true,
-  heartbeatInterval: true,
-  maxClockDriftRatio: true,
-  sessionTimeout: true,
-  maxSessionTimeout: true,
-  maxMemoryBytes: true,
-  ...clusterLimitRules,
-  permissions: true,
-  maxPendingCommands: true,
-  snapshotThresholdBytes: true,
-  checkDeterminism: true,
-  openTimeout: true,
-  signal: true,
-  connectTimeout: true,
-  requestTimeout: true,
-})
+/** The options whose absence has a meaning of its own. */
+type OptionalAfterResolving = 'signal' | 'restore' | 'clusterId' | 'ignoreHashesBefore'
 
-type OptionWithoutDefault = 'signal' | 'restore' | 'clusterId' | 'ignoreHashesBefore'
-
-/** Options with every default filled in. */
-export type ResolvedRaftServerOptions = Required<Omit<RaftServerOptions, OptionWithoutDefault | 'logger'>>
-  & Pick<RaftServerOptions, OptionWithoutDefault> & {
+/** Options with every default filled in, and the constants of a server. */
+export type ResolvedRaftServerOptions = Required<Omit<RaftServerOptions, OptionalAfterResolving | 'logger'>>
+  & Pick<RaftServerOptions, OptionalAfterResolving>
+  & typeof constants & {
     readonly logger: Logger
     /** The cluster limits that the caller set explicitly, without defaults. */
     readonly givenLimits: Partial<ClusterLimits>
@@ -238,47 +188,50 @@ export type ResolvedRaftServerOptions = Required<Omit<RaftServerOptions, OptionW
     readonly givenType: RaftServerOptions['type']
   }
 
-/** The defaults of {@link RaftServerOptions}. */
-export const raftServerDefaults: Readonly<
-  ClusterLimits & {
-    join: boolean
-    type: 'voter' | 'learner'
-    rejoin: 'automatic' | 'manual'
-    upgradeAfter: number
-    bootstrap: 'all' | 'majority' | 'single' | 'local'
-    listen: ListenOptions
-    electionTimeout: number
-    heartbeatInterval: number
-    maxClockDriftRatio: number
-    sessionTimeout: number
-    maxSessionTimeout: number
-    permissions: readonly Permission[]
-    maxPendingCommands: number
-    snapshotThresholdBytes: number
-    openTimeout: number
-    connectTimeout: number
-    requestTimeout: number
-  }
-> = Object.freeze({
-  join: false,
-  type: 'voter',
-  rejoin: 'automatic',
-  upgradeAfter: 600_000,
-  bootstrap: 'all',
-  listen: Object.freeze({}),
-  electionTimeout: 500,
-  heartbeatInterval: 150,
-  maxClockDriftRatio: 0.1,
-  sessionTimeout: 5_000,
-  maxSessionTimeout: 3_600_000,
-  ...defaultLimits,
-  permissions: Object.freeze([]),
+/** See `Tuning` for their meaning. */
+const constants: { readonly maxPendingCommands: number; readonly snapshotThresholdBytes: number } = {
   maxPendingCommands: 65_536,
   snapshotThresholdBytes: 16 * 1024 * 1024,
-  openTimeout: 30_000,
-  connectTimeout: 1_000,
-  requestTimeout: 5_000,
-})
+}
+
+/** Every option, with its rule and its default. Rules that involve several options are in {@link resolveRaftServerOptions}. */
+const table: OptionTable<Omit<RaftServerOptions, keyof ClusterLimits>> = {
+  memberId: {},
+  members: {},
+  clusterId: { check: checkClusterId },
+  join: { check: checkBoolean, default: false },
+  type: { check: oneOf('voter', 'learner'), default: 'voter' },
+  rejoin: { check: oneOf('automatic', 'manual'), default: 'automatic' },
+  upgradeAfter: {
+    check: (option, value) => checkDuration(option, value, { allowInfinity: true, allowZero: true }),
+    default: 600_000,
+  },
+  listen: { check: (_option, value) => checkListen(value), default: Object.freeze({}) },
+  bootstrap: { default: 'all' },
+  restore: {},
+  ignoreHashesBefore: { check: checkDate },
+  transport: {},
+  storage: {},
+  stateMachine: {},
+  context: {},
+  logger: {},
+  electionTimeout: { check: checkDuration, default: 500 },
+  heartbeatInterval: { check: checkDuration, default: 150 },
+  sessionTimeout: { default: 5_000 },
+  maxSessionTimeout: { check: (option, value) => checkInteger(option, value, 1, 0xffff_ffff), default: 3_600_000 },
+  maxMemoryBytes: { check: (option, value) => (value === Infinity ? undefined : checkInteger(option, value, 1)) },
+  permissions: { check: (_option, value) => checkPermissions(value as readonly Permission[]), default: Object.freeze([]) },
+  checkDeterminism: {},
+  openTimeout: { check: (option, value) => checkDuration(option, value, { allowInfinity: true }), default: 30_000 },
+  signal: {},
+  connectTimeout: { check: checkDuration, default: 1_000 },
+}
+
+/** The rules for `checkOptions`. Replicas take from them which options belong to the server. */
+export const serverOptionRules: OptionRules<RaftServerOptions> = Object.freeze({ ...rulesOf(table), ...clusterLimitRules })
+
+/** The defaults of {@link RaftServerOptions} that do not depend on the machine or on other options. */
+export const raftServerDefaults: Readonly<Partial<RaftServerOptions>> = Object.freeze({ ...defaultsOf(table), ...defaultLimits })
 
 /** The wildcard addresses. A server can listen on them, but other machines cannot dial them. */
 export const anyAddresses: ReadonlySet<string> = new Set(['0.0.0.0', '::'])
@@ -288,8 +241,9 @@ export function resolveRaftServerOptions(options: RaftServerOptions): ResolvedRa
   checkOptions(options, serverOptionRules)
   const context = options.context ?? new SystemContext()
   const maxMemoryBytes = options.maxMemoryBytes ?? Math.floor((context.memoryLimit?.() ?? Infinity) / 2)
-  const resolved: ResolvedRaftServerOptions = {
+  const resolved = {
     ...raftServerDefaults,
+    ...withTuning(constants, options),
     checkDeterminism: checksDeterminismByDefault(options.context),
     context,
     maxMemoryBytes,
@@ -299,29 +253,16 @@ export function resolveRaftServerOptions(options: RaftServerOptions): ResolvedRa
     givenLimits: givenLimitsOf(options),
     givenType: options.type,
     logger: loggerOf(options.logger ?? warningLogger(), `member ${options.memberId}`, context),
-  }
+  } as ResolvedRaftServerOptions
   checkInteger('memberId', resolved.memberId, 1, 0xffff_ffff)
   checkMembers(resolved.members, resolved.memberId)
   checkJoin(resolved)
-  checkListen(resolved.listen)
   checkBootstrap(resolved)
   for (const option of ['transport', 'storage', 'stateMachine'] as const) {
     if (typeof resolved[option] !== 'object' || resolved[option] === null)
       throw new ConfigurationError(option, resolved[option], 'is required')
   }
-  for (const option of ['electionTimeout', 'heartbeatInterval', 'connectTimeout', 'requestTimeout'] as const) {
-    checkDuration(option, resolved[option])
-  }
-  checkDuration('upgradeAfter', resolved.upgradeAfter, { allowInfinity: true, allowZero: true })
-  checkDuration('openTimeout', resolved.openTimeout, { allowInfinity: true })
-  if (!(resolved.maxClockDriftRatio >= 0 && resolved.maxClockDriftRatio < 0.5))
-    throw new ConfigurationError('maxClockDriftRatio', resolved.maxClockDriftRatio, 'must be a number from 0 to less than 0.5')
-  checkInteger('maxSessionTimeout', resolved.maxSessionTimeout, 1, 0xffff_ffff)
   checkInteger('sessionTimeout', resolved.sessionTimeout, 1, resolved.maxSessionTimeout)
-  if (resolved.maxMemoryBytes !== Infinity) checkInteger('maxMemoryBytes', resolved.maxMemoryBytes, 1)
-  checkPermissions(resolved.permissions)
-  checkInteger('maxPendingCommands', resolved.maxPendingCommands, 1)
-  checkInteger('snapshotThresholdBytes', resolved.snapshotThresholdBytes, 1)
   if (resolved.electionTimeout < 3 * resolved.heartbeatInterval) {
     throw new ConfigurationError(
       'electionTimeout',
@@ -339,11 +280,7 @@ export function checkDate(option: string, value: unknown): void {
 }
 
 /** Checks the options for joining. The members learn a new server's address from that server, so it must be a usable one. */
-function checkJoin({ join, type, rejoin, members, memberId, restore }: ResolvedRaftServerOptions): void {
-  if (typeof join !== 'boolean') throw new ConfigurationError('join', join, 'must be true or false')
-  if (type !== 'voter' && type !== 'learner') throw new ConfigurationError('type', type, "must be 'voter' or 'learner'")
-  if (rejoin !== 'automatic' && rejoin !== 'manual')
-    throw new ConfigurationError('rejoin', rejoin, "must be 'automatic' or 'manual'")
+function checkJoin({ join, type, members, memberId, restore }: ResolvedRaftServerOptions): void {
   if (type === 'learner' && !join)
     throw new ConfigurationError('type', type, "must be 'voter' unless join is true: all initial members vote")
   if (!join) return

@@ -14,6 +14,9 @@ import { maxRaftMessageBytes } from '../wire/raft-message.ts'
 import { KnownAddresses } from './known-addresses.ts'
 import { ServerMessageType } from '../wire/server-message-type.ts'
 
+/** Milliseconds for one request to another member. */
+const requestTimeout = 5_000
+
 /** The shortest and longest backoff between dials, in milliseconds. A restarted member dials in, and is dialed back at once. */
 const minBackoff = 20
 const maxBackoff = 1_000
@@ -36,7 +39,6 @@ export interface PeerLinkOptions {
   readonly context: Context
   readonly logger: Logger
   readonly connectTimeout: number
-  readonly requestTimeout: number
   readonly maxEntrySize: number
 }
 
@@ -133,7 +135,7 @@ export class PeerLink {
   }
 
   /** @throws (rejects) when there is no connection, or it fails. */
-  request(type: number, parts: Parts, timeout: number = this.options.requestTimeout): Promise<Uint8Array> {
+  request(type: number, parts: Parts, timeout: number = requestTimeout): Promise<Uint8Array> {
     if (this.connection === undefined)
       return Promise.reject(new ClosedError(`there is no connection to member ${this.member}`, { outcome: 'not-applied' }))
     return this.connection.request(type, parts, { timeout })

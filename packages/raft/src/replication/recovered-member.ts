@@ -8,6 +8,9 @@ import { maxAppendBytes } from '../wire/raft-message.ts'
 /** The most unanswered AppendEntries requests per follower. A small window is faster than a large one. */
 const maxInFlight = 4
 
+/** How far the rate of a member's monotonic clock may be off. Leader leases are shorter by twice this fraction. */
+const maxClockDriftRatio = 0.1
+
 /** The storage, log and state that a member has recovered from disk, from which its `RaftNode` starts. */
 export interface RecoveredMember {
   readonly storage: MemberStorage
@@ -25,7 +28,7 @@ export function createCore(
   { storage, log, isRestart, state }: RecoveredMember,
   configurations: readonly LoggedConfiguration[],
 ): RaftCore {
-  const { context, logger, memberId, electionTimeout, heartbeatInterval, maxClockDriftRatio } = options
+  const { context, logger, memberId, electionTimeout, heartbeatInterval } = options
   const random = context.random('election')
   return new RaftCore({
     id: memberId,

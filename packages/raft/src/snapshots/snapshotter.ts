@@ -6,10 +6,10 @@ import { TimeSlice } from '@copycat/utils/flow'
 import { buggify, cover } from '@copycat/utils/instruments'
 import type { Driver } from '../replication/driver.ts'
 
-/** Replaces the option `snapshotThresholdBytes` in simulations, whose runs are too short to write that much. */
+/** Replaces `snapshotThresholdBytes` in simulations, whose runs are too short to write that much. */
 export const smallLogBytes: number = 4 * 1024
 
-/** Replaces the option `snapshotThresholdBytes` when the disk is about to run low on space. */
+/** Replaces `snapshotThresholdBytes` when the disk is about to run low on space. */
 const tightLogBytes = 1024 * 1024
 
 /** The previous snapshot is kept as a spare while the log after it is at most this many times `snapshotThresholdBytes`. */
@@ -315,7 +315,7 @@ export class Snapshotter {
     this.applied()
   }
 
-  /** The option `snapshotThresholdBytes`. Simulations may use less, because their runs write too little to reach it. */
+  /** Simulations may use less than `snapshotThresholdBytes`, because their runs write too little to reach it. */
   private get minLogBytes(): number {
     return buggify('snapshotter.small-log') ? smallLogBytes : this.source.snapshotThresholdBytes
   }

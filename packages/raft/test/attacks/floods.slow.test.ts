@@ -12,6 +12,7 @@ import {
 import type { Connection } from '@copycat/transport'
 import { TcpTransport } from '@copycat/transport-tcp'
 import { type SessionId, silentLogger } from '@copycat/utils'
+import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it } from 'vitest'
 import { ServerMessageType } from '../../src/wire/server-message-type.ts'
 import { Add } from '../counter.ts'
@@ -72,7 +73,7 @@ it('An honest client is no flood: 10 000 commands of one turn succeed, with as m
   const attacked = await AttackedCluster.open(3)
   const transport = new TcpTransport({ secrets: honestSecrets, logger: silentLogger, connectTimeout: 10_000 })
   const members = attacked.servers.map(({ address }) => address)
-  const client = await RaftClient.open({ members, transport, logger: silentLogger, maxInFlight: 16_384 })
+  const client = await RaftClient.open({ members, transport, logger: silentLogger, ...tuned({ maxInFlight: 16_384 }) })
   const sums = await Promise.all(Array.from({ length: 10_000 }, () => client.submit(new Add(1))))
   expect(sums).toEqual(Array.from({ length: 10_000 }, (_, at) => at + 1))
   expect(attacked.servers.flatMap(({ health }) => health.problems).filter(({ code }) => code === 'COPYCAT_QUOTA')).toEqual([])

@@ -49,7 +49,7 @@ class Bench {
     this.link = new PeerLink(
       2,
       { host: 'there', port: 1 },
-      { transport, context, logger: silentLogger, connectTimeout: 1_000, requestTimeout: 1_000, maxEntrySize: 1_000 },
+      { transport, context, logger: silentLogger, connectTimeout: 1_000, maxEntrySize: 1_000 },
       {
         hello: () => new Uint8Array(1),
         helloReceived: () => {},

@@ -6,7 +6,6 @@ import type { Block, Log } from '@copycat/storage'
 import { type Context, type LogIndex, silentLogger, SystemContext } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { Applier } from '../../src/replication/applier.ts'
-import { raftServerDefaults } from '../../src/base/options.ts'
 
 const session = 1
 
@@ -88,7 +87,7 @@ function start(
     },
   }
   const logger = { ...silentLogger, warn: (line: string) => warnings.push(line) }
-  const state = new ReplicatedState(runtime, { ...raftServerDefaults, memberId: 1, context, logger })
+  const state = new ReplicatedState(runtime, { memberId: 1, context, logger })
   const body = encodeSessionRecord({
     kind: 'register',
     client: new Uint8Array(16),

@@ -1,5 +1,6 @@
 import { MemoryFileSystem, type MemoryFileSystemFaults, Storage } from '@copycat/storage'
 import { testFileSystem } from '@copycat/storage/conformance'
+import { tuned } from '@copycat/utils/flow'
 import { describe, it } from 'vitest'
 import { logOf } from './log-of.ts'
 import { testLog } from './test-log.ts'
@@ -32,7 +33,7 @@ describe('the log of a member, in memory', () => {
     create: async () => {
       const fileSystem = new MemoryFileSystem()
       return {
-        ...logOf(new Storage({ directory: 'data', fileSystem, maxSegmentSize: 16_384, cacheBytes: 4_096 })),
+        ...logOf(new Storage({ directory: 'data', fileSystem, maxSegmentSize: 16_384, ...tuned({ cacheBytes: 4_096 }) })),
         powerCut: async () => {
           fileSystem.powerCut()
         },

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { NodeFileSystem, ReadOnlyFileSystem, Storage } from '@copycat/storage'
 import { testFileSystem } from '@copycat/storage/conformance'
+import { tuned } from '@copycat/utils/flow'
 import { describe, it } from 'vitest'
 import { logOf } from './log-of.ts'
 import { testLog } from './test-log.ts'
@@ -30,7 +31,7 @@ describe('the log of a member, on disk', () => {
     test: { describe, it },
     create: async () => {
       const { directory, remove } = await folder()
-      const setup = logOf(new Storage({ directory, maxSegmentSize: 16_384, cacheBytes: 4_096 }))
+      const setup = logOf(new Storage({ directory, maxSegmentSize: 16_384, ...tuned({ cacheBytes: 4_096 }) }))
       return { ...setup, dispose: () => setup.dispose().then(remove) }
     },
     unsupported: [powerCut],

@@ -1,12 +1,13 @@
 import { type Block, type Log, MemoryFileSystem, type MemberStorage, Storage } from '@copycat/storage'
 import { silentLogger, SystemContext } from '@copycat/utils'
+import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it } from 'vitest'
 
 const context = new SystemContext()
 const clusterId = '0123456789abcdef0123456789abcdef'
 
 async function open(fileSystem: MemoryFileSystem): Promise<{ readonly member: MemberStorage; readonly log: Log }> {
-  const member = await new Storage({ directory: 'data', fileSystem, maxSegmentSize: 4_096, cacheBytes: 0 }).open({
+  const member = await new Storage({ directory: 'data', fileSystem, maxSegmentSize: 4_096, ...tuned({ cacheBytes: 0 }) }).open({
     memberId: 1,
     context,
     logger: silentLogger,

@@ -1,3 +1,4 @@
+import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it } from 'vitest'
 import {
   type Block,
@@ -50,7 +51,7 @@ function entriesOf(block: Block): Entry[] {
 }
 
 async function open(fileSystem: MemoryFileSystem, maxSegmentSize: number = 4_096): Promise<{ member: MemberStorage; log: Log }> {
-  const storage = new Storage({ directory: 'data', fileSystem, maxSegmentSize, cacheBytes: 1_000 })
+  const storage = new Storage({ directory: 'data', fileSystem, maxSegmentSize, ...tuned({ cacheBytes: 1_000 }) })
   const member = await storage.open({ memberId: 1, context, logger: silentLogger })
   await member.storeBootstrap({ clusterId, members: [{ id: 1, incarnation: member.identity.incarnation }] })
   return { member, log: await member.openLog() }

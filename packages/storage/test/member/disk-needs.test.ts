@@ -2,14 +2,13 @@ import { MemoryFileSystem } from '@copycat/storage'
 import { silentLogger, SystemContext } from '@copycat/utils'
 import { expect, it, onTestFinished } from 'vitest'
 import { MemberDirectory } from '../../src/member/member-directory.ts'
-import { storageDefaults } from '../../src/storage.ts'
 import { randomOf } from '../random-of.ts'
 
 const context = new SystemContext()
 
 /** A member with the default sizes divided by 1,024. Each of its blocks takes 1,000 bytes. */
 async function open(fileSystem: MemoryFileSystem) {
-  const sizes = { minSegmentSize: 4_096, maxSegmentSize: 65_536, cacheBytes: storageDefaults.cacheBytes }
+  const sizes = { minSegmentSize: 4_096, maxSegmentSize: 65_536, cacheBytes: 32 * 1024 * 1024 }
   const place = { directory: 'data', fileSystem, hasReserve: true }
   const member = await MemberDirectory.open({ memberId: 1, context, logger: silentLogger, ...place, ...sizes })
   onTestFinished(() => member.close())

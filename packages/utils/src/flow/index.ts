@@ -5,9 +5,12 @@
  * @packageDocumentation
  */
 export { FairQueue } from './fair-queue.ts'
+export { defaultsOf, oneOf, rulesOf } from './option-table.ts'
+export type { OptionTable } from './option-table.ts'
 export { Quota } from './quota.ts'
 export type { Usage } from './quota.ts'
 export { requestMemoryLimits } from './request-memory-limits.ts'
 export { TimeSlice } from './time-slice.ts'
 export type { SliceMeasurement } from './time-slice.ts'
 export { TokenBucket } from './token-bucket.ts'
+export { tuned, withTuning } from './tuning.ts'

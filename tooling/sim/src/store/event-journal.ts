@@ -1,4 +1,4 @@
-import type { RaftClient } from '@copycat/client'
+import type { ClientCore } from '@copycat/client/internal'
 import type { StoreEvent } from '../simulator/index.ts'
 import type { LogIndex, SessionId } from '@copycat/utils'
 
@@ -44,7 +44,7 @@ export class EventJournal {
    * Checks the events of a client from its opening on: those of its session, and of later sessions that replace it. Each later
    * session begins with a gap.
    */
-  watch(client: RaftClient, name: string): void {
+  watch(client: ClientCore, name: string): void {
     let heard = this.begin(client.session.id, name)
     client.session.onReceive((event) => this.heard(client.session.id, heard, event as StoreEvent))
     client.session.onGap(() => {

@@ -1,4 +1,4 @@
-import type { RaftClient } from '@copycat/client'
+import type { ClientCore } from '@copycat/client/internal'
 import type { Consistency } from '@copycat/protocol'
 import type { SeededRandom } from '../env/index.ts'
 import {
@@ -181,7 +181,7 @@ export class StoreWorkload implements Workload {
 
   private readonly deniedIds: number[] = []
 
-  private async open(world: ClientWorld): Promise<RaftClient | undefined> {
+  private async open(world: ClientWorld): Promise<ClientCore | undefined> {
     try {
       return await world.open()
     } catch (error) {
@@ -192,7 +192,7 @@ export class StoreWorkload implements Workload {
   }
 
   /** I40: the cluster must not end a session that still lives by the client's own clock, unless an operator has ended it. */
-  private watch(client: RaftClient, name: string): void {
+  private watch(client: ClientCore, name: string): void {
     let before = client.session.state
     client.onStateChange((state) => {
       const { id } = client.session
@@ -202,7 +202,7 @@ export class StoreWorkload implements Workload {
     })
   }
 
-  private async loop(client: RaftClient, orders: Progress, name: string, world: ClientWorld): Promise<void> {
+  private async loop(client: ClientCore, orders: Progress, name: string, world: ClientWorld): Promise<void> {
     const random = world.random as SeededRandom
     const tokens = new Map<string, { token: number; owner: number }>()
     while (world.mayStart && client.isOpen) {
@@ -225,7 +225,7 @@ export class StoreWorkload implements Workload {
    * Only reads, at levels at which a server can answer without another server. This loop continues where a command would wait for
    * a majority, for example at a leader that is cut off.
    */
-  private async readOnly(client: RaftClient, orders: Progress, name: string, world: ClientWorld): Promise<void> {
+  private async readOnly(client: ClientCore, orders: Progress, name: string, world: ClientWorld): Promise<void> {
     const random = world.random as SeededRandom
     while (world.mayStart && client.isOpen) {
       await world.sleep(random.integer(this.settings.thinkMillis + 1))
@@ -274,7 +274,7 @@ export class StoreWorkload implements Workload {
   }
 
   private async operate(
-    client: RaftClient,
+    client: ClientCore,
     orders: Progress,
     name: string,
     input: StoreInput,
@@ -342,7 +342,7 @@ export class StoreWorkload implements Workload {
   }
 
   /** A subscribed client must have received all events that precede a result. */
-  private compareWithEvents({ session }: RaftClient, input: StoreInput, output: StoreOutput, id: number): void {
+  private compareWithEvents({ session }: ClientCore, input: StoreInput, output: StoreOutput, id: number): void {
     // The remaining events of an ended session never arrive.
     if (session.state === 'EXPIRED') return
     if (input.action === 'told' || input.action === 'subscribe') this.journal.counted(session.id, output as number)

@@ -1,5 +1,4 @@
 import { StateMachineExecutor } from '@copycat/executor'
-import { raftServerDefaults } from '@copycat/raft'
 import { ReplicatedState } from '@copycat/replicated-state'
 import { StateMachine, type StateMachineRuntime } from '@copycat/state-machine'
 import type { Block } from '@copycat/storage'
@@ -42,7 +41,7 @@ export class Replay {
     const machine = this.machine()
     const runtime = machine instanceof StateMachine ? new StateMachineExecutor(machine, {}) : machine
     const { context } = this
-    const state = new ReplicatedState(runtime, { ...raftServerDefaults, memberId: 0, context, logger: silentLogger })
+    const state = new ReplicatedState(runtime, { memberId: 0, context, logger: silentLogger })
     const chunks = [...snapshot]
     if (chunks.length > 0) state.install(chunks)
     const from = chunks.length > 0 ? `the snapshot at ${state.lastApplied}` : 'the start'

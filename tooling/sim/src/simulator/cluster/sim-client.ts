@@ -1,5 +1,7 @@
-import { anyServer, leaderFirst, RaftClient } from '@copycat/client'
+import { anyServer, leaderFirst } from '@copycat/client'
+import { ClientCore, resolveRaftClientOptions } from '@copycat/client/internal'
 import type { MemberAddress } from '@copycat/protocol'
+import { tuned } from '@copycat/utils/flow'
 import { SimContext, type SimProcess } from '../../env/index.ts'
 import type { Transport } from '@copycat/transport'
 import type { Logger, Random } from '@copycat/utils'
@@ -38,7 +40,7 @@ export interface ClientWorld {
   /** False when the run is almost over and clients must finish. */
   readonly mayStart: boolean
   /** Opens a session. Call it again when that session has ended. */
-  open(): Promise<RaftClient>
+  open(): Promise<ClientCore>
 }
 
 /** The application code that a simulated client runs. The client's process ends when the promise settles. */
@@ -47,8 +49,8 @@ export type ClientProgram = (world: ClientWorld) => Promise<void>
 /** A machine that runs an application with real clients. */
 export class SimClient {
   readonly process: SimProcess
-  /** The latest `RaftClient` that the process has opened since its last start. */
-  client: RaftClient | undefined
+  /** The latest `ClientCore` that the process has opened since its last start. */
+  client: ClientCore | undefined
   /** The context (clock, timers, randomness) of the currently running process. */
   context: SimContext | undefined
   /** Whether the program is still running. */
@@ -98,7 +100,9 @@ export class SimClient {
         // Most clients stay with the first server that they reach, so that followers also have to forward commands, serve reads
         // and deliver events.
         const strategy = context.random('strategy').integer(3) === 0 ? leaderFirst : anyServer
-        const client = await RaftClient.open({ ...settings, strategy, context, logger, transport: events.transport(context) })
+        const { requestTimeout: _timeout, maxInFlight: _inFlight, maxQueueDelay: _delay, ...given } = settings
+        const options = { ...given, ...tuned(settings), strategy, context, logger, transport: events.transport(context) }
+        const client = await ClientCore.open(resolveRaftClientOptions(options))
         if (process.life === life) this.client = client
         return client
       },

@@ -1,4 +1,5 @@
 import { RaftServer, type RaftServerOptions } from '@copycat/raft'
+import { tuned } from '@copycat/utils/flow'
 import { SimContext, type SimDisk, type SimProcess } from '../../env/index.ts'
 import type { StateMachine, StateMachineRuntime } from '@copycat/state-machine'
 import { Storage } from '@copycat/storage'
@@ -89,9 +90,11 @@ export class SimServer {
     this.killedInside = undefined
     this.wasUpdated ||= this.release === 2
     this.machine = this.events.machine(this)
-    const { memberIds: _all, initialIds: _initial, maxSegmentSize, cacheBytes, ...timing } = settings
+    const { memberIds: _all, initialIds: _initial, maxSegmentSize, cacheBytes: _cache, ...rest } = settings
+    const { maxPendingCommands: _pending, snapshotThresholdBytes: _threshold, ...timing } = rest
     RaftServer.open({
       ...timing,
+      ...tuned(settings),
       memberId: this.id,
       ...this.membership,
       join: this.isJoining,
@@ -101,7 +104,12 @@ export class SimServer {
       logger,
       transport: this.events.transport(context),
       stateMachine: this.machine,
-      storage: new Storage({ directory: dataDirectory, fileSystem: disk.fileSystem(process, life), maxSegmentSize, cacheBytes }),
+      storage: new Storage({
+        directory: dataDirectory,
+        fileSystem: disk.fileSystem(process, life),
+        maxSegmentSize,
+        ...tuned(settings),
+      }),
     }).then(
       (server) => {
         if (process.life !== life || !process.isUp) return

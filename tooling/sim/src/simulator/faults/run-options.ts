@@ -56,7 +56,7 @@ export interface Overload {
   readonly untilMillis: number
   /** During the overload, each client loop submits this many times its usual number of operations at once. */
   readonly factor: number
-  /** The client option `maxQueueDelay`, in milliseconds. */
+  /** The clients' `maxQueueDelay`, in milliseconds. */
   readonly maxQueueDelay: number
 }
 

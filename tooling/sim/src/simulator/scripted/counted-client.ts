@@ -1,4 +1,4 @@
-import type { RaftClient } from '@copycat/client'
+import type { ClientCore } from '@copycat/client/internal'
 import type { OperationClient, ReadOptions } from '@copycat/core'
 import { type Command, Query } from '@copycat/protocol'
 import { CopycatError, type Listener, type Timer } from '@copycat/utils'
@@ -20,14 +20,14 @@ const errorMillis = 20
  * operations never settle, so their caller stops there, as if its process had ended.
  */
 export class CountedClient implements OperationClient {
-  readonly client: RaftClient
+  readonly client: ClientCore
   readonly world: ClientWorld
   /** Number of pending operations. */
   open = 0
   private readonly tally: SessionTally
   private readonly ports: WorkloadPorts
 
-  constructor(client: RaftClient, world: ClientWorld, tally: SessionTally, ports: WorkloadPorts) {
+  constructor(client: ClientCore, world: ClientWorld, tally: SessionTally, ports: WorkloadPorts) {
     this.client = client
     this.world = world
     this.tally = tally

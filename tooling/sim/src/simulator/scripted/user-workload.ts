@@ -1,4 +1,4 @@
-import type { RaftClient } from '@copycat/client'
+import type { ClientCore } from '@copycat/client/internal'
 import { SeededRandom } from '../../env/index.ts'
 import type { StateMachineRuntime } from '@copycat/state-machine'
 import { CopycatError, type MemberId, type SessionId } from '@copycat/utils'
@@ -70,7 +70,7 @@ export class UserWorkload implements Workload {
     if (wrong !== undefined) this.ports.fail(wrong.invariant, wrong.text)
   }
 
-  private async open(world: ClientWorld): Promise<RaftClient | undefined> {
+  private async open(world: ClientWorld): Promise<ClientCore | undefined> {
     try {
       return await world.open()
     } catch (error) {

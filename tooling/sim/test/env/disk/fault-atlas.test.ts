@@ -1,5 +1,6 @@
 import { type Block, type Log, type MemberStorage, Storage, StorageCorruptionError } from '@copycat/storage'
 import { silentLogger } from '@copycat/utils'
+import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it } from 'vitest'
 import { FaultAtlas } from '../../../src/env/disk/fault-atlas.ts'
 import { segmentPaths } from '../../../src/env/disk/log-coverage.ts'
@@ -13,7 +14,12 @@ interface Member {
 }
 
 async function openMember(machine: Machine): Promise<Member> {
-  const storage = new Storage({ directory: 'data', fileSystem: machine.fileSystem, maxSegmentSize: 2_048, cacheBytes: 1_000 })
+  const storage = new Storage({
+    directory: 'data',
+    fileSystem: machine.fileSystem,
+    maxSegmentSize: 2_048,
+    ...tuned({ cacheBytes: 1_000 }),
+  })
   const member = await machine.done(storage.open({ memberId: 1, context: machine.context, logger: silentLogger }))
   await machine.done(member.storeBootstrap({ clusterId, members: [{ id: 1, incarnation: member.identity.incarnation }] }))
   return { storage: member, log: await machine.done(member.openLog()) }

@@ -1,5 +1,6 @@
 import { type Block, type Log, type MemberStorage, Storage } from '@copycat/storage'
 import { silentLogger } from '@copycat/utils'
+import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it } from 'vitest'
 import { Machine } from '../disk/machine.ts'
 
@@ -12,7 +13,7 @@ const clusterId = '0123456789abcdef0123456789abcdef'
 
 async function open(machine: Machine, cacheBytes: number = 1_000_000): Promise<{ member: MemberStorage; log: Log }> {
   const { context, fileSystem } = machine
-  const storage = new Storage({ directory: 'data', fileSystem, maxSegmentSize: 4_096, cacheBytes })
+  const storage = new Storage({ directory: 'data', fileSystem, maxSegmentSize: 4_096, ...tuned({ cacheBytes }) })
   const member = await machine.done(storage.open({ memberId: 1, context, logger: silentLogger }))
   await machine.done(member.storeBootstrap({ clusterId, members: [{ id: 1, incarnation: member.identity.incarnation }] }))
   return { member, log: await machine.done(member.openLog()) }
