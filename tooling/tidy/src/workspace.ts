@@ -9,6 +9,7 @@ export interface Manifest {
   readonly license?: string
   readonly engines?: { readonly node?: string }
   readonly scripts?: Readonly<Record<string, string>>
+  readonly exports?: Readonly<Record<string, unknown>>
   readonly dependencies?: Readonly<Record<string, string>>
 }
 
