@@ -11,9 +11,20 @@ const messages = (page: string): string[] =>
 describe('the table of packages', () => {
   it('is accepted after it was generated', () => {
     const generated = withPackageTable(frame(''), plantedWorkspace([]))
-    expect(generated).toContain('| [`@copycat/upper`](../../../upper) | About upper. | `lower` |')
+    expect(generated).toContain('| [`@copycat/upper`](../../../upper) | About upper. |  |')
     expect(generated).toMatch(/The end\.\n$/)
     expect(messages(generated)).toEqual([])
+  })
+
+  it('lists what people install before the building blocks, each with the dependencies of its manifest', () => {
+    const all = plantedPackage('all', {}, { dependencies: { '@copycat/lower': 'workspace:^', ws: '8.0.0' } })
+    const lines = withPackageTable(frame(''), plantedWorkspace([plantedPackage('lower'), all])).split('\n')
+    expect(lines.filter((line) => /^(## |\| \[)/.test(line))).toEqual([
+      '## Packages that you install',
+      '| [`@copycat/all`](../../../all) | About all. | `lower` |',
+      '## Building blocks',
+      '| [`@copycat/lower`](../../../lower) | About lower. |  |',
+    ])
   })
 
   it('is out of date when a description has changed', () => {
