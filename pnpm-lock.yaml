@@ -1564,12 +1564,18 @@ importers:
       '@copycat/core':
         specifier: workspace:^
         version: link:../core
+      '@copycat/executor':
+        specifier: workspace:^
+        version: link:../executor
       '@copycat/raft':
         specifier: workspace:^
         version: link:../raft
       '@copycat/replica':
         specifier: workspace:^
         version: link:../replica
+      '@copycat/resource-manager':
+        specifier: workspace:^
+        version: link:../resource-manager
       '@copycat/storage':
         specifier: workspace:^
         version: link:../storage
@@ -1586,9 +1592,6 @@ importers:
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
-      '@copycat/executor':
-        specifier: workspace:^
-        version: link:../executor
       '@copycat/protocol':
         specifier: workspace:^
         version: link:../protocol

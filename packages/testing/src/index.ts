@@ -1,6 +1,7 @@
 /**
  * Clusters for tests: real replicas and clients in one process, without sockets and files. A test can kill, pause, restart and
- * cut off members and clients, and decides when time passes.
+ * cut off members and clients, and decides when time passes. The tools that test a resource or a state machine without a
+ * cluster are here too.
  *
  * @example
  * await using cluster = await TestCluster.open({ resources: [DistributedLock] })
@@ -15,3 +16,22 @@ export { testClusterDefaults } from './options.ts'
 export type { TestClientOptions, TestClusterOptions } from './options.ts'
 export { TestCluster } from './test-cluster.ts'
 export type { Participant } from './test-cluster.ts'
+
+// Tools that need no cluster. They live in lower packages, whose own tests use them too.
+export { StateMachineTester } from '@copycat/executor/testing'
+export type { StateMachineTesterOptions, TestSession } from '@copycat/executor/testing'
+export {
+  checkMalformedOperations,
+  createFixture,
+  EndSubscriptions,
+  Expire,
+  rawOperation,
+  Resume,
+  StateMachineClient,
+  StateMachineCluster,
+  Subscribe,
+  Unsubscribe,
+} from '@copycat/resource-manager/testing'
+export type { MalformedOperations, Party, ResourceFixture } from '@copycat/resource-manager/testing'
+export { MemoryFileSystem } from '@copycat/storage'
+export { SeededRandom, VirtualContext } from '@copycat/utils/testing'

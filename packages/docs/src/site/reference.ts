@@ -9,7 +9,7 @@ import { publishedFolders } from './pages.ts'
 
 /** A module that users import. */
 export interface PublicModule {
-  /** As in an import, such as `@copycat/resource-manager/testing`. */
+  /** As in an import, such as `@copycat/core/kit`. */
   readonly name: string
   /** Absolute path of its source file. */
   readonly source: string
@@ -46,7 +46,10 @@ const pageOptions: Partial<PluginOptions & TypeDocOptions> = {
   useCustomAnchors: true,
 }
 
-/** The entry points of all packages, the lowest layer first. What is called internal is for other packages of Copycat only. */
+/**
+ * The entry points of all packages, the lowest layer first. What is called internal is for other packages of Copycat only, and
+ * users import the tools for tests from `@copycat/testing`.
+ */
 export function publicModules(root: string): PublicModule[] {
   return publishedFolders(root).flatMap((folder) => {
     const directory = path.join(root, 'packages', folder)
@@ -55,7 +58,7 @@ export function publicModules(root: string): PublicModule[] {
       readonly exports: Readonly<Record<string, unknown>>
     }
     return entryPoints(exports)
-      .filter(({ subpath }) => subpath !== './internal')
+      .filter(({ subpath }) => subpath !== './internal' && subpath !== './testing')
       .map(({ subpath, source }) => ({ name: path.posix.join(name, subpath), source: path.join(directory, source) }))
   })
 }

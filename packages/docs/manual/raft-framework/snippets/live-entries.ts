@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { StateMachineTester } from '@copycat/executor/testing'
+import { StateMachineTester } from '@copycat/testing'
 import { Command, Query } from '@copycat/protocol'
 import { type Executor, StateMachine } from '@copycat/state-machine'
 

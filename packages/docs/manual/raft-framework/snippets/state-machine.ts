@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { StateMachineTester } from '@copycat/executor/testing'
+import { StateMachineTester } from '@copycat/testing'
 import { Reserve, Seats, Taken } from './seats.ts'
 
 const tester = new StateMachineTester(new Seats())

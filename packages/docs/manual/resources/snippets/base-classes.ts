@@ -1,7 +1,7 @@
 import { Resource, ResourceClient } from '@copycat/core'
 import { Command } from '@copycat/protocol'
 import { ResourceManager } from '@copycat/resource-manager'
-import { StateMachineClient } from '@copycat/resource-manager/testing'
+import { StateMachineClient } from '@copycat/testing'
 import { type Executor, StateMachine } from '@copycat/state-machine'
 
 class Next extends Command<number> {

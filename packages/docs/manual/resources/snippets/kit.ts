@@ -74,7 +74,7 @@ class Visitors extends Resource {
 
 // #region test
 import assert from 'node:assert/strict'
-import { createFixture } from '@copycat/resource-manager/testing'
+import { createFixture } from '@copycat/testing'
 
 const { parties } = await createFixture(Visitors)
 const [ada, bob] = [parties[0]!, parties[1]!]
