@@ -95,10 +95,10 @@ importers:
   packages/all:
     dependencies:
       '@copycat/client':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../client
       '@copycat/core':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../core
       '@copycat/define-resource':
         specifier: workspace:^
@@ -146,7 +146,7 @@ importers:
         specifier: workspace:^
         version: link:../transport-tcp
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -312,7 +312,7 @@ importers:
         specifier: workspace:^
         version: link:../transport-tcp
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
       commander:
         specifier: 14.0.3
@@ -352,7 +352,7 @@ importers:
         specifier: workspace:^
         version: link:../transport
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -374,7 +374,7 @@ importers:
   packages/client-service:
     dependencies:
       '@copycat/buffer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../buffer
       '@copycat/protocol':
         specifier: workspace:*
@@ -389,7 +389,7 @@ importers:
         specifier: workspace:^
         version: link:../transport
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -408,7 +408,7 @@ importers:
   packages/consensus:
     dependencies:
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -442,7 +442,7 @@ importers:
         specifier: workspace:*
         version: link:../resources-jobs
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -485,7 +485,7 @@ importers:
   packages/core:
     dependencies:
       '@copycat/buffer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../buffer
       '@copycat/client':
         specifier: workspace:*
@@ -500,7 +500,7 @@ importers:
         specifier: workspace:*
         version: link:../state-machine
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -525,7 +525,7 @@ importers:
         specifier: workspace:*
         version: link:../core
       '@copycat/protocol':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../protocol
       '@copycat/state-machine':
         specifier: workspace:^
@@ -831,7 +831,7 @@ importers:
   packages/executor:
     dependencies:
       '@copycat/buffer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../buffer
       '@copycat/protocol':
         specifier: workspace:*
@@ -843,7 +843,7 @@ importers:
         specifier: workspace:*
         version: link:../state-machine
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -939,10 +939,10 @@ importers:
   packages/metrics:
     dependencies:
       '@copycat/resources-jobs':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../resources-jobs
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -1012,13 +1012,13 @@ importers:
   packages/protocol:
     dependencies:
       '@copycat/buffer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../buffer
       '@copycat/serializer':
         specifier: workspace:^
         version: link:../serializer
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -1046,7 +1046,7 @@ importers:
         specifier: workspace:*
         version: link:../client-service
       '@copycat/consensus':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../consensus
       '@copycat/executor':
         specifier: workspace:^
@@ -1070,7 +1070,7 @@ importers:
         specifier: workspace:^
         version: link:../transport-stream
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -1113,7 +1113,7 @@ importers:
         specifier: workspace:^
         version: link:../buffer
       '@copycat/client':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../client
       '@copycat/core':
         specifier: workspace:*
@@ -1128,7 +1128,7 @@ importers:
         specifier: workspace:*
         version: link:../raft
       '@copycat/replicated-state':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../replicated-state
       '@copycat/resource-manager':
         specifier: workspace:*
@@ -1143,7 +1143,7 @@ importers:
         specifier: workspace:^
         version: link:../transport-local
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -1155,6 +1155,9 @@ importers:
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
+      '@copycat/client-service':
+        specifier: workspace:*
+        version: link:../client-service
       '@copycat/resources-atomic':
         specifier: workspace:^
         version: link:../resources-atomic
@@ -1186,7 +1189,7 @@ importers:
   packages/replicated-state:
     dependencies:
       '@copycat/buffer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../buffer
       '@copycat/protocol':
         specifier: workspace:*
@@ -1195,7 +1198,7 @@ importers:
         specifier: workspace:*
         version: link:../state-machine
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -1223,7 +1226,7 @@ importers:
   packages/resource-manager:
     dependencies:
       '@copycat/buffer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../buffer
       '@copycat/client':
         specifier: workspace:^
@@ -1232,7 +1235,7 @@ importers:
         specifier: workspace:*
         version: link:../core
       '@copycat/executor':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../executor
       '@copycat/protocol':
         specifier: workspace:*
@@ -1244,7 +1247,7 @@ importers:
         specifier: workspace:*
         version: link:../state-machine
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -1509,13 +1512,13 @@ importers:
         specifier: workspace:^
         version: link:../buffer
       '@copycat/protocol':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../protocol
       '@copycat/serializer':
         specifier: workspace:^
         version: link:../serializer
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -1537,10 +1540,10 @@ importers:
   packages/storage:
     dependencies:
       '@copycat/buffer':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../buffer
       '@copycat/utils':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -1568,7 +1571,7 @@ importers:
         specifier: workspace:^
         version: link:../executor
       '@copycat/raft':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../raft
       '@copycat/replica':
         specifier: workspace:^

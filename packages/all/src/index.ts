@@ -8,7 +8,6 @@
  * @packageDocumentation
  */
 export { allResources } from './all-resources.ts'
-export type { EnvironmentOptions } from './environment/settings.ts'
 export type { CopycatInstance } from './open/copycat-instance.ts'
 export { openCopycat } from './open/open-copycat.ts'
 export type { OpenCopycatOptions } from './open/options.ts'
@@ -21,13 +20,11 @@ export {
   inTransaction,
   isResourcePath,
   LocalCopy,
-  maxPathLength,
   PersistenceMode,
   Resource,
   ResourceClient,
   ResourceContext,
   ResourceDeletedError,
-  ResourceEvents,
   ResourceHeldError,
   ResourceTypeError,
   StaleCopyError,
@@ -37,44 +34,32 @@ export type { ResultOf } from '@copycat/protocol'
 export { defineResource, event, table } from '@copycat/define-resource'
 export type {
   CommandContext,
-  DefinedMethods,
   DefinedResource,
   DefinedResourceType,
-  DefinedView,
   Frozen,
-  InputSchema,
-  NamedTimers,
   QueryContext,
   ReadonlyTable,
   ResourceDefinition,
   Table,
-  TableRange,
-  TimerOptions,
 } from '@copycat/define-resource'
 export { ResourceManager } from '@copycat/resource-manager'
 export type {
   CallOptions,
   ChangeType,
   Copycat,
-  DeleteOptions,
   EventRequest,
   ListenerOptions,
   LocalChange,
   LocalOptions,
   OperationClient,
   OperationOptions,
-  PublishedEvent,
-  QueryRequirements,
   ReadOptions,
   Guard,
   Precondition,
-  ResourceContextOptions,
-  ResourceId,
   ResourceType,
   RetentionOptions,
   Transaction,
   Transactional,
-  TransactionBody,
   TransactionParts,
   DecodeErrorOptions,
   DecodeFailure,
@@ -85,7 +70,6 @@ export {
   ApplicationError,
   Command,
   Consistency,
-  IndeterminateError,
   NotLeaderError,
   OverloadedError,
   Query,
@@ -93,8 +77,6 @@ export {
   QuotaError,
   SessionExpiredError,
   TooLargeError,
-  UnknownOperationError,
-  UnknownResourceError,
 } from '@copycat/protocol'
 export type { Member, MemberAddress } from '@copycat/protocol'
 export {
@@ -102,32 +84,19 @@ export {
   CopycatReplicaBuilder,
   drainOnSignals,
   livenessHandler,
-  loadResources,
   readinessHandler,
   restoreResource,
 } from '@copycat/replica'
 export type {
-  AnyReplicaOptions,
   CopycatReplicaOptions,
-  ModuleReference,
-  ProbeHandler,
-  ProbeResponse,
   ReplicaServer,
-  RestoredResource,
   RestoreResourceOptions,
   SignalDrainOptions,
   ThreadOptions,
   WorkerReplicaOptions,
 } from '@copycat/replica'
 export { DistributedAtomicLong, DistributedAtomicValue, DistributedIdGenerator } from '@copycat/resources-atomic'
-export type {
-  AtomicLongView,
-  AtomicValueView,
-  IdOptions,
-  LocalValue,
-  ValueChange,
-  VersionedValue,
-} from '@copycat/resources-atomic'
+export type { LocalValue, ValueChange, VersionedValue } from '@copycat/resources-atomic'
 export {
   DistributedMap,
   DistributedMultiMap,
@@ -138,18 +107,12 @@ export {
 export type {
   ChangePosition,
   IterationOptions,
-  KeyPrefix,
-  KeyRange,
   LocalMap,
   LocalSet,
   MapChange,
   MapGap,
-  MapView,
   MultiMapChange,
-  MultiMapView,
-  QueueView,
   RangeOptions,
-  SetView,
   VersionedEntry,
   WatchOptions,
 } from '@copycat/resources-collections'
@@ -169,9 +132,7 @@ export {
 export type {
   AcquireOptions,
   CampaignOptions,
-  CandidacyOptions,
   LockOwner,
-  ElectionListener,
   GroupMember,
   LockHandle,
   JoinOptions,
@@ -182,46 +143,24 @@ export type {
   RateLimit,
   RateLimitOptions,
   RateLimitResult,
-  RateOptions,
-  StrongReadOptions,
-  TopicView,
 } from '@copycat/resources-coordination'
-export { DistributedJobQueue, UnrecoverableError, JobFailedError, JobNotFoundError, jobsChannel } from '@copycat/resources-jobs'
+export { DistributedJobQueue, UnrecoverableError, JobFailedError, JobNotFoundError } from '@copycat/resources-jobs'
 export type {
   AddedJob,
-  BackoffOptions,
-  CronSchedule,
-  IntervalSchedule,
   Job,
-  JobCleanFilter,
   JobCounts,
-  JobError,
   JobFilter,
   JobHandler,
   JobInfo,
-  JobListOptions,
-  JobMetadata,
   JobOptions,
   JobPage,
-  JobProcessEnd,
-  JobProcessEvent,
   JobQueueSettings,
-  JobQueueSettingsChange,
-  JobQueueView,
-  JobRateLimit,
-  JobReference,
-  JobRetention,
-  JobRunOptions,
   JobState,
   JobWorker,
-  JobsAddEvent,
-  JobsEvent,
   NewJob,
   Schedule,
   ScheduleInfo,
-  SchedulePolicy,
   WorkOptions,
-  WorkerCloseOptions,
 } from '@copycat/resources-jobs'
 export { Serializer, SerializationError, serializeWith } from '@copycat/serializer'
 export type { Serializable, TypeResolver, TypeSerializer } from '@copycat/serializer'

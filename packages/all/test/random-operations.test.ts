@@ -1,5 +1,6 @@
 import { StateMachineExecutor } from '@copycat/executor'
-import { type Position, stopsServer } from '@copycat/state-machine'
+import type { Position } from '@copycat/state-machine'
+import { stopsServer } from '@copycat/state-machine/internal'
 import type { SessionId } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { allResources } from '../src/index.ts'

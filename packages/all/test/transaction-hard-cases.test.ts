@@ -8,7 +8,6 @@ import {
   DistributedLock,
   type Executor,
   LockLostError,
-  IndeterminateError,
   inTransaction,
   Query,
   type Guard,
@@ -18,6 +17,7 @@ import {
   type Transaction,
   type TransactionParts,
 } from '../src/index.ts'
+import { IndeterminateError } from '@copycat/protocol/internal'
 import { openShops, type Shop } from './shop.ts'
 
 class Book extends Command {

@@ -1,12 +1,6 @@
 import { describe, expect, expectTypeOf, it, vi } from 'vitest'
-import {
-  DistributedAtomicValue,
-  DistributedLock,
-  DistributedMultiMap,
-  DistributedSet,
-  DistributedTopic,
-  type MapView,
-} from '../src/index.ts'
+import { DistributedAtomicValue, DistributedLock, DistributedMultiMap, DistributedSet, DistributedTopic } from '../src/index.ts'
+import type { MapView } from '@copycat/resources-collections/internal'
 import { openShops } from './shop.ts'
 
 describe('A transaction', () => {

@@ -1,5 +1,6 @@
 import { closeSync, fstatSync, ftruncateSync } from 'node:fs'
-import { BufferFileError, openOrCreateFile } from '@copycat/buffer/file'
+import { BufferFileError } from '@copycat/buffer/file'
+import { openOrCreateFile } from '@copycat/buffer/internal'
 import type { Mapping, NativeMemory } from './native-memory.ts'
 
 /**

@@ -1,4 +1,4 @@
-/** Byte order of numbers. Copycat uses `'little'` by default everywhere. */
+/** Byte order of numbers. Copycat uses `'little'` by default everywhere. @inline */
 export type Endian = 'little' | 'big'
 
 /**

@@ -13,7 +13,7 @@
  */
 export { PooledDirectAllocator, PooledHeapAllocator, UnpooledDirectAllocator, UnpooledHeapAllocator } from './allocator.ts'
 export type { BufferAllocator } from './allocator.ts'
-export type { BufferInput, Endian } from './buffer-input.ts'
+export type { BufferInput } from './buffer-input.ts'
 export type { BufferOutput } from './buffer-output.ts'
 export type { Buffer } from './buffer.ts'
 export type { Bytes } from './bytes.ts'
@@ -26,11 +26,8 @@ export {
   ReadOnlyBufferError,
   ReleasedBufferError,
 } from './errors.ts'
-export type { BufferAccess } from './errors.ts'
 export { HeapBuffer } from './heap-buffer.ts'
 export { HeapBytes } from './heap-bytes.ts'
-export { latin1FromBytes, writeLatin1 } from './latin1.ts'
 export type { ReferenceCounted } from './reference-counted.ts'
-export { readSafeInteger, writeSafeInteger } from './safe-integer.ts'
 export { isWellFormed, utf8FromBytes, utf8Length, writeUtf8 } from './utf8.ts'
 export { readVarint, maxVarintBytes, varintLength, writeVarint } from './varint.ts'

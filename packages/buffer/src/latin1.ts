@@ -19,7 +19,7 @@ export function latin1FromBytes(bytes: Uint8Array, start = 0, end: number = byte
   return native === undefined ? latin1InChunks(bytes, start, end) : native.latin1Slice.call(bytes, start, end)
 }
 
-/** {@link latin1FromBytes} for engines without Buffer. The result is the same, but the bounds are not checked. */
+/** `latin1FromBytes` for engines without Buffer. The result is the same, but the bounds are not checked. */
 export function latin1InChunks(bytes: Uint8Array, start: number, end: number): string {
   let text = ''
   for (let at = start; at < end; at += chunkLength) {
@@ -29,7 +29,7 @@ export function latin1InChunks(bytes: Uint8Array, start: number, end: number): s
 }
 
 /**
- * Writes one byte for each character of `text`, and returns their number. This is the inverse of {@link latin1FromBytes}. The
+ * Writes one byte for each character of `text`, and returns their number. This is the inverse of `latin1FromBytes`. The
  * caller must only pass strings that came from bytes: of a character above U+00FF, only the low byte is written.
  * @throws {RangeError} if `text` does not fit.
  */
@@ -42,7 +42,7 @@ export function writeLatin1(bytes: Uint8Array, at: number, text: string): number
   return length
 }
 
-/** {@link writeLatin1} for engines without Buffer. The result is the same, but the bounds are not checked. */
+/** `writeLatin1` for engines without Buffer. The result is the same, but the bounds are not checked. */
 export function writeLatin1InLoop(bytes: Uint8Array, at: number, text: string): void {
   for (let i = 0; i < text.length; i++) bytes[at + i] = text.charCodeAt(i)
 }

@@ -15,7 +15,7 @@ export function readSafeInteger(view: DataView, at: number): number {
 }
 
 /**
- * Writes an integer for {@link readSafeInteger}.
+ * Writes an integer for `readSafeInteger`.
  * @param value from 0 to 2^53 - 1.
  * @throws {RangeError} for any other value, or if the view ends before `at + 8`.
  */

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { bufferFields } from './conformance/index.ts'
 import { HeapBuffer } from '../src/index.ts'
-import type { Endian } from '../src/index.ts'
+import type { Endian } from '../src/buffer-input.ts'
 
 interface Golden {
   readonly field: string

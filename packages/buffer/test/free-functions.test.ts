@@ -2,19 +2,16 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   isWellFormed,
-  latin1FromBytes,
   MalformedBytesError,
-  readSafeInteger,
   readVarint,
   utf8FromBytes,
   utf8Length,
   varintLength,
-  writeLatin1,
-  writeSafeInteger,
   writeUtf8,
   writeVarint,
 } from '../src/index.ts'
-import { latin1InChunks, writeLatin1InLoop } from '../src/latin1.ts'
+import { latin1FromBytes, latin1InChunks, writeLatin1, writeLatin1InLoop } from '../src/latin1.ts'
+import { readSafeInteger, writeSafeInteger } from '../src/safe-integer.ts'
 import { isWellFormedInLoop, strictUtf8, utf8LengthInLoop, writeUtf8WithEncoder } from '../src/utf8.ts'
 
 const anyText = fc.string({ unit: 'binary', maxLength: 80 })

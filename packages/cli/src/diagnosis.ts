@@ -1,5 +1,6 @@
 import type { MemberReportResult } from '@copycat/client'
-import type { ClusterMember, HealthProblem, MemberReport, RevisionStatus } from '@copycat/protocol'
+import type { ClusterMember, HealthProblem, MemberReport } from '@copycat/protocol'
+import type { RevisionStatus } from '@copycat/protocol/internal'
 import { formatAddress } from '@copycat/protocol/internal'
 import { CopycatError } from '@copycat/utils'
 import { adviceFor } from './advice.ts'

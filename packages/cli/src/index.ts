@@ -5,4 +5,3 @@
  */
 export { ExitCode } from './exit-code.ts'
 export { runCli } from './run-cli.ts'
-export type { Terminal } from './terminal.ts'

@@ -1,7 +1,9 @@
-import type { SessionOrigin } from '@copycat/protocol'
-import type { JobError, JobInfo, JobState, ScheduleInfo } from '@copycat/resources-jobs'
+import type { SessionOrigin } from '@copycat/protocol/internal'
+import type { JobInfo, JobState, ScheduleInfo } from '@copycat/resources-jobs'
+import type { JobError } from '@copycat/resources-jobs/internal'
 import { errorChainOf, framesOf, titleOf } from '@copycat/resources-jobs/internal'
-import { escapeControls, formatValue } from '@copycat/utils'
+import { formatValue } from '@copycat/utils'
+import { escapeControls } from '@copycat/utils/internal'
 import { countText, durationText, timeText } from './quantities.ts'
 import { table } from './table.ts'
 

@@ -1,4 +1,4 @@
-export { bytesText } from '@copycat/utils'
+export { bytesText } from '@copycat/utils/internal'
 
 const timeUnits: readonly (readonly [string, number])[] = [
   ['d', 86_400_000],

@@ -1,4 +1,5 @@
-import type { MemoryStatus, ResourceStatus, ResourceUserStatus } from '@copycat/protocol'
+import type { ResourceStatus } from '@copycat/protocol'
+import type { MemoryStatus, ResourceUserStatus } from '@copycat/protocol/internal'
 import { bytesText, timeText } from './quantities.ts'
 import { table } from './table.ts'
 

@@ -1,4 +1,4 @@
-import { escapeControls } from '@copycat/utils'
+import { escapeControls } from '@copycat/utils/internal'
 
 const gap = '  '
 const ellipsis = '…'

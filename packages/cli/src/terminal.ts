@@ -1,6 +1,6 @@
-import { escapeControls } from '@copycat/utils'
+import { escapeControls } from '@copycat/utils/internal'
 
-/** The command's environment: its output, its prompts and its environment variables. */
+/** The command's environment: its output, its prompts and its environment variables. @inline */
 export interface Terminal {
   /** Environment variables. */
   readonly env: Readonly<Record<string, string | undefined>>

@@ -1,5 +1,5 @@
 import { inspect } from 'node:util'
-import { escapeControls, truncateValue } from '@copycat/utils'
+import { escapeControls, truncateValue } from '@copycat/utils/internal'
 import { ExitCode } from './exit-code.ts'
 import { CommandFailure } from './failure.ts'
 

@@ -1,4 +1,4 @@
-import type { Terminal } from '../src/index.ts'
+import type { Terminal } from '../src/terminal.ts'
 
 /** A terminal that keeps what is written, and answers what it is told to. */
 export class FakeTerminal implements Terminal {

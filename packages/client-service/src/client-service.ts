@@ -8,9 +8,10 @@ import {
   requestSession,
   resultsAppliedIndex,
 } from '@copycat/protocol/internal'
-import { withAddress } from '@copycat/replicated-state/entries'
+import { withAddress } from '@copycat/replicated-state/internal'
 import { type Connection, retainBytes, type PeerIdentity, type Respond } from '@copycat/transport'
-import { type ClientUsage, joinBytes, type SessionId } from '@copycat/utils'
+import { joinBytes, type SessionId } from '@copycat/utils'
+import type { ClientUsage } from '@copycat/utils/internal'
 import { type CalledFrame, type Caller, type PermissionOptions, Permissions } from './auth/permissions.ts'
 import { ClientRequests, type RequestOptions, type ServedMember } from './client-requests.ts'
 import { ClientTraffic, type TrafficOptions } from './flow-control/client-traffic.ts'

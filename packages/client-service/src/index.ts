@@ -4,12 +4,5 @@
  *
  * @packageDocumentation
  */
-export { deniedChannel } from './auth/permissions.ts'
-export type { Caller, ClientAccess, DeniedEvent, Permission } from './auth/permissions.ts'
-export type { ClientRequests, ServedMember } from './client-requests.ts'
+export type { Permission } from './auth/permissions.ts'
 export { ClientService } from './client-service.ts'
-export type { AcceptedClient, ClientServiceOptions } from './client-service.ts'
-export type { Alarm } from './interfaces/alarm.ts'
-export type { ClientRequest, LeaderLink, RequestHandler, ServiceRequest } from './interfaces/leader-link.ts'
-export type { ReplicatedLog } from './interfaces/replicated-log.ts'
-export type { GrowthCheck, WriteGate } from './interfaces/write-gate.ts'

@@ -1,13 +1,6 @@
+import { type ClusterMember, ClusterAdmin, type MemberAddress, type MemberReport } from '@copycat/protocol'
 import {
-  type ClusterMember,
-  ClusterAdmin,
-  type MemberAddress,
-  type MemberReport,
-  type MembershipOptions,
   type AdminMethods,
-  type ReadableSnapshot,
-} from '@copycat/protocol'
-import {
   checkClientName,
   checkClusterId,
   claimedName,
@@ -16,8 +9,10 @@ import {
   encodeAdminCall,
   encodeSnapshotRead,
   formatAddress,
+  type MembershipOptions,
   MessageType,
   parseAddress,
+  type ReadableSnapshot,
 } from '@copycat/protocol/internal'
 import type { Address, Connection, Transport } from '@copycat/transport'
 import {

@@ -3,19 +3,17 @@ import { type Command, Consistency, type Query, SessionExpiredError } from '@cop
 import type { ClusterView } from '@copycat/protocol/internal'
 import type { Connection } from '@copycat/transport'
 import {
-  AbortListeners,
   assert,
   bindAsyncContext,
   type Channel,
   type CopycatError,
   Lifecycle,
   type Listener,
-  listenerLogger,
   Listeners,
-  Opening,
   type SessionId,
   type Timer,
 } from '@copycat/utils'
+import { AbortListeners, listenerLogger, Opening } from '@copycat/utils/internal'
 import { cover } from '@copycat/utils/instruments'
 import { CallDeadlines } from './operations/call-deadlines.ts'
 import type { RaftSession, SessionState } from './raft-session.ts'

@@ -4,13 +4,13 @@ import {
   type Context,
   type CopycatError,
   type Listener,
-  listenerLogger,
   Listeners,
   type LogIndex,
   type Logger,
   type SessionId,
   type Timer,
 } from '@copycat/utils'
+import { listenerLogger } from '@copycat/utils/internal'
 import { buggify, cover } from '@copycat/utils/instruments'
 
 /** What an {@link EventReceiver} uses of its client's options. */

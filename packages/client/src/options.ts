@@ -76,7 +76,7 @@ export interface RaftClientOptions {
   readonly maxEntrySize?: number
 }
 
-/** Options of `RaftClient.drain`. */
+/** Options of `RaftClient.drain`. @inline */
 export interface ClientDrainOptions {
   /** Total milliseconds to wait for running handlers and then for calls in flight. @default 10000 */
   readonly timeout?: number

@@ -4,10 +4,11 @@ import type { RaftSession } from './raft-session.ts'
 /**
  * What a client does when the cluster has ended its session. `close`: every later call fails. `recover`: the client registers
  * another session. Calls that are in flight or wait fail either way, because they belong to the old session.
+ * @inline
  */
 export type RecoveryAction = 'close' | 'recover'
 
-/** A session that the cluster has ended. */
+/** A session that the cluster has ended. @inline */
 export interface SessionLoss {
   readonly session: RaftSession
   /** Why the cluster ended it. */

@@ -7,7 +7,8 @@ import {
   sessionKeyBytes,
 } from '@copycat/protocol/internal'
 import type { Connection } from '@copycat/transport'
-import { CopycatError, type Listener, listenerLogger, Listeners } from '@copycat/utils'
+import { CopycatError, type Listener, Listeners } from '@copycat/utils'
+import { listenerLogger } from '@copycat/utils/internal'
 import { RaftSession, type SessionState } from './raft-session.ts'
 import type { ClusterConnection } from './connection/cluster-connection.ts'
 import type { EventReceiver } from './event-receiver.ts'
@@ -33,7 +34,7 @@ export interface SessionManagerPorts {
 /** The event loop is checked for stalls at most this often, in milliseconds. */
 const minStallInterval = 100
 
-/** Diagnostics channel on which clients publish their stalls, as {@link ClientStall}. */
+/** Diagnostics channel on which clients publish their stalls, as `ClientStall`. */
 const clientChannel = 'copycat:client'
 
 /**

@@ -1,7 +1,7 @@
 import { channel } from 'node:diagnostics_channel'
 import { silentLogger } from '@copycat/utils'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import type { ClientStall } from '../src/index.ts'
+import type { ClientStall } from '../src/stall-watch.ts'
 import type { ClientCore } from '../src/internal.ts'
 import { ScriptedCluster } from './scripted-cluster.ts'
 import type { VirtualContext } from './virtual-context.ts'

@@ -1,13 +1,5 @@
-import type {
-  BlockKind,
-  ClusterSettings,
-  Incarnation,
-  LoggedConfiguration,
-  LogIndex,
-  LogPosition,
-  MemberId,
-  Server,
-} from '@copycat/utils'
+import type { LogIndex, MemberId } from '@copycat/utils'
+import type { BlockKind, ClusterSettings, Incarnation, LoggedConfiguration, LogPosition, Server } from '@copycat/utils/internal'
 import type { KnownMember } from './configuration/configurations.ts'
 import type { Epoch, PersistId } from './effects.ts'
 import type { InstallSnapshotRequest, RaftMessage } from './messages.ts'

@@ -1,5 +1,6 @@
 import { assert } from '@copycat/utils'
-import type { Incarnation, LogIndex, Term } from '@copycat/utils'
+import type { LogIndex } from '@copycat/utils'
+import type { Incarnation, Term } from '@copycat/utils/internal'
 import type { Epoch, Role } from './effects.ts'
 import type { RaftState } from './raft-state.ts'
 

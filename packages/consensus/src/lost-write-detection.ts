@@ -1,4 +1,4 @@
-import type { AcknowledgedEntry } from '@copycat/utils'
+import type { AcknowledgedEntry } from '@copycat/utils/internal'
 import { cover } from '@copycat/utils/instruments'
 import { isLater } from './log/raft-log.ts'
 import type { RaftMessage } from './messages.ts'

@@ -1,4 +1,5 @@
-import type { AcknowledgedEntry, BlockKind, Configuration, LogIndex, Term } from '@copycat/utils'
+import type { LogIndex } from '@copycat/utils'
+import type { AcknowledgedEntry, BlockKind, Configuration, Term } from '@copycat/utils/internal'
 
 /** A block as the core knows it: its place in the log, never its bytes. */
 export interface BlockRange {

@@ -1,13 +1,12 @@
+import type { LogIndex, MemberId } from '@copycat/utils'
 import type {
   AcknowledgedEntry,
   HardState,
   Incarnation,
   LoggedConfiguration,
-  LogIndex,
   LogPosition,
-  MemberId,
   TermRun,
-} from '@copycat/utils'
+} from '@copycat/utils/internal'
 
 /** What a core starts from. All options except `trace` are required, because the server has the defaults. */
 export interface RaftCoreOptions {

@@ -1,5 +1,6 @@
 import { assert } from '@copycat/utils'
-import type { AcknowledgedEntry, Configuration, Incarnation, LogIndex, MemberId, Server, Term } from '@copycat/utils'
+import type { LogIndex, MemberId } from '@copycat/utils'
+import type { AcknowledgedEntry, Configuration, Incarnation, Server, Term } from '@copycat/utils/internal'
 import type { Effect, Role } from './effects.ts'
 import { finishChange } from './finish-change.ts'
 import { handleApplied } from './handlers/applied.ts'

@@ -1,5 +1,14 @@
-import { assert, type LoggedConfiguration } from '@copycat/utils'
-import type { AcknowledgedEntry, HardState, Incarnation, LogIndex, LogPosition, MemberId, Server, Term } from '@copycat/utils'
+import { assert } from '@copycat/utils'
+import type {
+  AcknowledgedEntry,
+  HardState,
+  Incarnation,
+  LoggedConfiguration,
+  LogPosition,
+  Server,
+  Term,
+} from '@copycat/utils/internal'
+import type { LogIndex, MemberId } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
 import { finishedServers, isChanging } from './configuration/change.ts'
 import { Configurations, type KnownMember } from './configuration/configurations.ts'

@@ -1,4 +1,4 @@
-import type { Incarnation, LogPosition, Term } from '@copycat/utils'
+import type { Incarnation, LogPosition, Term } from '@copycat/utils/internal'
 import { isLater } from './log/raft-log.ts'
 import type { AckReport } from './messages.ts'
 

@@ -1,5 +1,6 @@
 import { assert } from '@copycat/utils'
-import type { Incarnation, MemberId, Term } from '@copycat/utils'
+import type { MemberId } from '@copycat/utils'
+import type { Incarnation, Term } from '@copycat/utils/internal'
 import { withoutVoter } from './configuration/change.ts'
 import type { BlockRange } from './messages.ts'
 import type { RaftState } from './raft-state.ts'

@@ -1,16 +1,10 @@
-import { assert, type LoggedConfiguration } from '@copycat/utils'
-import type { Configuration, HardState, LogIndex, MemberId, Term } from '@copycat/utils'
+import { assert } from '@copycat/utils'
+import type { Configuration, HardState, LoggedConfiguration, Term } from '@copycat/utils/internal'
+import type { LogIndex, MemberId } from '@copycat/utils'
 import { RaftCore } from '../src/index.ts'
-import type {
-  BlockRange,
-  Effect,
-  Input,
-  PersistEffect,
-  RaftMessage,
-  ReceiveSnapshotEffect,
-  SendEffect,
-  SendSnapshotEffect,
-} from '../src/index.ts'
+import type { Effect, Input } from '../src/index.ts'
+import type { BlockRange, RaftMessage } from '../src/messages.ts'
+import type { PersistEffect, ReceiveSnapshotEffect, SendEffect, SendSnapshotEffect } from '../src/effects.ts'
 import { configurationOf, incarnationOf, memberOf, without } from './configuration-of.ts'
 import { Disk, type Entry, type PendingWrite, type Snapshot, snapshotSize } from './disk.ts'
 

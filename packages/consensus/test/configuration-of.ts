@@ -1,4 +1,5 @@
-import type { Configuration, Incarnation, MemberId, Server } from '@copycat/utils'
+import type { MemberId } from '@copycat/utils'
+import type { Configuration, Incarnation, Server } from '@copycat/utils/internal'
 
 /** A configuration of these voters and learners. */
 export function configurationOf(voters: readonly MemberId[], learners: readonly MemberId[] = [], leases = false): Configuration {

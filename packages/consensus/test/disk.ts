@@ -1,6 +1,7 @@
-import { assert, type LoggedConfiguration } from '@copycat/utils'
-import type { AcknowledgedEntry, Configuration, HardState, LogIndex, LogPosition, Term } from '@copycat/utils'
-import type { PersistEffect } from '../src/index.ts'
+import { assert } from '@copycat/utils'
+import type { AcknowledgedEntry, Configuration, HardState, LoggedConfiguration, LogPosition, Term } from '@copycat/utils/internal'
+import type { LogIndex } from '@copycat/utils'
+import type { PersistEffect } from '../src/effects.ts'
 
 /** An entry is told apart by index, term and origin: `value` is unique per proposal. */
 export interface Entry {

@@ -1,17 +1,16 @@
-import type { LogIndex, LogPosition, MemberId, Term } from '@copycat/utils'
+import type { LogIndex, MemberId } from '@copycat/utils'
+import type { LogPosition, Term } from '@copycat/utils/internal'
 import { RaftCore } from '../src/index.ts'
 import { configurationOf, incarnationOf } from './configuration-of.ts'
+import type { Effect, Input, RaftCoreOptions } from '../src/index.ts'
 import type {
   AppendEntriesRequest,
   AppendEntriesResponse,
   BlockRange,
-  Effect,
-  Input,
   InstallSnapshotRequest,
   InstallSnapshotResponse,
-  RaftCoreOptions,
   RaftMessage,
-} from '../src/index.ts'
+} from '../src/messages.ts'
 
 export interface FixtureOptions extends Partial<RaftCoreOptions> {
   /** The state at the start is that of a snapshot at this position, and the log starts behind it. */

@@ -1,4 +1,5 @@
-import type { MemberId, Term } from '@copycat/utils'
+import type { MemberId } from '@copycat/utils'
+import type { Term } from '@copycat/utils/internal'
 import type { ClusterView } from './cluster-view.ts'
 
 /** How busy the cluster was at a moment. */

@@ -8,7 +8,6 @@
  * @packageDocumentation
  */
 export { consoleHandler } from './console-handler.ts'
-export type { ConsoleHandler } from './console-handler.ts'
-export type { ConsoleOptions, ServeConsoleOptions } from './options.ts'
+export type { ServeConsoleOptions } from './options.ts'
 export { serveConsole } from './serve-console.ts'
 export type { ServedConsole } from './serve-console.ts'

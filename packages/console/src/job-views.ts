@@ -1,6 +1,7 @@
 import type { JobInfo, ScheduleInfo } from '@copycat/resources-jobs'
 import { errorChainOf, framesOf, titleOf } from '@copycat/resources-jobs/internal'
-import { escapeControls, formatValue } from '@copycat/utils'
+import { formatValue } from '@copycat/utils'
+import { escapeControls } from '@copycat/utils/internal'
 
 // A job's strings and values are untrusted input. So each is converted to a bounded string here, without control characters.
 

@@ -1,6 +1,6 @@
 import type { AdminClientOptions } from '@copycat/client'
 
-/** Options of a {@link consoleHandler}. */
+/** Options of a {@link consoleHandler}. @inline */
 export interface ConsoleOptions extends Pick<AdminClientOptions, 'members' | 'transport' | 'context'> {
   /** The login token. Everybody who knows it can see the console. At least 16 characters. */
   readonly token: string

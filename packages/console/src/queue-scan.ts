@@ -1,4 +1,5 @@
-import type { ResourceListOptions, ResourceStatus } from '@copycat/protocol'
+import type { ResourceStatus } from '@copycat/protocol'
+import type { ResourceListOptions } from '@copycat/protocol/internal'
 import { DistributedJobQueue } from '@copycat/resources-jobs'
 
 /** A job queue as the page lists it. */

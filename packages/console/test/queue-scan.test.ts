@@ -1,4 +1,5 @@
-import type { ResourceListOptions, ResourceStatus } from '@copycat/protocol'
+import type { ResourceStatus } from '@copycat/protocol'
+import type { ResourceListOptions } from '@copycat/protocol/internal'
 import { expect, it } from 'vitest'
 import { QueueScan, scanLimit } from '../src/queue-scan.ts'
 

@@ -1,11 +1,5 @@
-import type {
-  ClientDrainOptions,
-  ClientStall,
-  RaftClientOptions,
-  RaftSession,
-  SessionRecovery,
-  SessionState,
-} from '@copycat/client'
+import type { RaftClientOptions, RaftSession, SessionRecovery, SessionState } from '@copycat/client'
+import type { ClientDrainOptions, ClientStall } from '@copycat/client/internal'
 import { ClientCore, type ResolvedRaftClientOptions, resolveRaftClientOptions } from '@copycat/client/internal'
 import { type Health, type HealthProblem, SessionExpiredError } from '@copycat/protocol'
 import {
@@ -15,11 +9,11 @@ import {
   type InstanceTest,
   Lifecycle,
   type Listener,
-  listenerLogger,
   Listeners,
   shareClass,
   withoutAsyncContext,
 } from '@copycat/utils'
+import { listenerLogger } from '@copycat/utils/internal'
 import type { Copycat } from './copycat.ts'
 import type { CallOptions, DeleteOptions, ReadOptions } from './operation-client.ts'
 import { ResourceClient } from './resource-client.ts'

@@ -1,4 +1,5 @@
-import type { RaftSession, ClientDrainOptions } from '@copycat/client'
+import type { RaftSession } from '@copycat/client'
+import type { ClientDrainOptions } from '@copycat/client/internal'
 import type { Health } from '@copycat/protocol'
 import type { Listener } from '@copycat/utils'
 import type { CallOptions, DeleteOptions, ReadOptions } from './operation-client.ts'

@@ -15,37 +15,18 @@ export type { Copycat } from './copycat.ts'
 export { LockLostError, ResourceDeletedError, ResourceHeldError, ResourceTypeError, StaleCopyError } from './errors.ts'
 export type { EventRequest, WaitOptions } from './waiting/event-wait.ts'
 export { EventType } from './events/event-type.ts'
-export type { PublishedEvent } from './events/event-type.ts'
-export { ResourceEvents } from './events/resource-events.ts'
 export type { ChangeType } from './kit/change.ts'
 export type { LocalChange } from './kit/copied-entries.ts'
 export type { LocalOptions } from './kit/copy-sync.ts'
 export { LocalCopy } from './kit/local-copy.ts'
 export { Subscribers } from './kit/subscribers.ts'
-export type {
-  CallOptions,
-  DeleteOptions,
-  ListenerOptions,
-  OperationClient,
-  OperationOptions,
-  QueryRequirements,
-  ReadOptions,
-} from './operation-client.ts'
+export type { CallOptions, ListenerOptions, OperationClient, OperationOptions, ReadOptions } from './operation-client.ts'
 export { PersistenceMode } from './persistence.ts'
 export type { RetentionOptions, WriteOptions } from './persistence.ts'
 export { ResourceClient } from './resource-client.ts'
 export { ResourceContext } from './resource-context.ts'
-export type { ResourceContextOptions } from './resource-context.ts'
-export { isResourcePath, maxPathLength } from './resource-path.ts'
-export type { ResourceId } from './resource-path.ts'
+export { isResourcePath } from './resource-path.ts'
 export type { ResourceType } from './resource-type.ts'
 export { Resource } from './resource.ts'
 export { inTransaction } from './transaction/transaction.ts'
-export type {
-  Guard,
-  Precondition,
-  Transaction,
-  Transactional,
-  TransactionBody,
-  TransactionParts,
-} from './transaction/transaction.ts'
+export type { Guard, Precondition, Transaction, Transactional, TransactionParts } from './transaction/transaction.ts'

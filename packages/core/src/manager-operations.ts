@@ -1,4 +1,5 @@
-import { HeapBuffer, type BufferOutput, writeSafeInteger } from '@copycat/buffer'
+import { HeapBuffer, type BufferOutput } from '@copycat/buffer'
+import { writeSafeInteger } from '@copycat/buffer/internal'
 import type { ResourceId } from './resource-path.ts'
 
 /**

@@ -17,7 +17,7 @@ export interface CallOptions {
   readonly timeout?: number
 }
 
-/** Options of deleting a resource. */
+/** Options of deleting a resource. @inline */
 export interface DeleteOptions extends CallOptions {
   /**
    * Deletes the resource even if a client holds it. The client then loses it. @default false: the call rejects with

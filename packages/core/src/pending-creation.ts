@@ -1,4 +1,4 @@
-import { UnknownResourceError } from '@copycat/protocol'
+import { UnknownResourceError } from '@copycat/protocol/internal'
 import {
   AbortedError,
   checkDuration,

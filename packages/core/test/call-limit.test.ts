@@ -1,4 +1,5 @@
-import { AbortedError, AbortListeners, silentLogger, TimeoutError } from '@copycat/utils'
+import { AbortedError, silentLogger, TimeoutError } from '@copycat/utils'
+import { AbortListeners } from '@copycat/utils/internal'
 import { describe, expect, it } from 'vitest'
 import { withinLimit } from '../src/waiting/call-limit.ts'
 

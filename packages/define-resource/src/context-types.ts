@@ -3,7 +3,7 @@ import type { SessionId } from '@copycat/utils'
 /** A stored value as a query sees it. It is a copy, so changing it would have no effect. */
 export type Frozen<T> = T extends Date | Uint8Array ? T : T extends object ? { readonly [K in keyof T]: Frozen<T[K]> } : T
 
-/** Which rows of a table to visit. */
+/** Which rows of a table to visit. @inline */
 export interface TableRange {
   /** Only keys that begin with this. */
   readonly prefix?: string | undefined
@@ -34,13 +34,13 @@ export interface Table<V> extends Omit<ReadonlyTable<V>, 'get' | 'entries'> {
   delete(key: string): boolean
 }
 
-/** When a timer fires: `after` this many milliseconds, or `at` a date in milliseconds since 1970. */
+/** When a timer fires: `after` this many milliseconds, or `at` a date in milliseconds since 1970. @inline */
 export type TimerOptions = ({ readonly after: number; readonly at?: never } | { readonly at: number; readonly after?: never }) & {
   /** Whether it fires earlier if the caller's session ends. Only commands may set this. @default false */
   readonly orSessionEnd?: boolean
 }
 
-/** The timers of one name. There is at most one for each key, and its handler gets the key. */
+/** The timers of one name. There is at most one for each key, and its handler gets the key. @inline */
 export interface NamedTimers {
   /** Sets the timer of this key, replacing any earlier timer of the key. */
   set(key: string, options: TimerOptions): void

@@ -10,7 +10,7 @@ import {
   rowCountKey,
   versionKey,
 } from '@copycat/core/internal'
-import { UnknownOperationError } from '@copycat/protocol'
+import { UnknownOperationError } from '@copycat/protocol/internal'
 import type { CheckedDefinition } from './checked-definition.ts'
 import { DefinedDraft, type RunnableDefinition } from './defined-draft.ts'
 import { failureOf } from './errors.ts'

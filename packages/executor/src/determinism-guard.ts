@@ -1,4 +1,4 @@
-import { HaltError } from '@copycat/state-machine'
+import { HaltError } from '@copycat/state-machine/internal'
 
 type Ambient = (this: unknown, ...values: unknown[]) => unknown
 

@@ -1,4 +1,5 @@
-import type { ClientSession, Commit, DatedPosition, EntryKey } from '@copycat/state-machine'
+import type { ClientSession, Commit, DatedPosition } from '@copycat/state-machine'
+import type { EntryKey } from '@copycat/state-machine/internal'
 import type { LogIndex } from '@copycat/utils'
 
 /** The commit of a command, a query or a timer. */

@@ -1,4 +1,5 @@
-import type { Position, SessionTable, StateMachineRuntime } from '@copycat/state-machine'
+import type { Position } from '@copycat/state-machine'
+import type { SessionTable, StateMachineRuntime } from '@copycat/state-machine/internal'
 import type { LogIndex } from '@copycat/utils'
 import type { CapturedEntries, LiveEntries } from './live-entries.ts'
 import type { MachineTimers } from './timers/machine-timers.ts'

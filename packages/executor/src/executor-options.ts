@@ -1,5 +1,5 @@
 import type { Serializer } from '@copycat/serializer'
-import type { SessionTable, StateMachineHost } from '@copycat/state-machine'
+import type { SessionTable, StateMachineHost } from '@copycat/state-machine/internal'
 import type { LogIndex } from '@copycat/utils'
 import type { DeterminismGuard } from './determinism-guard.ts'
 import type { TimerQueue } from './timers/timer-queue.ts'

@@ -1,27 +1,20 @@
-import {
-  ForbiddenError,
-  type Operation,
-  Query,
-  readOperation,
-  readOperationName,
-  ScheduledCommand,
-  UnknownOperationError,
-} from '@copycat/protocol'
-import { isWireName } from '@copycat/protocol/internal'
+import { ForbiddenError, type Operation, Query, ScheduledCommand } from '@copycat/protocol'
+import { isWireName, readOperation, readOperationName, UnknownOperationError } from '@copycat/protocol/internal'
 import type { Serializer } from '@copycat/serializer'
+import type { Handler } from '@copycat/state-machine'
 import {
+  anyOperation,
   type DefaultHandler,
   type EntryKey,
-  type Handler,
+  haltIfMachineDependent,
   OutdatedCodeError,
   type RegisteredType,
   type StatePart,
   stopsServer,
   type TypeCapabilities,
   UnmatchedOperation,
-  haltIfMachineDependent,
-} from '@copycat/state-machine'
-import { anyOperation, withCheck } from '@copycat/state-machine/internal'
+  withCheck,
+} from '@copycat/state-machine/internal'
 import { ConfigurationError, type LogIndex } from '@copycat/utils'
 import { OperationTable } from './operation-table.ts'
 

@@ -7,9 +7,4 @@
  * @packageDocumentation
  */
 export { DeterminismGuard } from './determinism-guard.ts'
-export type { StateMachineExecutorOptions } from './executor-options.ts'
-export type { EncodedPart } from './operation-check.ts'
 export { StateMachineExecutor } from './state-machine-executor.ts'
-export { TimerQueue } from './timers/timer-queue.ts'
-export type { QueuedTimer } from './timers/timer-queue.ts'
-export { TypeRevisions } from './type-revisions.ts'

@@ -1,6 +1,6 @@
 import { HeapBuffer } from '@copycat/buffer'
-import { type ClockOffset, hashNumber, mixHash, type Position, type SessionEnd } from '@copycat/state-machine'
-import { hashBytes, type HashedChunks, noClockOffset } from '@copycat/state-machine/internal'
+import { hashNumber, mixHash, type Position } from '@copycat/state-machine'
+import { type ClockOffset, hashBytes, type HashedChunks, noClockOffset, type SessionEnd } from '@copycat/state-machine/internal'
 import type { LogIndex, SessionId } from '@copycat/utils'
 
 /** A chunk ends with the first entry that reaches this size, in bytes. */

@@ -1,5 +1,5 @@
-import { UnknownOperationError } from '@copycat/protocol'
-import type { UnavailableReasons, TypeCapabilities } from '@copycat/state-machine'
+import { UnknownOperationError } from '@copycat/protocol/internal'
+import type { TypeCapabilities, UnavailableReasons } from '@copycat/state-machine/internal'
 import { machineType, withCheck } from '@copycat/state-machine/internal'
 import { checkInteger } from '@copycat/utils'
 import { operationNameAt } from './handler-table.ts'

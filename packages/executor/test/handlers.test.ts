@@ -1,5 +1,6 @@
 import { ScheduledCommand } from '@copycat/protocol'
-import { type Commit, type Executor, SessionTable, SharedEvent, UnmatchedOperation } from '@copycat/state-machine'
+import { type Commit, type Executor, SharedEvent } from '@copycat/state-machine'
+import { SessionTable, UnmatchedOperation } from '@copycat/state-machine/internal'
 import { describe, expect, it, vi } from 'vitest'
 import { Ask, Do, DoMore, DoQuick, Other, puppet, serializer } from './machine-fixture.ts'
 

@@ -2,7 +2,8 @@ import { Command, Query, ScheduledCommand } from '@copycat/protocol'
 import { Serializer } from '@copycat/serializer'
 import { type Commit, type Executor, StateMachine } from '@copycat/state-machine'
 import { operationBytes } from '../src/executor-snapshot.ts'
-import { StateMachineExecutor, type StateMachineExecutorOptions } from '../src/index.ts'
+import { StateMachineExecutor } from '../src/index.ts'
+import type { StateMachineExecutorOptions } from '../src/executor-options.ts'
 
 export const serializer: Serializer = new Serializer()
 

@@ -10,16 +10,9 @@ import {
   writeOperation,
 } from '@copycat/protocol'
 import { Serializer } from '@copycat/serializer'
-import {
-  type ClientSession,
-  type Commit,
-  type Executor,
-  HaltError,
-  type Scheduled,
-  StateMachine,
-  stopsServer,
-} from '@copycat/state-machine'
-import { InvariantError } from '@copycat/utils'
+import { type ClientSession, type Commit, type Executor, type Scheduled, StateMachine } from '@copycat/state-machine'
+import { HaltError, stopsServer } from '@copycat/state-machine/internal'
+import { InvariantError } from '@copycat/utils/internal'
 import { describe, expect, it } from 'vitest'
 import { StateMachineExecutor } from '../src/index.ts'
 

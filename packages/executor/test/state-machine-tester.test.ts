@@ -3,11 +3,11 @@ import {
   type ClientSession,
   type Commit,
   type Executor,
-  HaltError,
   type Snapshottable,
   StateMachine,
   VersionedMap,
 } from '@copycat/state-machine'
+import { HaltError } from '@copycat/state-machine/internal'
 import { describe, expect, expectTypeOf, it } from 'vitest'
 import { StateMachineTester } from '../src/testing/index.ts'
 

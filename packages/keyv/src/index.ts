@@ -9,4 +9,4 @@
  * @packageDocumentation
  */
 export { KeyvCopycat } from './keyv-copycat.ts'
-export type { KeyvCopycatEntry, KeyvCopycatOptions } from './keyv-copycat.ts'
+export type { KeyvCopycatOptions } from './keyv-copycat.ts'

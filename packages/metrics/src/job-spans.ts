@@ -1,5 +1,5 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
-import { type JobProcessEvent, type JobsAddEvent, jobsChannel, type JobsEvent } from '@copycat/resources-jobs'
+import { type JobProcessEvent, type JobsAddEvent, jobsChannel, type JobsEvent } from '@copycat/resources-jobs/internal'
 import type { Listener } from '@copycat/utils'
 import {
   type Attributes,

@@ -1,4 +1,4 @@
-import type { ClientUsage, MemoryMetrics, DurationMetrics, StatusMetrics } from '@copycat/utils'
+import type { ClientUsage, DurationMetrics, MemoryMetrics, StatusMetrics } from '@copycat/utils/internal'
 
 /** The definition of a metric, with the names and units of OpenTelemetry. */
 export interface Instrument {

@@ -7,7 +7,8 @@
  *
  * @packageDocumentation
  */
-import type { Listener, DurationMetrics } from '@copycat/utils'
+import type { Listener } from '@copycat/utils'
+import type { DurationMetrics } from '@copycat/utils/internal'
 import { type Histogram, type Meter, type MetricOptions, metrics, type ObservableResult } from '@opentelemetry/api'
 import { bucketBounds, durations, gauges, type Instrument, leaderChanges, refusals } from './metric-definitions.ts'
 import { type Attributes, ServerMetrics } from './server-metrics.ts'

@@ -1,5 +1,6 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
-import { type DurationMetrics, type StatusMetrics, type MetricEvent, metricsChannel } from '@copycat/utils'
+import { type MetricEvent, metricsChannel } from '@copycat/utils'
+import type { DurationMetrics, StatusMetrics } from '@copycat/utils/internal'
 import { type GaugeInstrument, type Reading, serverAttributes } from './metric-definitions.ts'
 
 /** Attributes of a measured value. */

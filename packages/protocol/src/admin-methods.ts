@@ -1,4 +1,5 @@
-import type { ClientUsage, ClusterLimits, LogIndex, MemberId, SessionId, Term } from '@copycat/utils'
+import type { ClusterLimits, LogIndex, MemberId, SessionId } from '@copycat/utils'
+import type { ClientUsage, Term } from '@copycat/utils/internal'
 import type { SessionOrigin } from './client-origin.ts'
 import { ProtocolError } from './errors.ts'
 import type { Health } from './health.ts'
@@ -28,7 +29,7 @@ export interface SessionStatus extends SessionOrigin {
   readonly connectedFrom: string | undefined
 }
 
-/** Which sessions to list. */
+/** Which sessions to list. @inline */
 export interface SessionListOptions {
   /** Lists only sessions whose id is higher than this. Used for paging. @default 0 */
   readonly after?: SessionId
@@ -36,7 +37,7 @@ export interface SessionListOptions {
   readonly limit?: number
 }
 
-/** Which resources to list. */
+/** Which resources to list. @inline */
 export interface ResourceListOptions {
   /** Lists only resources whose path starts with this prefix. @default '' */
   readonly prefix?: string
@@ -74,7 +75,7 @@ export interface ResourceUser {
   readonly since?: number
 }
 
-/** A session that uses a resource, with the name and address of its client. */
+/** A session that uses a resource, with the name and address of its client. @inline */
 export interface ResourceUserStatus extends ResourceUser {
   /** The session's client. Absent if the session has just ended, and the resource is still cleaning up after it. */
   readonly origin?: SessionOrigin
@@ -95,7 +96,7 @@ export interface ResourceStatus extends StateSummary {
   readonly isOverQuota?: true
 }
 
-/** Commands that took longer to apply than one turn of the event loop allows. The server was blocked meanwhile. */
+/** Commands that took longer to apply than one turn of the event loop allows. The server was blocked meanwhile. @inline */
 export interface SlowCommand {
   /** The cluster's time of day, in milliseconds since 1970. */
   readonly at: number
@@ -113,13 +114,13 @@ export interface SlowCommand {
   readonly millis: number
 }
 
-/** Options of each change of the members. */
+/** Options of each change of the members. @inline */
 export interface MembershipOptions {
   /** Milliseconds after which the call rejects. The membership change may still complete afterwards. @default 30_000 */
   readonly timeout?: number
 }
 
-/** Options of removing a member. */
+/** Options of removing a member. @inline */
 export interface RemovalOptions extends MembershipOptions {
   /**
    * Removes one of two voters without a quorum, because it is permanently lost. Call `remove` on the surviving voter. @default
@@ -128,13 +129,13 @@ export interface RemovalOptions extends MembershipOptions {
   readonly force?: boolean
 }
 
-/** Options of adding a member. */
+/** Options of adding a member. @inline */
 export interface NewMemberOptions extends MembershipOptions {
   /** The type of the new member. A server that replaces a member gets that member's type. @default 'voter' */
   readonly type?: 'voter' | 'learner'
 }
 
-/** How much memory the replicated state takes, and how much it may take. */
+/** How much memory the replicated state takes, and how much it may take. @inline */
 export interface MemoryStatus {
   /** Bytes of memory that the replicated state used when this member last measured it. */
   readonly usedBytes: number
@@ -148,7 +149,7 @@ export interface MemoryStatus {
   readonly resources: readonly ResourceSize[]
 }
 
-/** The memory of one resource. */
+/** The memory of one resource. @inline */
 export interface ResourceSize {
   /**
    * The path of the resource. `''` stands for the table of all resources, which includes the passivated ones. While that table is
@@ -192,14 +193,14 @@ export interface MemberReport {
   readonly slowCommands: readonly SlowCommand[]
 }
 
-/** A code revision of a resource type that the cluster has upgraded to. */
+/** A code revision of a resource type that the cluster has upgraded to. @inline */
 export interface RevisionUpgrade {
   /** The resource type, such as `order/1`. */
   readonly type: string
   readonly revision: number
 }
 
-/** A snapshot of the cluster's state that an operator can read, until a newer one replaces it. */
+/** A snapshot of the cluster's state that an operator can read, until a newer one replaces it. @inline */
 export interface ReadableSnapshot {
   /** The index of the last log entry whose effects the snapshot contains. */
   readonly index: LogIndex
@@ -246,7 +247,7 @@ export function decodeJson(bytes: Uint8Array): unknown {
   }
 }
 
-/** Requests bytes of a {@link ReadableSnapshot}: u64 index, u64 offset, little-endian. The response has at least one byte. */
+/** Requests bytes of a `ReadableSnapshot`: u64 index, u64 offset, little-endian. The response has at least one byte. */
 export function encodeSnapshotRead({ index, offset }: SnapshotRead): Uint8Array {
   const view = new DataView(new ArrayBuffer(16))
   view.setBigUint64(0, BigInt(index), true)

@@ -1,4 +1,5 @@
-import { ConfigurationError, escapeControls } from '@copycat/utils'
+import { ConfigurationError } from '@copycat/utils'
+import { escapeControls } from '@copycat/utils/internal'
 
 /** The maximum length of a client's name, in characters. */
 const maxNameLength = 100

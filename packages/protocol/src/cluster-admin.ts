@@ -1,4 +1,5 @@
-import type { ClientLimits, ClusterLimits, MemberId, SessionId } from '@copycat/utils'
+import type { ClusterLimits, MemberId, SessionId } from '@copycat/utils'
+import type { ClientLimits } from '@copycat/utils/internal'
 import type { Member } from './member.ts'
 import type {
   MemberReport,

@@ -1,4 +1,4 @@
-import { readSafeInteger, writeSafeInteger } from '@copycat/buffer'
+import { readSafeInteger, writeSafeInteger } from '@copycat/buffer/internal'
 import { ProtocolError } from './errors.ts'
 import { isRecord, recordEnd, recordSequence, recordSession } from './record.ts'
 

@@ -75,7 +75,7 @@ export class IndeterminateError extends CopycatError {
   }
 }
 
-/** Options of {@link ApplicationError}. */
+/** Options of {@link ApplicationError}. @inline */
 export interface ApplicationErrorOptions extends CopycatErrorOptions {
   /** The application's own code: up to 64 characters that do not begin with `COPYCAT_`. @default 'COPYCAT_APPLICATION' */
   readonly code?: string | undefined

@@ -1,4 +1,4 @@
-import { readSafeInteger, writeSafeInteger } from '@copycat/buffer'
+import { readSafeInteger, writeSafeInteger } from '@copycat/buffer/internal'
 import type { LogIndex, SessionId } from '@copycat/utils'
 import { ProtocolError } from './errors.ts'
 

@@ -8,7 +8,7 @@ export interface HealthProblem {
   readonly since: number
 }
 
-/** The code revisions of one resource type that are in use. */
+/** The code revisions of one resource type that are in use. @inline */
 export interface RevisionStatus {
   /**
    * The resource type, such as `order/1`. Copycat's own code is `copycat`, and the state machine of a `RaftServer` is

@@ -1,4 +1,5 @@
-import { type BufferOutput, latin1FromBytes } from '@copycat/buffer'
+import type { BufferOutput } from '@copycat/buffer'
+import { latin1FromBytes } from '@copycat/buffer/internal'
 import type { Serializer } from '@copycat/serializer'
 import { assert, type InstanceTest, shareClass } from '@copycat/utils'
 import type { Consistency } from './consistency.ts'

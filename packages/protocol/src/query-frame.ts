@@ -1,4 +1,4 @@
-import { readSafeInteger, writeSafeInteger } from '@copycat/buffer'
+import { readSafeInteger, writeSafeInteger } from '@copycat/buffer/internal'
 import { type Consistency, consistencyFromByte, consistencyToByte } from './consistency.ts'
 import { ProtocolError } from './errors.ts'
 

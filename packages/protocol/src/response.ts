@@ -1,4 +1,4 @@
-import { readSafeInteger, writeLatin1, writeSafeInteger } from '@copycat/buffer'
+import { readSafeInteger, writeLatin1, writeSafeInteger } from '@copycat/buffer/internal'
 import { CopycatError } from '@copycat/utils'
 import { buggify } from '@copycat/utils/instruments'
 import { ProtocolError, ResultTooLargeError } from './errors.ts'

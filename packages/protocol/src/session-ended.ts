@@ -1,4 +1,4 @@
-import { readSafeInteger, writeSafeInteger } from '@copycat/buffer'
+import { readSafeInteger, writeSafeInteger } from '@copycat/buffer/internal'
 import type { CopycatError, SessionId } from '@copycat/utils'
 import { ProtocolError } from './errors.ts'
 import { decodeError, encodeError } from './wire-error.ts'

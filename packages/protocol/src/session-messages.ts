@@ -1,4 +1,5 @@
-import { HeapBuffer, readSafeInteger } from '@copycat/buffer'
+import { HeapBuffer } from '@copycat/buffer'
+import { readSafeInteger } from '@copycat/buffer/internal'
 import type { LogIndex, MemberId, SessionId } from '@copycat/utils'
 import { decodeWhole } from './decode-whole.ts'
 import { ProtocolError } from './errors.ts'

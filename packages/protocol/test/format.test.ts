@@ -1,7 +1,8 @@
 import { CopycatError, joinBytes } from '@copycat/utils'
 import { describeGolden, sample } from '@copycat-tooling/vitest-config/golden'
 import { expect, it } from 'vitest'
-import { ApplicationError, Consistency, NotLeaderError, SequenceError, SessionExpiredError } from '../src/index.ts'
+import { ApplicationError, Consistency, NotLeaderError, SessionExpiredError } from '../src/index.ts'
+import { SequenceError } from '../src/errors.ts'
 import * as wire from '../src/internal.ts'
 
 const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.length)

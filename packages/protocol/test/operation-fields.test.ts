@@ -1,7 +1,8 @@
 import { HeapBuffer } from '@copycat/buffer'
 import { Serializer } from '@copycat/serializer'
 import { describe, expect, it } from 'vitest'
-import { Command, readOperation, writeOperation } from '../src/index.ts'
+import { Command, writeOperation } from '../src/index.ts'
+import { readOperation } from '../src/operation.ts'
 
 class Note extends Command {
   static readonly operation = 'note'

@@ -1,9 +1,12 @@
 // Internals for the simulator and the checkers of this repository. They are not covered by semver.
 export type { ClusterPorts } from './admin/cluster.ts'
+export type { ServerState } from './admin/server-status.ts'
 export { checksDeterminismByDefault } from './base/development.ts'
 export type { RaftEvent } from './base/diagnostics.ts'
-export { serverOptionRules } from './base/options.ts'
+export { LeadershipTransferError } from './base/errors.ts'
+export { raftServerDefaults, serverOptionRules } from './base/options.ts'
 export { copycatVersion } from './base/version.ts'
+export type { MemberChange } from './membership/member-listeners.ts'
 export { listEntries, readSnapshotParts } from './recovery/list-entries.ts'
 export type { ListedEntry } from './recovery/list-entries.ts'
 export { LogDates } from './recovery/log-dates.ts'

@@ -1,7 +1,7 @@
 import diagnostics from 'node:diagnostics_channel'
 import type { RaftEvent } from '@copycat/raft/internal'
 import { MemoryFileSystem } from '@copycat/storage'
-import { raftChannel } from '@copycat/utils'
+import { raftChannel } from '@copycat/utils/internal'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { Board, Note, Notes, Watch } from './board.ts'
 import { Cluster } from './cluster.ts'

@@ -1,4 +1,4 @@
-import { writeSafeInteger } from '@copycat/buffer'
+import { writeSafeInteger } from '@copycat/buffer/internal'
 import type { RaftClient } from '@copycat/client'
 import { commandFrameHeaderBytes, decodeResults, MessageType } from '@copycat/protocol/internal'
 import { MemoryFileSystem } from '@copycat/storage'

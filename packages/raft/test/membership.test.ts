@@ -1,5 +1,6 @@
 import type { RaftClient } from '@copycat/client'
-import type { MemberChange, RaftServerOptions } from '@copycat/raft'
+import type { RaftServerOptions } from '@copycat/raft'
+import type { MemberChange } from '../src/membership/member-listeners.ts'
 import { MemoryFileSystem, Storage } from '@copycat/storage'
 import { afterEach, describe, expect, it } from 'vitest'
 import { Cluster } from './cluster.ts'

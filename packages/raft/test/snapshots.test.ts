@@ -1,5 +1,5 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
-import { raftChannel } from '@copycat/utils'
+import { raftChannel } from '@copycat/utils/internal'
 import { afterEach, describe, expect, it } from 'vitest'
 import type { RaftClient } from '@copycat/client'
 import { Command } from '@copycat/protocol'

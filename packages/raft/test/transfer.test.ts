@@ -1,6 +1,6 @@
 import { MemoryFileSystem } from '@copycat/storage'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import type { LeaderElectedEvent } from '../src/index.ts'
+import type { LeaderElectedEvent } from '../src/server/election-listeners.ts'
 import { Cluster } from './cluster.ts'
 import { Add, Get } from './counter.ts'
 

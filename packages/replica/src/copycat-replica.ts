@@ -1,14 +1,7 @@
-import type { ClientDrainOptions, RaftSession, ClientStall, SessionRecovery, SessionState } from '@copycat/client'
-import {
-  type CallOptions,
-  type Copycat,
-  CopycatClient,
-  type DeleteOptions,
-  type ReadOptions,
-  type Resource,
-  type ResourceType,
-  type TransactionBody,
-} from '@copycat/core'
+import type { RaftSession, SessionRecovery, SessionState } from '@copycat/client'
+import type { ClientDrainOptions, ClientStall } from '@copycat/client/internal'
+import { type CallOptions, type Copycat, CopycatClient, type ReadOptions, type Resource, type ResourceType } from '@copycat/core'
+import type { DeleteOptions, TransactionBody } from '@copycat/core/internal'
 import { DeterminismGuard } from '@copycat/executor'
 import type { Health, HealthProblem } from '@copycat/protocol'
 import { type DrainOptions, RaftServer } from '@copycat/raft'
@@ -24,7 +17,6 @@ import {
   type InstanceTest,
   Lifecycle,
   type Listener,
-  listenerLogger,
   Listeners,
   type Logger,
   loggerOf,
@@ -32,6 +24,7 @@ import {
   SystemContext,
   warningLogger,
 } from '@copycat/utils'
+import { listenerLogger } from '@copycat/utils/internal'
 import { CopycatReplicaBuilder } from './copycat-replica-builder.ts'
 import {
   type AnyReplicaOptions,

@@ -1,6 +1,6 @@
 import type { Copycat } from '@copycat/core'
 
-/** What a {@link ProbeHandler} uses of a response. Those of `node:http` and of Express have it, and `reply.raw` of Fastify. */
+/** What a `ProbeHandler` uses of a response. Those of `node:http` and of Express have it, and `reply.raw` of Fastify. */
 export interface ProbeResponse {
   writeHead(statusCode: number, headers: Record<string, string>): unknown
   end(body: string): unknown
@@ -9,6 +9,7 @@ export interface ProbeResponse {
 /**
  * Answers an HTTP request with status 200 or 503, and with the health as JSON. The endpoint is unauthenticated, so problems come
  * without their messages, which name addresses, paths and clients.
+ * @inline
  */
 export type ProbeHandler = (request: unknown, response: ProbeResponse) => void
 

@@ -28,7 +28,7 @@ export interface RestoreResourceOptions {
   readonly context?: Context
 }
 
-/** What {@link restoreResource} has done. */
+/** What {@link restoreResource} has done. @inline */
 export interface RestoredResource {
   /** The name of the resource's type, such as `map`. */
   readonly type: string

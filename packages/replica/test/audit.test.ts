@@ -7,7 +7,7 @@ import {
   encodeSnapshotRead,
   MessageType,
 } from '@copycat/protocol/internal'
-import { auditChannel, type AuditEvent } from '@copycat/raft'
+import { auditChannel, type AuditEvent } from '@copycat/replicated-state/internal'
 import { DistributedMap } from '@copycat/resources-collections'
 import { expect, it, onTestFinished } from 'vitest'
 import { openCluster, time, transportOn } from './clusters.ts'

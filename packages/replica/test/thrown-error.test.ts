@@ -1,5 +1,6 @@
-import { IndeterminateError, NotLeaderError } from '@copycat/protocol'
-import { LeadershipTransferError } from '@copycat/raft'
+import { NotLeaderError } from '@copycat/protocol'
+import { IndeterminateError } from '@copycat/protocol/internal'
+import { LeadershipTransferError } from '@copycat/raft/internal'
 import { ConfigurationError, TimeoutError } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { errorOf, thrownError } from '../src/thread/thrown-error.ts'

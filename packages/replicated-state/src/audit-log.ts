@@ -1,10 +1,10 @@
-import type { ClientOrigin } from '@copycat/protocol'
+import type { ClientOrigin } from '@copycat/protocol/internal'
 import { originText } from '@copycat/protocol/internal'
 import type { Channel, LogIndex, MemberId, SessionId } from '@copycat/utils'
 import { AuditLimit } from './audit-limit.ts'
 import type { ReportingOptions } from './slow-commands.ts'
 
-/** The diagnostics channel on which members publish an {@link AuditEvent} for each audited action. */
+/** The diagnostics channel on which members publish an `AuditEvent` for each audited action. */
 export const auditChannel = 'copycat.audit'
 
 /**

@@ -1,4 +1,4 @@
-import type { StateMachineRuntime } from '@copycat/state-machine'
+import type { StateMachineRuntime } from '@copycat/state-machine/internal'
 import { noClockOffset } from '@copycat/state-machine/internal'
 
 /**

@@ -1,8 +1,11 @@
-import { HeapBuffer, latin1FromBytes, writeLatin1 } from '@copycat/buffer'
+import { HeapBuffer } from '@copycat/buffer'
+import { latin1FromBytes, writeLatin1 } from '@copycat/buffer/internal'
 import { SessionExpiredError } from '@copycat/protocol'
 import { decodeError, encodeError, type OperationResult } from '@copycat/protocol/internal'
-import { type ClockOffset, type SnapshotInstallation, maxSnapshotChunkBytes } from '@copycat/state-machine'
-import { CopycatError, type LoggedConfiguration, type LogIndex } from '@copycat/utils'
+import type { SnapshotInstallation } from '@copycat/state-machine'
+import { type ClockOffset, maxSnapshotChunkBytes } from '@copycat/state-machine/internal'
+import { CopycatError, type LogIndex } from '@copycat/utils'
+import type { LoggedConfiguration } from '@copycat/utils/internal'
 import { decodeConfiguration, encodeConfiguration } from './entries/configuration.ts'
 import { readOrigin, writeOrigin } from './entries/origin.ts'
 import { Session } from './sessions/session.ts'
@@ -43,7 +46,7 @@ export interface RestoredState extends StatePosition {
 }
 
 /**
- * Writes the replicated state as chunks of at most {@link maxSnapshotChunkBytes} bytes, unless a single result or event is
+ * Writes the replicated state as chunks of at most `maxSnapshotChunkBytes` bytes, unless a single result or event is
  * larger. Each is made when it is taken. The first chunks are records, little endian: a header ({@link writeHeader}),
  * why sessions ended, then each session followed by its results and events; a record of kind `end` closes them.
  * The chunks of the state machine follow unchanged.

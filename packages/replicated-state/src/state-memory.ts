@@ -1,4 +1,10 @@
-import type { AccountVisitor, QuotaTarget, MemoryAccount, MemoryCount, StateMachineRuntime } from '@copycat/state-machine'
+import type {
+  AccountVisitor,
+  MemoryAccount,
+  MemoryCount,
+  QuotaTarget,
+  StateMachineRuntime,
+} from '@copycat/state-machine/internal'
 import type { SessionRegistry } from './sessions/session-registry.ts'
 
 /** Bytes of memory that a session takes in a server, without its results and events. */
@@ -36,7 +42,7 @@ export class StateMemory {
     return this.runtime.memoryAccount?.(id)
   }
 
-  /** The resources that an encoded command may grow. See {@link StateMachineRuntime.growthOf}. */
+  /** The resources that an encoded command may grow. See `StateMachineRuntime.growthOf`. */
   growthOf(bytes: Uint8Array, start: number, end: number): readonly QuotaTarget[] {
     return this.runtime.growthOf(bytes, start, end)
   }

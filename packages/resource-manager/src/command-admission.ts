@@ -1,13 +1,14 @@
 import { ManagerTag, operationHeaderBytes, operationResource, type Part, partsOf } from '@copycat/core/internal'
-import { OverloadedError, UnknownOperationError } from '@copycat/protocol'
-import type { StateMachineHost, StateMachineRuntime } from '@copycat/state-machine'
+import { OverloadedError } from '@copycat/protocol'
+import { UnknownOperationError } from '@copycat/protocol/internal'
+import type { StateMachineHost, StateMachineRuntime } from '@copycat/state-machine/internal'
 import { CopycatError } from '@copycat/utils'
 import { type DefinedResources, needsHandler } from './defined-resources.ts'
 import type { KnownTypes } from './known-types.ts'
 import { readCreate } from './manager-fields.ts'
 import type { ResourceTable } from './resource-table.ts'
 
-/** See {@link StateMachineRuntime.admit}. */
+/** See `StateMachineRuntime.admit`. */
 export type Admission = ReturnType<StateMachineRuntime['admit']>
 
 type Host = StateMachineHost | undefined

@@ -1,4 +1,4 @@
-import type { ResourceId } from '@copycat/core'
+import type { ResourceId } from '@copycat/core/internal'
 import { ManagerTag, operationHeaderBytes, operationResource, readTransaction } from '@copycat/core/internal'
 import { isWireName } from '@copycat/protocol/internal'
 import { runToEnd } from '@copycat/state-machine'

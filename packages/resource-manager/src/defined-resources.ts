@@ -1,5 +1,5 @@
-import { latin1FromBytes } from '@copycat/buffer'
-import { ResourceDeletedError, type ResourceId } from '@copycat/core'
+import { latin1FromBytes } from '@copycat/buffer/internal'
+import { ResourceDeletedError } from '@copycat/core'
 import {
   afterCommands,
   type Call,
@@ -13,15 +13,17 @@ import {
   type Outcome,
   type Part,
   readOutcome,
+  type ResourceId,
   resourceTypeKey,
   Restore,
   Subscribe,
   Unsubscribe,
 } from '@copycat/core/internal'
-import { type EncodedResult, UnknownOperationError, UnknownResourceError } from '@copycat/protocol'
-import { decodeError, isWireName, OpaqueReader } from '@copycat/protocol/internal'
+import type { EncodedResult } from '@copycat/protocol'
+import { decodeError, isWireName, OpaqueReader, UnknownOperationError, UnknownResourceError } from '@copycat/protocol/internal'
 import type { Serializer } from '@copycat/serializer'
-import type { AccessNeeded, Position, StateMachineHost } from '@copycat/state-machine'
+import type { Position } from '@copycat/state-machine'
+import type { AccessNeeded, StateMachineHost } from '@copycat/state-machine/internal'
 import { DeferredQueryError, type NeededVersions, VoidEntryError } from '@copycat/state-machine/internal'
 import type { CopycatError, SessionId } from '@copycat/utils'
 import type { KnownTypes } from './known-types.ts'

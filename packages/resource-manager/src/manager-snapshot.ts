@@ -1,7 +1,8 @@
-import { HeapBuffer, latin1FromBytes } from '@copycat/buffer'
-import type { ResourceId } from '@copycat/core'
-import { type SnapshotInstallation, maxSnapshotChunkBytes } from '@copycat/state-machine'
-import { hashFormat } from '@copycat/state-machine/internal'
+import { HeapBuffer } from '@copycat/buffer'
+import { latin1FromBytes } from '@copycat/buffer/internal'
+import type { ResourceId } from '@copycat/core/internal'
+import type { SnapshotInstallation } from '@copycat/state-machine'
+import { hashFormat, maxSnapshotChunkBytes } from '@copycat/state-machine/internal'
 import { joinBytes, type SessionId } from '@copycat/utils'
 import type { ResourceCapture } from './resource-capture.ts'
 import type { SmallState } from './small-state.ts'
@@ -41,7 +42,7 @@ export interface RestoredResource {
 }
 
 /**
- * Writes resources as chunks of at most {@link maxSnapshotChunkBytes} bytes. Each is made when it is taken. They contain records,
+ * Writes resources as chunks of at most `maxSnapshotChunkBytes` bytes. Each is made when it is taken. They contain records,
  * little endian. A record never spans two chunks:
  * - the header: u8 version, u8 format of the hashes, u64 order of the next timer;
  * - a small, idle resource: u8 5, u64 id, string path, string type, varint version, varint oldest revision, u32 hash of the

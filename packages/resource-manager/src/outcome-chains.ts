@@ -1,4 +1,4 @@
-import type { ResourceId } from '@copycat/core'
+import type { ResourceId } from '@copycat/core/internal'
 import { type Changes, type DefinedStateMachine, Layer, type StateView } from '@copycat/core/internal'
 import { cover } from '@copycat/utils/instruments'
 

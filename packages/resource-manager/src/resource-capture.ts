@@ -1,4 +1,4 @@
-import type { ResourceId } from '@copycat/core'
+import type { ResourceId } from '@copycat/core/internal'
 import { resourceTypeKey } from '@copycat/core/internal'
 import type { SessionId } from '@copycat/utils'
 import type { ManagedResource } from './managed-resource.ts'

@@ -1,7 +1,7 @@
 import type { ResourceType } from '@copycat/core'
 import { resourceTypeKey } from '@copycat/core/internal'
 import type { StateSummary } from '@copycat/protocol'
-import type { Stats, ResourceTypeMetrics } from '@copycat/utils'
+import type { ResourceTypeMetrics, Stats } from '@copycat/utils/internal'
 import type { ManagedResource } from './managed-resource.ts'
 import type { SmallState } from './small-state.ts'
 

@@ -1,4 +1,5 @@
-import { HeapBuffer, latin1FromBytes } from '@copycat/buffer'
+import { HeapBuffer } from '@copycat/buffer'
+import { latin1FromBytes } from '@copycat/buffer/internal'
 
 /** A small snapshot packed into one string, with one character per byte. Each chunk is preceded by its length as a varint. */
 export type SmallState = string

@@ -2,7 +2,8 @@ import { countCodec, countResult } from '@copycat/core/kit'
 import { Command, type OperationCodec } from '@copycat/protocol'
 import { type Executor, StateMachine } from '@copycat/state-machine'
 import { describe, expect, it } from 'vitest'
-import { encodeFormats, type Formats, type GoldenFormats, testFormats } from '../src/conformance/index.ts'
+import { encodeFormats, type Formats, testFormats } from '../src/conformance/index.ts'
+import type { GoldenFormats } from '../src/conformance/formats.ts'
 
 class Add extends Command<number> {
   static readonly operation: string = 'add'

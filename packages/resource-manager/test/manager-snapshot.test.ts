@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { HaltError, maxSnapshotChunkBytes } from '@copycat/state-machine'
-import { hashFormat } from '@copycat/state-machine/internal'
+import { HaltError, hashFormat, maxSnapshotChunkBytes } from '@copycat/state-machine/internal'
 import type { LogIndex, SessionId } from '@copycat/utils'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'

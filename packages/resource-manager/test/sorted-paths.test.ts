@@ -1,4 +1,4 @@
-import { InvariantError } from '@copycat/utils'
+import { InvariantError } from '@copycat/utils/internal'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { SortedPaths } from '../src/sorted-paths.ts'

@@ -5,7 +5,7 @@ import { checkOptions, ConfigurationError, type InstanceTest, shareClass } from 
 import { Add, CompareAndSetLong, GetLong, SetLong } from './long-operations.ts'
 import { LongStateMachine } from './long-state-machine.ts'
 
-/** An atomic long in a transaction. */
+/** An atomic long in a transaction. @inline */
 export interface AtomicLongView {
   get(): Promise<bigint>
   set(value: bigint | number): void

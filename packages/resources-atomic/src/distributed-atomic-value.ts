@@ -65,7 +65,7 @@ export interface VersionedValue<T> {
   readonly version: LogIndex
 }
 
-/** An atomic value in a transaction. */
+/** An atomic value in a transaction. @inline */
 export interface AtomicValueView<T> {
   /** Returns the value, or `undefined` if there is none. */
   get(): Promise<T | undefined>

@@ -80,7 +80,7 @@ export class IdStateMachine extends StateMachine implements Snapshottable {
   }
 }
 
-/** Options of {@link DistributedIdGenerator.nextId}. */
+/** Options of {@link DistributedIdGenerator.nextId}. @inline */
 export interface IdOptions extends CallOptions {
   /**
    * How many ids this instance fetches at a time, from 1 to 1,024. Ids that it has not used when it ends are lost.

@@ -11,9 +11,7 @@
  * @packageDocumentation
  */
 export { DistributedAtomicLong } from './distributed-atomic-long.ts'
-export type { AtomicLongView } from './distributed-atomic-long.ts'
 export { DistributedAtomicValue } from './distributed-atomic-value.ts'
 export { DistributedIdGenerator } from './distributed-id-generator.ts'
-export type { IdOptions } from './distributed-id-generator.ts'
-export type { AtomicValueView, ValueChange, VersionedValue } from './distributed-atomic-value.ts'
+export type { ValueChange, VersionedValue } from './distributed-atomic-value.ts'
 export type { LocalValue } from './local-value.ts'

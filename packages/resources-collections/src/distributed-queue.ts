@@ -5,7 +5,7 @@ import { checkOptions, CopycatError, copyError, type InstanceTest, shareClass } 
 import { AwaitItem, ClearQueue, IsWaiting, Offer, Peek, Poll, QueueSize, StopWaiting, Take } from './queue/queue-operations.ts'
 import { itemAvailable, QueueStateMachine } from './queue/queue-state-machine.ts'
 
-/** A queue in a transaction. */
+/** A queue in a transaction. @inline */
 export interface QueueView<T> {
   /** Adds an item at the end. */
   offer(item: T): void

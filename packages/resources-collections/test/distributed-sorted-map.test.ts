@@ -2,7 +2,8 @@ import { numRuns, settled } from '@copycat/resource-manager/test/worlds'
 import { createFixture } from '@copycat/resource-manager/testing'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { DistributedSortedMap, type KeyRange } from '../src/index.ts'
+import { DistributedSortedMap } from '../src/index.ts'
+import type { KeyRange } from '../src/sorted-map/key-range.ts'
 
 async function listed<T>(items: AsyncIterable<T>): Promise<T[]> {
   const list: T[] = []

@@ -3,13 +3,13 @@ import { readRules } from '@copycat/core/kit'
 import { Consistency } from '@copycat/protocol'
 import { ConfigurationError, Listeners, type OptionRules } from '@copycat/utils'
 
-/** Options of reads of coordination resources. `SERIALIZABLE` is not possible, because it may return old state. */
+/** Options of reads of coordination resources. `SERIALIZABLE` is not possible, because it may return old state. @inline */
 export interface StrongReadOptions extends CallOptions {
   /** The weakest consistency that the read accepts. @default LINEARIZABLE */
   readonly consistency?: Exclude<Consistency, 'SERIALIZABLE'>
 }
 
-/** The rules of {@link StrongReadOptions}. */
+/** The rules of `StrongReadOptions`. */
 export const strongReadRules: OptionRules<StrongReadOptions> = Object.freeze({ ...readRules, consistency: checkStrong })
 
 function checkStrong(option: string, value: unknown): void {

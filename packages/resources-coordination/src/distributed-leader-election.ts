@@ -40,7 +40,7 @@ export interface CampaignOptions<T> extends AcquireOptions {
   readonly data?: T | undefined
 }
 
-/** Options of {@link DistributedLeaderElection.onElection}. */
+/** Options of {@link DistributedLeaderElection.onElection}. @inline */
 export type CandidacyOptions<T> = Pick<ListenerOptions, 'onDelete'> & Pick<CampaignOptions<T>, 'data'>
 
 const campaignRules: OptionRules<CampaignOptions<unknown>> = Object.freeze({ ...callRules, data: true })

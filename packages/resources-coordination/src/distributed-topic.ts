@@ -86,7 +86,7 @@ export class TopicStateMachine extends StateMachine implements Snapshottable {
   }
 }
 
-/** A topic in a transaction. */
+/** A topic in a transaction. @inline */
 export interface TopicView<T> {
   /** Publishes a message if the transaction takes effect. */
   publish(message: T): void

@@ -11,7 +11,7 @@ export class UnrecoverableError extends Error {
   }
 }
 
-/** The awaited job has failed, or was cancelled. Its `cause` is the {@link JobError} of the last failed attempt. */
+/** The awaited job has failed, or was cancelled. Its `cause` is the `JobError` of the last failed attempt. */
 export class JobFailedError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'JobFailedError')
 

@@ -10,37 +10,20 @@
  */
 export { DistributedJobQueue } from './distributed-job-queue.ts'
 export { UnrecoverableError, JobFailedError, JobNotFoundError } from './errors.ts'
-export { jobsChannel } from './jobs-channel.ts'
-export type { JobProcessEnd, JobProcessEvent, JobsAddEvent, JobsEvent } from './jobs-channel.ts'
 export type {
   AddedJob,
-  BackoffOptions,
-  CronSchedule,
-  IntervalSchedule,
   Job,
-  JobCleanFilter,
   JobCounts,
-  JobError,
   JobFilter,
   JobHandler,
   JobInfo,
-  JobListOptions,
-  JobMetadata,
   JobOptions,
   JobPage,
   JobQueueSettings,
-  JobQueueSettingsChange,
-  JobQueueView,
-  JobRateLimit,
-  JobReference,
-  JobRetention,
-  JobRunOptions,
   JobState,
   JobWorker,
   NewJob,
   Schedule,
   ScheduleInfo,
-  SchedulePolicy,
   WorkOptions,
-  WorkerCloseOptions,
 } from './job-types.ts'

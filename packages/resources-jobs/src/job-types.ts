@@ -10,10 +10,13 @@ import type { SessionId } from '@copycat/utils'
  */
 export type JobState = 'waiting' | 'delayed' | 'retrying' | 'active' | 'completed' | 'failed' | 'cancelled'
 
-/** A job's id, or its key. A key finds the job that has the key now: one that has not ended, or is within its `keyTtl`. */
+/**
+ * A job's id, or its key. A key finds the job that has the key now: one that has not ended, or is within its `keyTtl`.
+ * @inline
+ */
 export type JobReference = number | { readonly key: string }
 
-/** The delays between the attempts of a job. Each actual delay is jittered to 50 to 100 % of the computed value. */
+/** The delays between the attempts of a job. Each actual delay is jittered to 50 to 100 % of the computed value. @inline */
 export interface BackoffOptions {
   /** Milliseconds after the first failed attempt. @default 1000 */
   readonly delay?: number | undefined
@@ -23,7 +26,7 @@ export interface BackoffOptions {
   readonly maxDelay?: number | undefined
 }
 
-/** How a job runs. Schedules take these options too. */
+/** How a job runs. Schedules take these options too. @inline */
 export interface JobRunOptions {
   /** A label for logs, traces, the console and `clean`. At most 1,024 bytes. @default none */
   readonly name?: string | undefined
@@ -67,7 +70,7 @@ export interface JobOptions extends JobRunOptions {
   readonly delay?: number | undefined
   /** When the job may start: a `Date`, or milliseconds since 1970. A past date means now. Not with `delay`. @default now */
   readonly runAt?: Date | number | undefined
-  /** Links the handler to a trace. At most 512 bytes. @default what a subscriber of {@link jobsChannel} sets, or none */
+  /** Links the handler to a trace. At most 512 bytes. @default what a subscriber of `jobsChannel` sets, or none */
   readonly traceContext?: string | undefined
 }
 
@@ -84,7 +87,7 @@ export interface AddedJob {
   readonly isNew: boolean
 }
 
-/** What a job has in every state. */
+/** What a job has in every state. @inline */
 export interface JobMetadata {
   readonly id: number
   readonly name: string | undefined
@@ -174,7 +177,7 @@ export interface WorkOptions<T = unknown, R = unknown> extends CallOptions {
   readonly onFailed?: ((job: Job<T>, error: unknown, details: { readonly willRetry: boolean }) => unknown) | undefined
 }
 
-/** Options of closing a worker. */
+/** Options of closing a worker. @inline */
 export interface WorkerCloseOptions {
   /**
    * Milliseconds after which the call resolves. The signals of the handlers fire 2 seconds earlier, or after half of the time if
@@ -195,7 +198,7 @@ export interface JobWorker extends AsyncDisposable {
   close(options?: WorkerCloseOptions): Promise<void>
 }
 
-/** What a handler has thrown, as plain data of at most 4 KiB. A queue that is over quota keeps only the name. */
+/** What a handler has thrown, as plain data of at most 4 KiB. A queue that is over quota keeps only the name. @inline */
 export interface JobError {
   readonly name: string
   readonly message: string
@@ -232,7 +235,7 @@ export interface JobInfo<T, R> extends JobMetadata {
   readonly result: R | undefined
 }
 
-/** Which jobs `list` returns. */
+/** Which jobs `list` returns. @inline */
 export interface JobListOptions extends ReadOptions {
   /** Cursor: the `next` of the previous page. @default from the beginning */
   readonly after?: number | undefined
@@ -259,7 +262,7 @@ export interface JobFilter {
   readonly age?: number
 }
 
-/** Selects jobs for `clean`. */
+/** Selects jobs for `clean`. @inline */
 export interface JobCleanFilter extends JobFilter {
   readonly state: JobState
 }
@@ -277,13 +280,13 @@ export interface JobCounts extends Readonly<Record<JobState, number>> {
   readonly isPaused: boolean
 }
 
-/** At most `max` jobs start in any `duration` milliseconds of logged time. Retries count too. */
+/** At most `max` jobs start in any `duration` milliseconds of logged time. Retries count too. @inline */
 export interface JobRateLimit {
   readonly max: number
   readonly duration: number
 }
 
-/** How many ended jobs are retained, and for how many milliseconds. A job is removed when either limit is exceeded. */
+/** How many ended jobs are retained, and for how many milliseconds. A job is removed when either limit is exceeded. @inline */
 export interface JobRetention {
   readonly count: number
   readonly age: number
@@ -315,12 +318,15 @@ export interface JobQueueSettings {
   }
 }
 
-/** The argument of `configure`. What is absent stays as it is. */
+/** The argument of `configure`. What is absent stays as it is. @inline */
 export interface JobQueueSettingsChange extends Partial<Omit<JobQueueSettings, 'retention'>> {
   readonly retention?: { readonly completed?: Partial<JobRetention>; readonly failed?: Partial<JobRetention> }
 }
 
-/** A job queue in a transaction. The methods work like those of the queue. A transaction may change each job only once. */
+/**
+ * A job queue in a transaction. The methods work like those of the queue. A transaction may change each job only once.
+ * @inline
+ */
 export interface JobQueueView<T, R> {
   add(data: T, options?: JobOptions): void
   cancel(job: JobReference): void
@@ -336,7 +342,7 @@ export interface JobQueueView<T, R> {
   complete(job: Job<T>, result?: R): void
 }
 
-/** What happens to the occurrences of a schedule that cannot run in time. */
+/** What happens to the occurrences of a schedule that cannot run in time. @inline */
 export interface SchedulePolicy {
   /**
    * Whether an occurrence adds a job although an earlier job of the schedule has not ended, up to 1,000 of them. Otherwise the
@@ -350,7 +356,7 @@ export interface SchedulePolicy {
   readonly missed?: 'last' | 'none' | undefined
 }
 
-/** Occurrences by a cron expression. */
+/** Occurrences by a cron expression. @inline */
 export interface CronSchedule extends SchedulePolicy {
   /**
    * Minute, hour, day of the month, month and weekday; six fields begin with the second. Fields are lists of numbers, names,
@@ -363,7 +369,7 @@ export interface CronSchedule extends SchedulePolicy {
   readonly every?: undefined
 }
 
-/** Occurrences at equal intervals. */
+/** Occurrences at equal intervals. @inline */
 export interface IntervalSchedule extends SchedulePolicy {
   /** Milliseconds, at least 1000. The occurrences are its multiples since 1970, so 3,600,000 means each full hour. */
   readonly every: number

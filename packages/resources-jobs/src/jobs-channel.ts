@@ -1,12 +1,12 @@
 import type { AddedJob, Job } from './job-types.ts'
 
 /**
- * Name of the diagnostics channel on which job queues publish {@link JobsEvent}s, for tracing. Subscribers are called at once, in
+ * Name of the diagnostics channel on which job queues publish `JobsEvent`s, for tracing. Subscribers are called at once, in
  * the async context of the caller. While nobody subscribes, no event is made.
  */
 export const jobsChannel = 'copycat:jobs'
 
-/** A message on {@link jobsChannel}. */
+/** A message on `jobsChannel`. */
 export type JobsEvent = JobsAddEvent | JobProcessEvent
 
 /** Jobs are about to be added, by `add`, `addBulk` or a transaction. Their options are valid. */

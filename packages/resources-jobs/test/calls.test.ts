@@ -1,7 +1,8 @@
 import { settled } from '@copycat/resource-manager/test/worlds'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { type JobQueueSettingsChange, UnrecoverableError } from '../src/index.ts'
+import { UnrecoverableError } from '../src/index.ts'
+import type { JobQueueSettingsChange } from '../src/job-types.ts'
 import { openShop } from './shop.ts'
 
 const [minute, day] = [60_000, 86_400_000]

@@ -19,12 +19,4 @@ export { PooledObject, ReferencePool } from './reference-pool.ts'
 export { serializeWith } from './serialize-with.ts'
 export { Serializer } from './serializer.ts'
 export type { TypeRegistrar, TypeResolver } from './type-resolver.ts'
-export type {
-  NestedSerializer,
-  Serializable,
-  Type,
-  TypeOptions,
-  TypePool,
-  TypeSerializer,
-  TypeSerializerFactory,
-} from './type-serializer.ts'
+export type { NestedSerializer, Serializable, TypeOptions, TypeSerializer } from './type-serializer.ts'

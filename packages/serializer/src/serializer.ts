@@ -84,7 +84,7 @@ export class Serializer {
 
   /**
    * Like {@link writeObject}, for the fields of an operation. An object that occurs twice is written twice, even with
-   * `keepReferences`, because {@link readOperation} rejects references.
+   * `keepReferences`, because `readOperation` rejects references.
    * @throws {SerializationError}
    */
   writeOperation(value: unknown, output: BufferOutput): void {

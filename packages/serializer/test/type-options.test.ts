@@ -9,7 +9,8 @@ import {
   SerializationError,
   Serializer,
 } from '../src/index.ts'
-import type { Type, TypeResolver, TypeSerializerFactory } from '../src/index.ts'
+import type { TypeResolver } from '../src/index.ts'
+import type { Type, TypeSerializerFactory } from '../src/type-serializer.ts'
 
 class Money {
   readonly amount: bigint

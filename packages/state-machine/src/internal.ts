@@ -1,18 +1,34 @@
 // For the packages of this repository that run state machines. Not covered by semantic versioning.
 export { anyOperation, capabilitiesAt, machineType, notActiveYet, withCheck } from './capabilities.ts'
-export { outsideOfHandlers, timerSession } from './client-session.ts'
+export type { Capabilities, TypeCapabilities, UnavailableReasons } from './capabilities.ts'
+export { CaptureError } from './capture-error.ts'
+export { outsideOfHandlers, SessionTable, timerSession } from './client-session.ts'
 export type { Publisher } from './client-session.ts'
 export { KeyTable } from './collections/key-table.ts'
+export type { ValueCodec } from './collections/map-capture.ts'
 export { SortedKeys } from './collections/sorted-keys.ts'
 export { containerKind } from './containers.ts'
 export { installationOf } from './installation.ts'
 export type { Installable } from './installation.ts'
 export { listChunks } from './list-chunks.ts'
 export { countMemory } from './memory-use.ts'
+export type { MemoryCount } from './memory-use.ts'
 export { DeferredQueryError, definitionPrefix, definitionVersion, VoidEntryError } from './preparation.ts'
 export type { LeaderView, NeededVersions, PreparedCommand, Preparer } from './preparation.ts'
-export { noClockOffset } from './runtime.ts'
+export type { AccountVisitor, MemoryAccount, QuotaTarget } from './quota.ts'
+export { HaltError, haltIfMachineDependent, noClockOffset, OutdatedCodeError, stopsServer } from './runtime.ts'
+export type {
+  AccessNeeded,
+  ClockOffset,
+  ResourceAccess,
+  SessionEnd,
+  StateMachineHost,
+  StateMachineRuntime,
+  StatePart,
+} from './runtime.ts'
 export { installParts, partChunks } from './snapshot-parts.ts'
-export { isSnapshottable } from './snapshottable.ts'
+export { isSnapshottable, maxSnapshotChunkBytes } from './snapshottable.ts'
 export { hashBytes, hashFormat, hashSnapshot } from './state-hash.ts'
 export type { HashedChunks } from './state-hash.ts'
+export type { CompactionMode, DefaultHandler, Delay, EntryKey, RegisteredType } from './state-machine.ts'
+export { UnmatchedOperation } from './unmatched-operation.ts'

@@ -1,6 +1,6 @@
 /** A resource that a command may make larger. The leader checks it against the quota alarms before it logs the command. */
 export interface QuotaTarget {
-  /** The id of its {@link MemoryAccount}. Absent: the state machine has no resources. */
+  /** The id of its `MemoryAccount`. Absent: the state machine has no resources. */
   readonly resource?: number
   /** Whether the command may use the small reserve of memory that stays available while a quota alarm is raised. */
   readonly mayUseReserve: boolean

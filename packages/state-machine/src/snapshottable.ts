@@ -9,7 +9,7 @@ export interface Snapshottable {
    * meanwhile; their changes must not show in the chunks. The caller takes all chunks, or ends the iteration by `return()`.
    *
    * Equal states give equal chunks, whatever the order of the commands was.
-   * @returns chunks of at most {@link maxSnapshotChunkBytes} bytes each. The caller may keep them.
+   * @returns chunks of at most `maxSnapshotChunkBytes` bytes each. The caller may keep them.
    */
   snapshot(): Iterable<Uint8Array>
   /**

@@ -1,11 +1,5 @@
-import {
-  CopycatError,
-  type CopycatErrorOptions,
-  type InstanceTest,
-  InvariantError,
-  type LogIndex,
-  shareClass,
-} from '@copycat/utils'
+import { CopycatError, type CopycatErrorOptions, type InstanceTest, type LogIndex, shareClass } from '@copycat/utils'
+import { InvariantError } from '@copycat/utils/internal'
 
 /** An error of the storage. */
 export class StorageError extends CopycatError {
@@ -77,7 +71,7 @@ export class StorageFailedError extends StorageError {
 
 /**
  * Runs `work` on a directory or file. An error of the file system, such as `EIO` or `ENOSPC`, becomes a
- * {@link StorageFailedError} that names the directory and has the original error as `cause`.
+ * `StorageFailedError` that names the directory and has the original error as `cause`.
  * @param problem the text that follows the directory in the error message, such as 'cannot be opened'.
  */
 export async function onDisk<T>(directory: string, problem: string, work: () => Promise<T>): Promise<T> {

@@ -1,4 +1,5 @@
-import type { AcknowledgedEntry, Block, Context, HardState, LogIndex, LogPosition } from '@copycat/utils'
+import type { Context, LogIndex } from '@copycat/utils'
+import type { AcknowledgedEntry, Block, HardState, LogPosition } from '@copycat/utils/internal'
 import type { Checksum } from './checksum.ts'
 import { onDisk, StorageCorruptionError } from './errors.ts'
 import type { TornWrite } from './log/log.ts'
@@ -57,7 +58,7 @@ export interface DirectoryReport {
   readonly corruption: readonly StorageCorruptionError[]
 }
 
-/** Options of {@link inspectDirectory}. */
+/** Options of `inspectDirectory`. */
 export interface InspectionOptions {
   readonly context: Pick<Context, 'checksum'>
   /**

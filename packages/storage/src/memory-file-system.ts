@@ -6,7 +6,7 @@ import type { File, FileLock, FileSystem } from './file-system.ts'
 /** The unit in which a disk writes, in bytes. */
 const sectorBytes = 512
 
-/** Faults that a test can give to a {@link MemoryFileSystem}. */
+/** Faults that a test can give to a {@link MemoryFileSystem}. @inline */
 export interface MemoryFileSystemFaults {
   /** Syncs do nothing, but report success. */
   syncIsNoOp?: boolean

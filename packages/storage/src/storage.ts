@@ -1,5 +1,4 @@
 import {
-  type Builder,
   checkInteger,
   ConfigurationError,
   type Context,
@@ -9,6 +8,7 @@ import {
   type MemberId,
   shareClass,
 } from '@copycat/utils'
+import type { Builder } from '@copycat/utils/internal'
 import { withTuning } from '@copycat/utils/flow'
 import type { FileSystem } from './file-system.ts'
 import { MemberDirectory } from './member/member-directory.ts'

@@ -1,4 +1,5 @@
-import { MemoryFileSystem, StorageCorruptionError, StorageMismatchError } from '@copycat/storage'
+import { MemoryFileSystem, StorageCorruptionError } from '@copycat/storage'
+import { StorageMismatchError } from '../src/errors.ts'
 import {
   blockHeaderBytes,
   decodeBlockHeader,

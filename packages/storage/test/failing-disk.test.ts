@@ -1,5 +1,6 @@
 import { silentLogger, SystemContext, type Timer } from '@copycat/utils'
-import { MemoryFileSystem, type MemoryFileSystemFaults, Storage } from '@copycat/storage'
+import { MemoryFileSystem, Storage } from '@copycat/storage'
+import type { MemoryFileSystemFaults } from '../src/memory-file-system.ts'
 import { expect, it } from 'vitest'
 
 const context = new SystemContext()

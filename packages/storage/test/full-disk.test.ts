@@ -1,11 +1,8 @@
-import {
-  type Block,
-  type Log,
-  MemoryFileSystem,
-  type MemoryFileSystemFaults,
-  type MemberStorage,
-  Storage,
-} from '@copycat/storage'
+import { MemoryFileSystem, Storage } from '@copycat/storage'
+import type { Block } from '@copycat/utils/internal'
+import type { Log } from '../src/log/log.ts'
+import type { MemoryFileSystemFaults } from '../src/memory-file-system.ts'
+import type { MemberStorage } from '../src/member/member-storage.ts'
 import { type LogIndex, silentLogger, SystemContext } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 

@@ -1,7 +1,11 @@
 import { mkdtemp, open, readdir, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { inspectDirectory, type Log, type MemberStorage, ReadOnlyFileSystem, Storage } from '@copycat/storage'
+import { Storage } from '@copycat/storage'
+import { inspectDirectory } from '../src/inspect-directory.ts'
+import type { Log } from '../src/log/log.ts'
+import type { MemberStorage } from '../src/member/member-storage.ts'
+import { ReadOnlyFileSystem } from '../src/node/read-only-file-system.ts'
 import { type LogIndex, silentLogger, SystemContext } from '@copycat/utils'
 import { describe, expect, it, onTestFinished } from 'vitest'
 

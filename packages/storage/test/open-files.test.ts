@@ -1,4 +1,5 @@
-import { type File, type FileSystem, type Log, MemoryFileSystem, Storage } from '@copycat/storage'
+import { type File, type FileSystem, MemoryFileSystem, Storage } from '@copycat/storage'
+import type { Log } from '../src/log/log.ts'
 import { silentLogger, SystemContext } from '@copycat/utils'
 import { expect, it } from 'vitest'
 

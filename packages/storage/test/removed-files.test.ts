@@ -1,4 +1,6 @@
-import { type Log, MemoryFileSystem, Storage, type StorageFailedError } from '@copycat/storage'
+import { MemoryFileSystem, Storage } from '@copycat/storage'
+import type { Log } from '../src/log/log.ts'
+import type { StorageFailedError } from '../src/errors.ts'
 import { silentLogger, SystemContext } from '@copycat/utils'
 import { expect, it } from 'vitest'
 

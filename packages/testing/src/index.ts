@@ -12,10 +12,8 @@
  *
  * @packageDocumentation
  */
-export { testClusterDefaults } from './options.ts'
 export type { TestClientOptions, TestClusterOptions } from './options.ts'
 export { TestCluster } from './test-cluster.ts'
-export type { Participant } from './test-cluster.ts'
 
 // Tools that need no cluster. They live in lower packages, whose own tests use them too.
 export { StateMachineTester } from '@copycat/executor/testing'

@@ -1,5 +1,5 @@
 import { CopycatClient, type ResourceType } from '@copycat/core'
-import { raftServerDefaults } from '@copycat/raft'
+import { raftServerDefaults } from '@copycat/raft/internal'
 import { CopycatReplica } from '@copycat/replica'
 import { MemoryFileSystem, Storage } from '@copycat/storage'
 import { LocalNetwork, LocalTransport } from '@copycat/transport-local'

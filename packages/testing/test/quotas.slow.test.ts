@@ -1,5 +1,6 @@
 import { noResult } from '@copycat/core/kit'
-import { Command, type MemoryStatus, type OperationCodec } from '@copycat/protocol'
+import { Command, type OperationCodec } from '@copycat/protocol'
+import type { MemoryStatus } from '@copycat/protocol/internal'
 import { DistributedMap } from '@copycat/resources-collections'
 import { DistributedJobQueue } from '@copycat/resources-jobs'
 import { describe, expect, it } from 'vitest'

@@ -26,7 +26,7 @@ import {
 } from '@copycat/transport'
 import { PortByteStream, type ThreadPort } from './port-byte-stream.ts'
 
-/** Options of {@link ThreadTransport}. */
+/** Options of {@link ThreadTransport}. @inline */
 export interface ThreadTransportOptions extends TransportOptions, StreamLimits {
   /**
    * One end of a `MessageChannel`. The transport in the other thread gets the other end. The transport owns the port and closes

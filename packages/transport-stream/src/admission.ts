@@ -40,7 +40,7 @@ export function resolveAdmissionLimits(options: AdmissionLimits): Required<Admis
   return Object.freeze(Object.fromEntries(names.map((name) => [name, given[name]])) as unknown as Required<AdmissionLimits>)
 }
 
-/** An accepted connection, as {@link Admission} counts it. */
+/** An accepted connection, as `Admission` counts it. */
 export interface AdmittedConnection {
   /** Tracks how much of the server's event-loop time and buffer memory this connection uses. */
   readonly load: ConnectionLoad

@@ -9,6 +9,5 @@
  *
  * @packageDocumentation
  */
-export type { WebSocketDialOptions } from './client/client-options.ts'
-export type { WebSocketTlsOptions, WebSocketTransportOptions } from './options.ts'
+export type { WebSocketTransportOptions } from './options.ts'
 export { WebSocketTransport } from './web-socket-transport.ts'

@@ -4,7 +4,7 @@ import { ConfigurationError, definedOptions } from '@copycat/utils'
 import { resolveDialOptions } from './client/client-options.ts'
 import type { ResolvedDialOptions, WebSocketDialOptions } from './client/client-options.ts'
 
-/** Certificates as PEM texts, with the names that Node.js uses. */
+/** Certificates as PEM texts, with the names that Node.js uses. @inline */
 export interface WebSocketTlsOptions {
   /** This side's private key. Required to listen. */
   readonly key?: string | Uint8Array

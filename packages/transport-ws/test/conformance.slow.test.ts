@@ -9,7 +9,7 @@ import { testTransport } from '@copycat/transport/conformance'
 import type { TransportSetup, WireAccess } from '@copycat/transport/conformance'
 import { WebSocket } from 'ws'
 import { WebSocketClient } from '../src/client/index.ts'
-import type { StandardWebSocketClass } from '../src/client/index.ts'
+import type { StandardWebSocketClass } from '../src/client/standard-socket.ts'
 import { WebSocketTransport } from '../src/index.ts'
 import { webSocketAccess } from './wire-access.ts'
 

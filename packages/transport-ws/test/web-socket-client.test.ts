@@ -4,7 +4,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest'
 import { silentLogger } from '@copycat/utils'
 import { WebSocket } from 'ws'
 import { WebSocketClient } from '../src/client/index.ts'
-import type { StandardWebSocketClass } from '../src/client/index.ts'
+import type { StandardWebSocketClass } from '../src/client/standard-socket.ts'
 import { WebSocketTransport } from '../src/index.ts'
 
 const webSocket = WebSocket as unknown as StandardWebSocketClass

@@ -14,7 +14,6 @@
  */
 export { accountOf } from './account.ts'
 export { TransportError } from './errors.ts'
-export type { TransportErrorCode } from './errors.ts'
 export { retainBytes } from './retain-bytes.ts'
 export type {
   Address,

@@ -51,7 +51,7 @@ export interface ClusterLimits {
   readonly maxStateBytes: number
 }
 
-/** Limits that an operator has given to one client. */
+/** Limits that an operator has given to one client. @inline */
 export interface ClientLimits {
   /** Maximum sessions of this client, instead of its fair share. Open sessions stay. 0: it gets no new ones. */
   readonly maxSessions?: number

@@ -9,59 +9,24 @@
  *
  * @packageDocumentation
  */
-export { AbortListeners } from './abort-listeners.ts'
 export { bindAsyncContext, ContextFreeAbortController, withoutAsyncContext } from './async-context.ts'
 export { optionsBuilder } from './builder.ts'
-export type { Builder, OptionNeeds, OptionsBuilder, RequiredOption } from './builder.ts'
+export type { OptionsBuilder } from './builder.ts'
 export { checksumTable } from './checksum.ts'
-export type {
-  ClientLimits,
-  ClusterLimits,
-  ClusterSettings,
-  Configuration,
-  LimitedClient,
-  LoggedConfiguration,
-  Server,
-} from './configuration.ts'
+export type { ClusterLimits } from './configuration.ts'
 export type { Channel, Context, Random, Timer } from './context.ts'
-export {
-  AbortedError,
-  assert,
-  ClosedError,
-  ConfigurationError,
-  CopycatError,
-  copyError,
-  InvariantError,
-  TimeoutError,
-} from './errors.ts'
+export { AbortedError, assert, ClosedError, ConfigurationError, CopycatError, copyError, TimeoutError } from './errors.ts'
 export type { CopycatErrorOptions, Outcome } from './errors.ts'
-export type { HardState } from './hard-state.ts'
-export { Heap } from './heap.ts'
-export type { Incarnation, LogIndex, MemberId, SessionId, Term } from './identifiers.ts'
-export { bytesText } from './bytes-text.ts'
+export type { LogIndex, MemberId, SessionId } from './identifiers.ts'
 export { joinBytes } from './join-bytes.ts'
 export { Lifecycle } from './lifecycle.ts'
-export type { LifecycleState } from './lifecycle.ts'
-export { listenerChannel, listenerLogger, listenerOf, Listeners } from './listeners.ts'
-export type { Listener, ListenerFailure } from './listeners.ts'
-export type { AcknowledgedEntry, Block, BlockKind, LogPosition, TermRun } from './log-entries.ts'
-export { formatValue, truncateValue } from './format-value.ts'
-export { escapeControls, loggerOf, silentLogger, warningLogger } from './logger.ts'
-export type { Logger, LoggerTarget, WarningLoggerOptions } from './logger.ts'
+export { listenerOf, Listeners } from './listeners.ts'
+export type { Listener } from './listeners.ts'
+export { formatValue } from './format-value.ts'
+export { loggerOf, silentLogger, warningLogger } from './logger.ts'
+export type { Logger, LoggerTarget } from './logger.ts'
 export { metricsChannel } from './metric-events.ts'
-export type {
-  ClientUsage,
-  ConsensusMetrics,
-  DurationMetrics,
-  MemoryMetrics,
-  MetricEvent,
-  QuotaUsage,
-  ResourceTypeMetrics,
-  Stats,
-  StatusMetrics,
-} from './metric-events.ts'
-export { Opening } from './opening.ts'
-export type { OpeningLimits, OpeningMessages } from './opening.ts'
+export type { MetricEvent } from './metric-events.ts'
 export {
   checkBoolean,
   checkCallback,
@@ -73,9 +38,6 @@ export {
   definedOptions,
 } from './option-checks.ts'
 export type { OptionRule, OptionRules } from './option-checks.ts'
-export { raftChannel } from './raft-channel.ts'
-export { fairShare } from './share.ts'
 export { shareClass } from './shared-class.ts'
 export type { InstanceTest } from './shared-class.ts'
 export { SystemContext } from './system-context.ts'
-export type { SystemContextOptions } from './system-context.ts'

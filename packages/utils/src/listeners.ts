@@ -65,7 +65,7 @@ export class Listeners<T> {
   }
 }
 
-/** Diagnostics channel for the errors that listeners throw. Each message is a {@link ListenerFailure}. */
+/** Diagnostics channel for the errors that listeners throw. Each message is a `ListenerFailure`. */
 export const listenerChannel = 'copycat:listener'
 
 /** A listener threw, or its promise was rejected. */
@@ -75,7 +75,7 @@ export interface ListenerFailure {
   readonly error: unknown
 }
 
-/** A logger for {@link Listeners}. The errors go to `logger` and to the diagnostics channel {@link listenerChannel}. */
+/** A logger for {@link Listeners}. The errors go to `logger` and to the diagnostics channel `listenerChannel`. */
 export function listenerLogger(logger: Logger, context: Pick<Context, 'channel'>): Logger {
   const channel = context.channel(listenerChannel)
   return {

@@ -24,7 +24,7 @@ export interface LoggerTarget {
   error?(message: string, details?: unknown): unknown
 }
 
-/** Options of {@link warningLogger}. */
+/** Options of {@link warningLogger}. @inline */
 export interface WarningLoggerOptions {
   /** Lines per minute, at most. Further lines are counted, and the next line says how many were left out. @default 30 */
   readonly maxLinesPerMinute?: number

@@ -12,7 +12,7 @@ interface Builtins {
   readonly uptime: (() => number) | undefined
 }
 
-/** Options of {@link SystemContext}. */
+/** Options of {@link SystemContext}. @inline */
 export interface SystemContextOptions {
   /** Gets the errors that callbacks throw. @default a logger on `process.emitWarning` */
   readonly logger?: LoggerTarget

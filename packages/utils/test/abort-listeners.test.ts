@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { AbortListeners, silentLogger } from '../src/index.ts'
+import { silentLogger } from '../src/index.ts'
+import { AbortListeners } from '../src/abort-listeners.ts'
 
 /** Counts the listeners that a signal has. */
 function counted(): { readonly controller: AbortController; listeners: number } {

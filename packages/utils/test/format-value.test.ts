@@ -1,6 +1,7 @@
 import { inspect } from 'node:util'
 import { describe, expect, it } from 'vitest'
-import { ConfigurationError, formatValue, truncateValue } from '../src/index.ts'
+import { ConfigurationError, formatValue } from '../src/index.ts'
+import { truncateValue } from '../src/format-value.ts'
 
 const keys = Array.from({ length: 400 }, (_, at) => `k${at}`)
 

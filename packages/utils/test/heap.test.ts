@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { Heap } from '../src/index.ts'
+import { Heap } from '../src/heap.ts'
 
 it('a heap gives its items in their order, whatever was added, moved and removed', () => {
   const step = fc.record({ which: fc.nat(19), key: fc.option(fc.nat(50)) })

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { Opening, SystemContext } from '../src/index.ts'
+import { SystemContext } from '../src/index.ts'
+import { Opening } from '../src/opening.ts'
 
 const messages = { timedOut: () => 'too late', aborted: () => 'given up' }
 const never = new Promise<never>(() => undefined)

@@ -6,9 +6,11 @@ import { CopycatReplica } from '@copycat/replica'
 import { DistributedMap } from '@copycat/resources-collections'
 import { DistributedLeaderElection, DistributedLock, DistributedTopic } from '@copycat/resources-coordination'
 import { DistributedJobQueue } from '@copycat/resources-jobs'
-import { type File, NodeFileSystem, Storage } from '@copycat/storage'
+import { type File, Storage } from '@copycat/storage'
+import { NodeFileSystem } from '@copycat/storage/internal'
 import { TcpTransport } from '@copycat/transport-tcp'
-import { raftChannel, silentLogger } from '@copycat/utils'
+import { silentLogger } from '@copycat/utils'
+import { raftChannel } from '@copycat/utils/internal'
 import { Notebook } from './notebook.ts'
 
 // A replica that falls behind while its client holds a lock: its disk hangs until the parent says otherwise.

@@ -4,7 +4,8 @@ import { setTimeout } from 'node:timers/promises'
 import { ledgerReleases } from '@copycat-tooling/sim/ledger'
 import { CopycatReplica, Storage, TcpTransport } from '@copycat/all'
 import type { RaftEvent } from '@copycat/raft/internal'
-import { raftChannel, silentLogger } from '@copycat/utils'
+import { silentLogger } from '@copycat/utils'
+import { raftChannel } from '@copycat/utils/internal'
 import type { LedgerNews, LedgerStart } from './ledger-cluster.ts'
 
 const { release, directory, ...options } = JSON.parse(process.argv[2]!) as LedgerStart

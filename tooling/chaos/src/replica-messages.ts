@@ -1,4 +1,5 @@
-import type { Member, MemoryStatus } from '@copycat/protocol'
+import type { Member } from '@copycat/protocol'
+import type { MemoryStatus } from '@copycat/protocol/internal'
 import type { Permission } from '@copycat/raft'
 import type { StorageOptions } from '@copycat/storage'
 import type { Secrets } from '@copycat/transport-stream'

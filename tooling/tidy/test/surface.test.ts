@@ -35,7 +35,8 @@ describe('the public surface', () => {
   it('includes the options that openCopycat inherits, and counts each field once', () => {
     const surface = measure(
       { 'index.ts': 'export interface BaseOptions { a?: 1; b?: 2; c?: 3 }\nexport interface Status { e: 5 }' },
-      "import type { BaseOptions } from '@copycat/lower'\nexport interface OpenCopycatOptions extends Omit<BaseOptions, 'c'> { d?: 4 }",
+      "import type { BaseOptions } from '@copycat/lower'\n"
+        + "export interface OpenCopycatOptions extends Omit<BaseOptions, 'c'> { d?: 4 }",
     )
     expect(surface).toMatchObject({ optionFields: 4, openOptions: 3 })
   })

@@ -1,6 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { ReadOnlyFileSystem, StorageMismatchError } from '@copycat/storage'
-import { readIdentity } from '@copycat/storage/internal'
+import { readIdentity, ReadOnlyFileSystem, StorageMismatchError } from '@copycat/storage/internal'
 import { checksumTable } from '@copycat/utils'
 import type { Placement, TemporaryPlacement } from './placement.ts'
 import type { Settings } from './settings.ts'

@@ -1,4 +1,5 @@
-import type { ClientDrainOptions, RaftClientOptions } from '@copycat/client'
+import type { RaftClientOptions } from '@copycat/client'
+import type { ClientDrainOptions } from '@copycat/client/internal'
 import type { Copycat, CopycatClient } from '@copycat/core'
 import type { ReplicaServer } from '@copycat/replica'
 

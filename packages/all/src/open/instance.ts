@@ -1,13 +1,7 @@
-import type { ClientDrainOptions, ClientStall, RaftSession, SessionRecovery, SessionState } from '@copycat/client'
-import type {
-  CallOptions,
-  CopycatClient,
-  DeleteOptions,
-  ReadOptions,
-  Resource,
-  ResourceType,
-  TransactionBody,
-} from '@copycat/core'
+import type { RaftSession, SessionRecovery, SessionState } from '@copycat/client'
+import type { ClientDrainOptions, ClientStall } from '@copycat/client/internal'
+import type { CallOptions, CopycatClient, ReadOptions, Resource, ResourceType } from '@copycat/core'
+import type { DeleteOptions, TransactionBody } from '@copycat/core/internal'
 import type { Health } from '@copycat/protocol'
 import type { CopycatReplica, ReplicaServer } from '@copycat/replica'
 import { handleStopSignals } from '@copycat/replica/internal'
@@ -18,7 +12,6 @@ import {
   ClosedError,
   CopycatError,
   type Listener,
-  listenerLogger,
   Listeners,
   type Logger,
   loggerOf,
@@ -27,6 +20,7 @@ import {
   warningLogger,
   withoutAsyncContext,
 } from '@copycat/utils'
+import { listenerLogger } from '@copycat/utils/internal'
 import { withSource } from '../environment/settings.ts'
 import type { CopycatInstance } from './copycat-instance.ts'
 import { RoleRunner } from './role-runner.ts'

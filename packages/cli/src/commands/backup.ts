@@ -1,5 +1,4 @@
-import { NodeFileSystem } from '@copycat/storage'
-import { publishFile } from '@copycat/storage/internal'
+import { NodeFileSystem, publishFile } from '@copycat/storage/internal'
 import type { Command } from 'commander'
 import type { Cli } from '../cli.ts'
 import { CommandFailure } from '../failure.ts'

@@ -1,4 +1,4 @@
-import type { SessionOrigin } from '@copycat/protocol'
+import type { SessionOrigin } from '@copycat/protocol/internal'
 import { DistributedJobQueue, type JobFilter, type JobPage, type JobState } from '@copycat/resources-jobs'
 import { containsText } from '@copycat/resources-jobs/internal'
 import { CopycatError, type SessionId } from '@copycat/utils'

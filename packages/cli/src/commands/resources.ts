@@ -1,4 +1,5 @@
-import type { ResourceStatus, ResourceUserStatus } from '@copycat/protocol'
+import type { ResourceStatus } from '@copycat/protocol'
+import type { ResourceUserStatus } from '@copycat/protocol/internal'
 import { originText } from '@copycat/protocol/internal'
 import { DistributedAtomicLong } from '@copycat/resources-atomic'
 import type { Command } from 'commander'

@@ -1,5 +1,5 @@
 import { LogDates } from '@copycat/raft/internal'
-import { type DirectoryReport, inspectDirectory, type InspectionOptions } from '@copycat/storage'
+import { type DirectoryReport, inspectDirectory, type InspectionOptions } from '@copycat/storage/internal'
 import { SystemContext } from '@copycat/utils'
 import type { Cli } from '../cli.ts'
 import { ExitCode } from '../exit-code.ts'

@@ -1,7 +1,7 @@
 import { readSettings } from '@copycat/all/internal'
 import { recoverBackup } from '@copycat/raft/recovery'
 import { ResourceManager } from '@copycat/resource-manager'
-import type { DirectoryReport } from '@copycat/storage'
+import type { DirectoryReport } from '@copycat/storage/internal'
 import { CopycatError, silentLogger } from '@copycat/utils'
 import type { Cli } from '../cli.ts'
 import { CommandFailure } from '../failure.ts'

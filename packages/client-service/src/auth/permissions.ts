@@ -1,7 +1,7 @@
 import { HeapBuffer } from '@copycat/buffer'
 import { ForbiddenError } from '@copycat/protocol'
 import { AuditLimit } from '@copycat/replicated-state/internal'
-import type { AccessNeeded, ResourceAccess, StateMachineRuntime } from '@copycat/state-machine'
+import type { AccessNeeded, ResourceAccess, StateMachineRuntime } from '@copycat/state-machine/internal'
 import { accountOf, type PeerIdentity } from '@copycat/transport'
 import { type Channel, ConfigurationError, type Context, CopycatError, type MemberId, type SessionId } from '@copycat/utils'
 
@@ -9,6 +9,7 @@ import { type Channel, ConfigurationError, type Context, CopycatError, type Memb
  * What a client may do: `read`, `write`, `create` and `delete` resources, or `admin` the cluster, which means to change its
  * members and limits, and to list and end sessions. To open a resource and to listen to it is to `read` it. `write` includes
  * `read`.
+ * @inline
  */
 export type ClientAccess = ResourceAccess | 'admin'
 
@@ -24,7 +25,7 @@ export interface Permission {
   readonly access: readonly ClientAccess[]
 }
 
-/** The diagnostics channel on which servers publish a {@link DeniedEvent} for each refused call, for use in an audit log. */
+/** The diagnostics channel on which servers publish a `DeniedEvent` for each refused call, for use in an audit log. */
 export const deniedChannel = 'copycat.denied'
 
 /** A client's call was refused because no permission allows it. */

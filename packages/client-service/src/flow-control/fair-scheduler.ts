@@ -1,6 +1,8 @@
-import { NotLeaderError, OverloadedError, ProtocolError } from '@copycat/protocol'
+import { NotLeaderError, OverloadedError } from '@copycat/protocol'
+import { ProtocolError } from '@copycat/protocol/internal'
 import { type Context, CopycatError, type SessionId, type Timer } from '@copycat/utils'
-import { FairQueue, Quota, requestMemoryLimits, TimeSlice } from '@copycat/utils/flow'
+import { FairQueue, Quota, TimeSlice } from '@copycat/utils/flow'
+import { requestMemoryLimits } from '@copycat/utils/internal'
 import { buggify, cover } from '@copycat/utils/instruments'
 import type { Caller } from '../auth/permissions.ts'
 

@@ -1,5 +1,4 @@
-import { ProtocolError } from '@copycat/protocol'
-import { encodeFailure } from '@copycat/protocol/internal'
+import { encodeFailure, ProtocolError } from '@copycat/protocol/internal'
 import type { MessageHandler, Respond } from '@copycat/transport'
 import { CopycatError } from '@copycat/utils'
 

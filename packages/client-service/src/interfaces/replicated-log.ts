@@ -1,4 +1,5 @@
-import type { Configuration, CopycatError, LogIndex, MemberId, Term } from '@copycat/utils'
+import type { CopycatError, LogIndex, MemberId } from '@copycat/utils'
+import type { Configuration, Term } from '@copycat/utils/internal'
 
 /** The log of a member, as far as the client service appends to it and reads from it. */
 export interface ReplicatedLog {

@@ -1,5 +1,5 @@
 import type { QuotaError } from '@copycat/protocol'
-import type { QuotaTarget } from '@copycat/state-machine'
+import type { QuotaTarget } from '@copycat/state-machine/internal'
 
 /** Returns the error for a command that would grow a resource beyond a quota, or undefined if the growth is allowed. */
 export type GrowthCheck = (growth: QuotaTarget) => QuotaError | undefined

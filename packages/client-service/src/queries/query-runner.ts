@@ -7,18 +7,10 @@ import {
   ResultsWriter,
 } from '@copycat/protocol/internal'
 import type { ReplicatedState } from '@copycat/replicated-state'
-import { resultOfError, maxTurnMillis } from '@copycat/replicated-state/internal'
-import { stopsServer } from '@copycat/state-machine'
-import { DeferredQueryError } from '@copycat/state-machine/internal'
-import {
-  type Channel,
-  type Context,
-  type CopycatError,
-  type LogIndex,
-  type MemberId,
-  raftChannel,
-  type SessionId,
-} from '@copycat/utils'
+import { maxTurnMillis, resultOfError } from '@copycat/replicated-state/internal'
+import { DeferredQueryError, stopsServer } from '@copycat/state-machine/internal'
+import type { Channel, Context, CopycatError, LogIndex, MemberId, SessionId } from '@copycat/utils'
+import { raftChannel } from '@copycat/utils/internal'
 import { TimeSlice } from '@copycat/utils/flow'
 import type { Caller } from '../auth/permissions.ts'
 import type { FairScheduler } from '../flow-control/fair-scheduler.ts'

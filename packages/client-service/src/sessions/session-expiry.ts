@@ -1,4 +1,4 @@
-import { encodeSessionRecord } from '@copycat/replicated-state/entries'
+import { encodeSessionRecord } from '@copycat/replicated-state/internal'
 import type { SessionRegistry } from '@copycat/replicated-state/internal'
 import type { Context, LogIndex, SessionId, Timer } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'

@@ -1,4 +1,4 @@
-import { ForbiddenError, IndeterminateError, NotLeaderError, type SessionStatus } from '@copycat/protocol'
+import { ForbiddenError, NotLeaderError, type SessionStatus } from '@copycat/protocol'
 import {
   decodeKeepAliveRequest,
   decodeUnregisterRequest,
@@ -6,15 +6,18 @@ import {
   encodeKeepAliveResponse,
   encodeOk,
   encodeRegisterResponse,
+  IndeterminateError,
 } from '@copycat/protocol/internal'
 import type { ReplicatedState } from '@copycat/replicated-state'
-import { decodeRegistration, encodeSessionRecord, type SessionRecord } from '@copycat/replicated-state/entries'
 import {
+  decodeRegistration,
+  encodeSessionRecord,
   hashOfKey,
   isKeyOf,
   resultOfError,
   type Session,
   type SessionChange,
+  type SessionRecord,
   type SessionRecordResult,
 } from '@copycat/replicated-state/internal'
 import type { Respond } from '@copycat/transport'

@@ -1,5 +1,4 @@
-import { defaultLimits } from '@copycat/replicated-state/entries'
-import { ClientAccounts, SessionRegistry } from '@copycat/replicated-state/internal'
+import { ClientAccounts, defaultLimits, SessionRegistry } from '@copycat/replicated-state/internal'
 import type { Context } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import type { EntryAppender, ReadBarrier } from '../../src/interfaces/replicated-log.ts'

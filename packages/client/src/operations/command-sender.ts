@@ -1,5 +1,5 @@
 import type { BufferOutput } from '@copycat/buffer'
-import { OverloadedError, SequenceError } from '@copycat/protocol'
+import { OverloadedError } from '@copycat/protocol'
 import {
   decodeResults,
   encodeCommandFrameHeader,
@@ -7,6 +7,7 @@ import {
   recordHeaderBytes,
   resultsEventIndex,
   type ResultsHeader,
+  SequenceError,
 } from '@copycat/protocol/internal'
 import { type Connection, retainBytes } from '@copycat/transport'
 import { CopycatError, copyError } from '@copycat/utils'

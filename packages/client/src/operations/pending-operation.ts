@@ -1,14 +1,6 @@
 import { unreadableResult } from '@copycat/protocol/internal'
-import {
-  AbortedError,
-  type AbortListeners,
-  checkDuration,
-  type Context,
-  CopycatError,
-  type Listener,
-  TimeoutError,
-  type Timer,
-} from '@copycat/utils'
+import { AbortedError, checkDuration, type Context, CopycatError, type Listener, TimeoutError, type Timer } from '@copycat/utils'
+import type { AbortListeners } from '@copycat/utils/internal'
 import { cover } from '@copycat/utils/instruments'
 import type { CallDeadlines, TimedCall } from './call-deadlines.ts'
 

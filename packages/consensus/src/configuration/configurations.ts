@@ -1,5 +1,6 @@
-import { assert, type LoggedConfiguration } from '@copycat/utils'
-import type { Incarnation, LogIndex, MemberId, Server } from '@copycat/utils'
+import { assert } from '@copycat/utils'
+import type { Incarnation, LoggedConfiguration, Server } from '@copycat/utils/internal'
+import type { LogIndex, MemberId } from '@copycat/utils'
 
 /** A member, and the incarnation with which it first connected. */
 export interface KnownMember {

@@ -1,4 +1,4 @@
-import type { AcknowledgedEntry, Incarnation } from '@copycat/utils'
+import type { AcknowledgedEntry, Incarnation } from '@copycat/utils/internal'
 import { isLater } from './raft-log.ts'
 
 /**

@@ -1,5 +1,6 @@
 import { assert } from '@copycat/utils'
-import type { LogIndex, LogPosition, Term, TermRun } from '@copycat/utils'
+import type { LogIndex } from '@copycat/utils'
+import type { LogPosition, Term, TermRun } from '@copycat/utils/internal'
 import type { BlockRange } from '../messages.ts'
 import { TermRuns } from './term-runs.ts'
 import { UnstableTail } from './unstable-tail.ts'

@@ -1,5 +1,6 @@
 import { assert } from '@copycat/utils'
-import type { LogIndex, LogPosition, Term } from '@copycat/utils'
+import type { LogIndex } from '@copycat/utils'
+import type { LogPosition, Term } from '@copycat/utils/internal'
 import { cover } from '@copycat/utils/instruments'
 
 const beforeAll: LogPosition = Object.freeze({ index: 0, term: 0 })

@@ -1,6 +1,7 @@
-import type { MemberId, Server as ListedServer } from '@copycat/utils'
+import type { MemberId } from '@copycat/utils'
+import type { Server as ListedServer } from '@copycat/utils/internal'
 import { describe, expect, it } from 'vitest'
-import { finishedServers } from '../../src/index.ts'
+import { finishedServers } from '../../src/configuration/change.ts'
 import { Cluster, type Server } from '../cluster.ts'
 import { configurationOf } from '../configuration-of.ts'
 

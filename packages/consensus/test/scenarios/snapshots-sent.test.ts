@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { Effect, SendSnapshotEffect } from '../../src/index.ts'
+import type { Effect } from '../../src/index.ts'
+import type { SendSnapshotEffect } from '../../src/effects.ts'
 import { append, Fixture, type FixtureOptions, sends } from '../fixture.ts'
 
 /** Snapshots of 3 bytes. */

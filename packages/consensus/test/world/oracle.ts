@@ -1,7 +1,8 @@
 import { assert } from '@copycat/utils'
-import type { Configuration, LogIndex, MemberId, Server as ServerEntry, Term } from '@copycat/utils'
-import { finishedServers } from '../../src/index.ts'
-import type { RaftMessage } from '../../src/index.ts'
+import type { LogIndex, MemberId } from '@copycat/utils'
+import type { Configuration, Server as ServerEntry, Term } from '@copycat/utils/internal'
+import { finishedServers } from '../../src/configuration/change.ts'
+import type { RaftMessage } from '../../src/messages.ts'
 import type { Cluster, Server } from '../cluster.ts'
 import { snapshotSize } from '../disk.ts'
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { SeededRandom } from '@copycat/utils/testing'
-import { finishedServers } from '../../src/index.ts'
+import { finishedServers } from '../../src/configuration/change.ts'
 import { Cluster } from '../cluster.ts'
 import type { Envelope, Server } from '../cluster.ts'
 import { configurationOf, incarnationOf } from '../configuration-of.ts'

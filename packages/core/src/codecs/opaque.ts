@@ -1,4 +1,5 @@
-import { type BufferOutput, latin1FromBytes, writeLatin1 } from '@copycat/buffer'
+import type { BufferOutput } from '@copycat/buffer'
+import { latin1FromBytes, writeLatin1 } from '@copycat/buffer/internal'
 
 /**
  * An encoded key or value, which servers do not decode. Servers store it as a string of one character per byte, which is compact

@@ -1,4 +1,5 @@
-import { varintLength, writeLatin1, writeVarint } from '@copycat/buffer'
+import { varintLength, writeVarint } from '@copycat/buffer'
+import { writeLatin1 } from '@copycat/buffer/internal'
 import type { EncodedResult, OperationCodec } from '@copycat/protocol'
 import { Serializer } from '@copycat/serializer'
 import type { LogIndex } from '@copycat/utils'

@@ -1,4 +1,4 @@
-import { latin1FromBytes } from '@copycat/buffer'
+import { latin1FromBytes } from '@copycat/buffer/internal'
 import type { Command, HealthProblem, OperationCodec, StateSummary } from '@copycat/protocol'
 import {
   type ClientSession,
@@ -11,9 +11,9 @@ import {
   SnapshotParts,
   type Snapshottable,
   StateMachine,
-  type ValueCodec,
   VersionedMap,
 } from '@copycat/state-machine'
+import type { ValueCodec } from '@copycat/state-machine/internal'
 import { formatValue, type SessionId } from '@copycat/utils'
 import { countCodec } from '../codecs/field-codecs.ts'
 import { opaqueBytes } from '../codecs/opaque.ts'

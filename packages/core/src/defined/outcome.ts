@@ -1,4 +1,5 @@
-import { type BufferOutput, latin1FromBytes, utf8Length, varintLength } from '@copycat/buffer'
+import { type BufferOutput, utf8Length, varintLength } from '@copycat/buffer'
+import { latin1FromBytes } from '@copycat/buffer/internal'
 import { OpaqueReader } from '@copycat/protocol/internal'
 import { writeSizedOpaque } from '../codecs/opaque.ts'
 import { sizedLength } from '../codecs/result-codecs.ts'

@@ -1,4 +1,5 @@
-import { Command, type OperationCodec, UnknownOperationError } from '@copycat/protocol'
+import { Command, type OperationCodec } from '@copycat/protocol'
+import { UnknownOperationError } from '@copycat/protocol/internal'
 import { noResult } from '../codecs/result-codecs.ts'
 import { type Changes, encodeOutcome, readOutcome } from './outcome.ts'
 import { decodeValue, firstFieldKey, isTimerKey, versionKey } from './stored-form.ts'

@@ -1,7 +1,6 @@
 import { HeapBuffer } from '@copycat/buffer'
 import type { Serializer } from '@copycat/serializer'
 import {
-  AbortListeners,
   bindAsyncContext,
   type InstanceTest,
   type Listener,
@@ -11,6 +10,7 @@ import {
   shareClass,
   withoutAsyncContext,
 } from '@copycat/utils'
+import { AbortListeners } from '@copycat/utils/internal'
 import { deletion } from './deletion.ts'
 import { CopyGroup } from './copy-group.ts'
 import type { OperationClient } from '../operation-client.ts'

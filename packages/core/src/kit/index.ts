@@ -60,7 +60,6 @@ export { IncrementalLoop } from './incremental-loop.ts'
 
 // Sorted tables.
 export { NumberMap } from './number-map.ts'
-export type { NumberEntry, NumberMapOptions } from './number-map.ts'
 export { hashRecord, versionedMapOf } from './record-maps.ts'
 export { numberAt, numberKey, numberKeyLength } from './number-keys.ts'
 

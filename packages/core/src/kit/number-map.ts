@@ -25,7 +25,10 @@ const chunkBytes = 64 * 1024
 const emptyBytes = 500
 const entryBytes = 48
 
-/** Options of {@link NumberMap}. `hash` and `bytes` run for the old and the new value of each change, so they must be fast. */
+/**
+ * Options of {@link NumberMap}. `hash` and `bytes` run for the old and the new value of each change, so they must be fast.
+ * @inline
+ */
 export interface NumberMapOptions<V> {
   /** A 32-bit hash of a value. Values with equal bytes must have equal hashes. @default a hash of its bytes */
   readonly hash?: (value: V) => number

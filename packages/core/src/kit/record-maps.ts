@@ -1,5 +1,6 @@
 import { decodeField, encodeField, type FieldCodec } from '@copycat/protocol/internal'
-import { hashNumber, hashText, mixHash, type ValueCodec, VersionedMap } from '@copycat/state-machine'
+import { hashNumber, hashText, mixHash, VersionedMap } from '@copycat/state-machine'
+import type { ValueCodec } from '@copycat/state-machine/internal'
 
 /**
  * A `VersionedMap` whose values `field` encodes for snapshots, and {@link hashRecord} hashes.

@@ -1,13 +1,6 @@
 import { type BufferOutput, HeapBuffer } from '@copycat/buffer'
-import {
-  type Command,
-  decodeResult,
-  encodeResult,
-  type Operation,
-  operationTypeOf,
-  type Query,
-  writeOperation,
-} from '@copycat/protocol'
+import { type Command, decodeResult, type Operation, operationTypeOf, type Query, writeOperation } from '@copycat/protocol'
+import { encodeResult } from '@copycat/protocol/internal'
 import { ClosedError, ConfigurationError, CopycatError } from '@copycat/utils'
 import { LockLostError } from '../errors.ts'
 import { ManagerTag, writeOperationHeader } from '../manager-operations.ts'

@@ -1,6 +1,6 @@
 import { type BufferOutput, varintLength } from '@copycat/buffer'
-import { type EncodedResult, TooLargeError, UnknownOperationError } from '@copycat/protocol'
-import { OpaqueReader } from '@copycat/protocol/internal'
+import { type EncodedResult, TooLargeError } from '@copycat/protocol'
+import { OpaqueReader, UnknownOperationError } from '@copycat/protocol/internal'
 import { ManagerTag, operationHeaderBytes } from '../manager-operations.ts'
 import { opaqueText, writeSizedOpaque } from '../codecs/opaque.ts'
 import { OpaqueWriter } from '../codecs/result-codecs.ts'

@@ -7,7 +7,10 @@ import type { Resource } from '../resource.ts'
  */
 export const inTransaction = '~inTransaction'
 
-/** The function of a transaction. It may run several times, so it must only calculate, and use resources only through `t`. */
+/**
+ * The function of a transaction. It may run several times, so it must only calculate, and use resources only through `t`.
+ * @inline
+ */
 export type TransactionBody<T> = (t: Transaction) => T | PromiseLike<T>
 
 /** One run of a transaction's function. After the function has ended, this object and its views throw `ClosedError`. */

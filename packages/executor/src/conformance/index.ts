@@ -13,4 +13,4 @@
  * @packageDocumentation
  */
 export { testStateMachine } from './test-state-machine.ts'
-export type { StateMachineSuiteOptions, TestRunner } from './suite-options.ts'
+export type { StateMachineSuiteOptions } from './suite-options.ts'

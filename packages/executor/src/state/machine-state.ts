@@ -1,5 +1,5 @@
-import { CaptureError, type SnapshotInstallation, type Snapshottable, type StateMachine } from '@copycat/state-machine'
-import { hashSnapshot, installationOf, isSnapshottable } from '@copycat/state-machine/internal'
+import type { SnapshotInstallation, Snapshottable, StateMachine } from '@copycat/state-machine'
+import { CaptureError, hashSnapshot, installationOf, isSnapshottable } from '@copycat/state-machine/internal'
 import { ConfigurationError } from '@copycat/utils'
 import { OtherFields } from './other-fields.ts'
 import { isObject, StateField } from './state-field.ts'

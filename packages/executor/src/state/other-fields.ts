@@ -1,5 +1,4 @@
-import { CaptureError } from '@copycat/state-machine'
-import { containerKind } from '@copycat/state-machine/internal'
+import { CaptureError, containerKind } from '@copycat/state-machine/internal'
 import { isObject } from './state-field.ts'
 
 /** For each field, its value, followed by the size of a collection or the values of a plain object. */

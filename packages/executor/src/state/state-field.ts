@@ -1,18 +1,13 @@
 import { Serializer } from '@copycat/serializer'
+import { hashText, type SnapshotInstallation, mixHash, type Snapshottable } from '@copycat/state-machine'
 import {
   CaptureError,
-  hashText,
-  type SnapshotInstallation,
-  mixHash,
-  OutdatedCodeError,
-  type Snapshottable,
-} from '@copycat/state-machine'
-import {
   containerKind,
   hashSnapshot,
   type Installable,
   installParts,
   isSnapshottable,
+  OutdatedCodeError,
   partChunks,
 } from '@copycat/state-machine/internal'
 import { joinBytes } from '@copycat/utils'

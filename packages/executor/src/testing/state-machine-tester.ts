@@ -8,8 +8,8 @@ import {
   type ResultOf,
 } from '@copycat/protocol'
 import { Serializer } from '@copycat/serializer'
-import { type ClockOffset, type Scheduled, type SessionEnd, type StateMachine, stopsServer } from '@copycat/state-machine'
-import { capabilitiesAt, noClockOffset } from '@copycat/state-machine/internal'
+import type { Scheduled, StateMachine } from '@copycat/state-machine'
+import { capabilitiesAt, type ClockOffset, noClockOffset, type SessionEnd, stopsServer } from '@copycat/state-machine/internal'
 import { CopycatError, type LogIndex, type SessionId } from '@copycat/utils'
 import { DeterminismGuard } from '../determinism-guard.ts'
 import { operationBytes } from '../executor-snapshot.ts'

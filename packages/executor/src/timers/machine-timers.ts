@@ -1,8 +1,6 @@
 import type { Operation, OperationType } from '@copycat/protocol'
 import {
-  type ClockOffset,
   type DatedPosition,
-  type Delay,
   hashNumber,
   hashText,
   memoryOf,
@@ -10,6 +8,7 @@ import {
   type Position,
   type Scheduled,
 } from '@copycat/state-machine'
+import type { ClockOffset, Delay } from '@copycat/state-machine/internal'
 import type { LogIndex } from '@copycat/utils'
 import { ChunkedSet } from './chunked-set.ts'
 import { isBefore } from './timer-order.ts'

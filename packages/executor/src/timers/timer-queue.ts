@@ -1,6 +1,8 @@
-import type { ClockOffset, Position } from '@copycat/state-machine'
+import type { Position } from '@copycat/state-machine'
+import type { ClockOffset } from '@copycat/state-machine/internal'
 import { noClockOffset } from '@copycat/state-machine/internal'
-import { assert, Heap, type LogIndex } from '@copycat/utils'
+import { assert, type LogIndex } from '@copycat/utils'
+import { Heap } from '@copycat/utils/internal'
 import { isBefore } from './timer-order.ts'
 import { sliceWork, WorkMeter } from './work-meter.ts'
 

@@ -1,5 +1,6 @@
 import { Command, Query, ScheduledCommand } from '@copycat/protocol'
-import { type CompactionMode, type DatedPosition, type Executor, StateMachine } from '@copycat/state-machine'
+import { type DatedPosition, type Executor, StateMachine } from '@copycat/state-machine'
+import type { CompactionMode } from '@copycat/state-machine/internal'
 import { describe, expect, it } from 'vitest'
 import { testStateMachine } from '../../src/conformance/index.ts'
 import { StateMachineTester } from '../../src/testing/index.ts'

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { type QueuedTimer, TimerQueue } from '../../src/index.ts'
+import { type QueuedTimer, TimerQueue } from '../../src/timers/timer-queue.ts'
 
 function throwIt(error: unknown): never {
   throw error

@@ -1,4 +1,5 @@
-import { latin1FromBytes, readVarint, utf8FromBytes, varintLength } from '@copycat/buffer'
+import { readVarint, utf8FromBytes, varintLength } from '@copycat/buffer'
+import { latin1FromBytes } from '@copycat/buffer/internal'
 
 /**
  * The most items of a list in one operation. Each item blocks a server for up to 4 microseconds, so 80 ms in all. The limit must

@@ -3,21 +3,14 @@ import {
   decodeSessionList,
   encodeEndSession,
   encodeSessionListRequest,
-  type SessionListRequest,
   maxSessionPage,
+  type SessionListRequest,
 } from '@copycat/client-service/internal'
-import {
-  type ClientOrigin,
-  type ClusterMember,
-  type Member,
-  NotLeaderError,
-  type ResourceStatus,
-  type SessionOrigin,
-  type SessionStatus,
-} from '@copycat/protocol'
-import { defaultLimits } from '@copycat/replicated-state/entries'
-import { AuditLog } from '@copycat/replicated-state/internal'
-import type { Storage, StoredSnapshot } from '@copycat/storage'
+import { type ClusterMember, type Member, NotLeaderError, type ResourceStatus, type SessionStatus } from '@copycat/protocol'
+import type { ClientOrigin, SessionOrigin } from '@copycat/protocol/internal'
+import { AuditLog, defaultLimits } from '@copycat/replicated-state/internal'
+import type { Storage } from '@copycat/storage'
+import type { StoredSnapshot } from '@copycat/storage/internal'
 import {
   ClosedError,
   type ClusterLimits,
@@ -29,9 +22,9 @@ import {
   type LogIndex,
   type MemberId,
   type SessionId,
-  type Term,
   TimeoutError,
 } from '@copycat/utils'
+import type { Term } from '@copycat/utils/internal'
 import type { MemberChange, MemberListeners } from '../membership/member-listeners.ts'
 import type { BackupStatus } from '../recovery/backup-status.ts'
 import { decodeMembershipAnswer, encodeMembershipRequest, type MembershipRequest } from '../wire/membership.ts'

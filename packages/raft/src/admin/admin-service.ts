@@ -1,22 +1,19 @@
+import type { Member, MemberReport } from '@copycat/protocol'
 import {
-  type ClientOrigin,
-  type Member,
-  type MemberReport,
-  type MembershipOptions,
+  type AdminCall,
   type AdminMethods,
-  ProtocolError,
-} from '@copycat/protocol'
-import {
   claimedName,
+  type ClientOrigin,
   decodeAdminCall,
   decodeSnapshotRead,
   encodeJson,
-  type AdminCall,
+  type MembershipOptions,
   originText,
+  ProtocolError,
   shortText,
 } from '@copycat/protocol/internal'
-import { clientLimitRules, clusterLimitRules } from '@copycat/replicated-state/entries'
-import type { StateMachineRuntime } from '@copycat/state-machine'
+import { clientLimitRules, clusterLimitRules } from '@copycat/replicated-state/internal'
+import type { StateMachineRuntime } from '@copycat/state-machine/internal'
 import { checkDuration, checkInteger, checkOptions, ConfigurationError, CopycatError, definedOptions } from '@copycat/utils'
 import type { MembershipRequest } from '../wire/membership.ts'
 import type { Cluster } from './cluster.ts'

@@ -1,9 +1,11 @@
-import type { Health, MemberReport, MemoryStatus, SlowCommand } from '@copycat/protocol'
+import type { Health, MemberReport } from '@copycat/protocol'
+import type { MemoryStatus, SlowCommand } from '@copycat/protocol/internal'
 import type { Cluster } from './cluster.ts'
-import type { Role } from '@copycat/consensus'
-import type { ClientUsage, LogIndex, MemberId, Term } from '@copycat/utils'
+import type { Role } from '@copycat/consensus/internal'
+import type { LogIndex, MemberId } from '@copycat/utils'
+import type { ClientUsage, Term } from '@copycat/utils/internal'
 
-/** The current Raft role or lifecycle state of a server. `starting` means that it does not know its cluster yet. */
+/** The current Raft role or lifecycle state of a server. `starting` means that it does not know its cluster yet. @inline */
 export type ServerState = Role | 'starting' | 'closed' | 'failed'
 
 /** The status of a server, for operators and tests. */

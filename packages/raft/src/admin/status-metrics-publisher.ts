@@ -1,15 +1,7 @@
 import type { Health } from '@copycat/protocol'
-import type { StateMachineRuntime } from '@copycat/state-machine'
-import {
-  type Channel,
-  type ClientUsage,
-  type Context,
-  CopycatError,
-  type ConsensusMetrics,
-  type MetricEvent,
-  metricsChannel,
-  type MemberId,
-} from '@copycat/utils'
+import type { StateMachineRuntime } from '@copycat/state-machine/internal'
+import { type Channel, type Context, CopycatError, type MetricEvent, metricsChannel, type MemberId } from '@copycat/utils'
+import type { ClientUsage, ConsensusMetrics } from '@copycat/utils/internal'
 import { copycatVersion } from '../base/version.ts'
 import type { ServerState } from './server-status.ts'
 

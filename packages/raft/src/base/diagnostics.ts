@@ -1,8 +1,10 @@
 import type { QueriesAnswered } from '@copycat/client-service/internal'
-import type { PersistEffect, RaftCore, RaftMessage } from '@copycat/consensus'
-import type { ReplicatedStateEvent } from '@copycat/replicated-state'
-import type { Block, Log } from '@copycat/storage'
-import type { Incarnation, LogPosition, MemberId } from '@copycat/utils'
+import type { RaftCore } from '@copycat/consensus'
+import type { PersistEffect, RaftMessage } from '@copycat/consensus/internal'
+import type { ReplicatedStateEvent } from '@copycat/replicated-state/internal'
+import type { Block, Incarnation, LogPosition } from '@copycat/utils/internal'
+import type { Log } from '@copycat/storage/internal'
+import type { MemberId } from '@copycat/utils'
 
 /**
  * An event in a server, on `raftChannel`. Effects are published before they are carried out.

@@ -1,6 +1,6 @@
 import type { RaftCore } from '@copycat/consensus'
 import { decodeResponse, isOk } from '@copycat/protocol/internal'
-import type { Block } from '@copycat/storage'
+import type { Block, DurationMetrics, Term } from '@copycat/utils/internal'
 import type { Respond } from '@copycat/transport'
 import {
   type Channel,
@@ -8,11 +8,9 @@ import {
   type CopycatError,
   joinBytes,
   type LogIndex,
-  type DurationMetrics,
   type MetricEvent,
   metricsChannel,
   type MemberId,
-  type Term,
 } from '@copycat/utils'
 
 /** A {@link MetricEvent} without `cluster` and `member`. The conditional type applies `Omit` to each member of the union. */

@@ -2,8 +2,9 @@ import type { Permission } from '@copycat/client-service'
 import { checkPermissions } from '@copycat/client-service/internal'
 import type { Member } from '@copycat/protocol'
 import { checkClusterId } from '@copycat/protocol/internal'
-import { clusterLimitRules, defaultLimits, givenLimitsOf } from '@copycat/replicated-state/entries'
-import type { StateMachine, StateMachineRuntime } from '@copycat/state-machine'
+import { clusterLimitRules, defaultLimits, givenLimitsOf } from '@copycat/replicated-state/internal'
+import type { StateMachine } from '@copycat/state-machine'
+import type { StateMachineRuntime } from '@copycat/state-machine/internal'
 import type { Storage } from '@copycat/storage'
 import type { Transport } from '@copycat/transport'
 import {
@@ -167,7 +168,7 @@ export interface RaftServerOptions extends Partial<ClusterLimits> {
   readonly connectTimeout?: number
 }
 
-/** Where a server listens. What is absent comes from its own entry in `members`. */
+/** Where a server listens. What is absent comes from its own entry in `members`. @inline */
 export interface ListenOptions {
   readonly host?: string
   /** 0: any free port. */

@@ -1,6 +1,7 @@
 import type { ReplicatedState } from '@copycat/replicated-state'
-import { encodeClockChange } from '@copycat/replicated-state/entries'
-import type { Context, Incarnation, Timer } from '@copycat/utils'
+import { encodeClockChange } from '@copycat/replicated-state/internal'
+import type { Context, Timer } from '@copycat/utils'
+import type { Incarnation } from '@copycat/utils/internal'
 import type { Driver } from '../replication/driver.ts'
 
 /** Milliseconds for which the leader collects the voters' clock readings before it compares them with the time of day. */

@@ -1,4 +1,5 @@
-import { type BootstrapRecord, type MemberStorage, StorageCorruptionError } from '@copycat/storage'
+import { StorageCorruptionError } from '@copycat/storage'
+import type { BootstrapRecord, MemberStorage } from '@copycat/storage/internal'
 import { LostWritesError } from '../base/errors.ts'
 import type { ResolvedRaftServerOptions } from '../base/options.ts'
 

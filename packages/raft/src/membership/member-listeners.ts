@@ -1,8 +1,9 @@
-import { finishedServers, isChanging } from '@copycat/consensus'
+import { finishedServers, isChanging } from '@copycat/consensus/internal'
 import type { Member } from '@copycat/protocol'
-import { type Configuration, type Incarnation, type Listener, Listeners, type Logger, type Server } from '@copycat/utils'
+import { type Listener, Listeners, type Logger } from '@copycat/utils'
+import type { Configuration, Incarnation, Server } from '@copycat/utils/internal'
 
-/** A change of a member's status. */
+/** A change of a member's status. @inline */
 export interface MemberChange {
   /**
    * - `joined`: the cluster has a new member.

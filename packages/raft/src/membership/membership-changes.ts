@@ -1,18 +1,11 @@
-import { finishedServers, isChanging, type RaftCore } from '@copycat/consensus'
+import type { RaftCore } from '@copycat/consensus'
+import { finishedServers, isChanging } from '@copycat/consensus/internal'
 import { NotLeaderError } from '@copycat/protocol'
 import { encodeFailure, encodeOk } from '@copycat/protocol/internal'
 import type { ReplicatedState } from '@copycat/replicated-state'
 import type { Respond } from '@copycat/transport'
-import {
-  type Context,
-  CopycatError,
-  type Incarnation,
-  type LogIndex,
-  type Logger,
-  type MemberId,
-  type Server,
-  type Timer,
-} from '@copycat/utils'
+import { type Context, CopycatError, type LogIndex, type Logger, type MemberId, type Timer } from '@copycat/utils'
+import type { Incarnation, Server } from '@copycat/utils/internal'
 import { cover } from '@copycat/utils/instruments'
 import type { Peers } from '../peers/peers.ts'
 import type { DiskWatch } from '../quotas/disk-watch.ts'

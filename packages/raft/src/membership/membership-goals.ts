@@ -1,4 +1,5 @@
-import { ConfigurationError, type Configuration, type Server } from '@copycat/utils'
+import { ConfigurationError } from '@copycat/utils'
+import type { Configuration, Server } from '@copycat/utils/internal'
 import type { RoleRequest } from '../wire/membership.ts'
 
 /**

@@ -1,17 +1,8 @@
 import type { RaftCore } from '@copycat/consensus'
 import type { Member } from '@copycat/protocol'
 import { decodeResponse } from '@copycat/protocol/internal'
-import {
-  type Configuration,
-  type Context,
-  CopycatError,
-  type Incarnation,
-  type LoggedConfiguration,
-  type Logger,
-  type LogPosition,
-  type Server,
-  type Timer,
-} from '@copycat/utils'
+import { type Context, CopycatError, type Logger, type Timer } from '@copycat/utils'
+import type { Configuration, Incarnation, LoggedConfiguration, LogPosition, Server } from '@copycat/utils/internal'
 import { cover } from '@copycat/utils/instruments'
 import { decodeMembershipAnswer, encodeMembershipRequest } from '../wire/membership.ts'
 import { ServerMessageType } from '../wire/server-message-type.ts'

@@ -1,7 +1,8 @@
 import type { Member } from '@copycat/protocol'
-import { decodeConfiguration } from '@copycat/replicated-state/entries'
-import type { BootstrapRecord, Log } from '@copycat/storage'
-import type { Configuration, LoggedConfiguration, LogIndex } from '@copycat/utils'
+import { decodeConfiguration } from '@copycat/replicated-state'
+import type { BootstrapRecord, Log } from '@copycat/storage/internal'
+import type { LogIndex } from '@copycat/utils'
+import type { Configuration, LoggedConfiguration } from '@copycat/utils/internal'
 
 /**
  * The first configuration of a cluster: every initial member is a voter, and lease reads are disabled.

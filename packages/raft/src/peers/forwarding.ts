@@ -1,7 +1,8 @@
 import { NotLeaderError, OverloadedError } from '@copycat/protocol'
 import { MessageType } from '@copycat/protocol/internal'
 import type { MemberId } from '@copycat/utils'
-import { Quota, requestMemoryLimits } from '@copycat/utils/flow'
+import { Quota } from '@copycat/utils/flow'
+import { requestMemoryLimits } from '@copycat/utils/internal'
 import { buggify, cover } from '@copycat/utils/instruments'
 import { forwardedOffset } from '../wire/server-message-type.ts'
 

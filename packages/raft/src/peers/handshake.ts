@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import type { Backup, BootstrapRecord, InitialMember, Identity } from '@copycat/storage'
+import type { Backup, BootstrapRecord, Identity, InitialMember } from '@copycat/storage/internal'
 import { bootstrapWith } from '@copycat/storage/internal'
 import type { LogIndex, MemberId } from '@copycat/utils'
 import { BootstrapMismatchError, IdentityError, VersionError, WrongMemberError } from '../base/errors.ts'

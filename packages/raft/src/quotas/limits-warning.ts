@@ -1,4 +1,4 @@
-import { clusterLimitNames, defaultLimits } from '@copycat/replicated-state/entries'
+import { clusterLimitNames, defaultLimits } from '@copycat/replicated-state/internal'
 import type { ClusterLimits, Logger } from '@copycat/utils'
 
 /**

@@ -1,5 +1,5 @@
-import type { QuotaAlarms } from '@copycat/replicated-state/entries'
-import type { AccountVisitor, QuotaTarget, MemoryAccount } from '@copycat/state-machine'
+import type { QuotaAlarms } from '@copycat/replicated-state/internal'
+import type { AccountVisitor, MemoryAccount, QuotaTarget } from '@copycat/state-machine/internal'
 
 /** Thresholds of the memory alarms, as fractions of the memory quota. */
 export const thresholds = {

@@ -1,6 +1,6 @@
-import type { Alarm } from '@copycat/client-service'
+import type { Alarm } from '@copycat/client-service/internal'
 import { OverloadedError } from '@copycat/protocol'
-import { bytesText } from '@copycat/utils'
+import { bytesText } from '@copycat/utils/internal'
 import { cover } from '@copycat/utils/instruments'
 import type { DiskSpaceReports, MemberDisk } from './disk-space-reports.ts'
 

@@ -4,6 +4,5 @@
  * @packageDocumentation
  */
 export { readBackup } from './read-backup.ts'
-export type { BackupContents } from './read-backup.ts'
 export { recoverBackup } from './recover-backup.ts'
 export type { RecoverOptions } from './recover-backup.ts'

@@ -1,4 +1,4 @@
-import type { ClientOrigin, SessionOrigin } from '@copycat/protocol'
+import type { ClientOrigin, SessionOrigin } from '@copycat/protocol/internal'
 import {
   decodeError,
   isRefused,
@@ -8,18 +8,19 @@ import {
   recordSequence,
   recordSession,
 } from '@copycat/protocol/internal'
+import { decodeConfiguration } from '@copycat/replicated-state'
 import {
   clockChangeOf,
-  decodeConfiguration,
   decodeControlRecord,
-  hasAlarms,
   decodeSessionRecord,
+  hasAlarms,
+  readState,
   type SessionRecord,
-} from '@copycat/replicated-state/entries'
-import { readState } from '@copycat/replicated-state/internal'
+} from '@copycat/replicated-state/internal'
 import { runToEnd } from '@copycat/state-machine'
-import type { Block, StoredSnapshot } from '@copycat/storage'
-import type { BlockKind, Configuration, LogIndex, SessionId, Term } from '@copycat/utils'
+import type { Block, BlockKind, Configuration, Term } from '@copycat/utils/internal'
+import type { StoredSnapshot } from '@copycat/storage/internal'
+import type { LogIndex, SessionId } from '@copycat/utils'
 import { readChunks } from '../snapshots/load-snapshot.ts'
 
 /** An entry of the log, described so that an operator can read it. */

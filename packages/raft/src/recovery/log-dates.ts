@@ -1,8 +1,7 @@
 import { HeapBuffer } from '@copycat/buffer'
-import { type ClockChange, clockChangeOf } from '@copycat/replicated-state/entries'
-import { readHeader } from '@copycat/replicated-state/internal'
+import { type ClockChange, clockChangeOf, readHeader } from '@copycat/replicated-state/internal'
 import type { Position } from '@copycat/state-machine'
-import type { Block } from '@copycat/storage'
+import type { Block } from '@copycat/utils/internal'
 import type { LogIndex } from '@copycat/utils'
 
 /** Finds the time of day of log entries without applying them, for tools that read the directory of a member. */

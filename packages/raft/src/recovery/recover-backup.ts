@@ -1,7 +1,9 @@
 import { StateMachineExecutor } from '@copycat/executor'
 import { ReplicatedState } from '@copycat/replicated-state'
-import { StateMachine, type StateMachineRuntime } from '@copycat/state-machine'
-import { type Log, ReadOnlyFileSystem, Storage } from '@copycat/storage'
+import { StateMachine } from '@copycat/state-machine'
+import type { StateMachineRuntime } from '@copycat/state-machine/internal'
+import { Storage } from '@copycat/storage'
+import { type Log, ReadOnlyFileSystem } from '@copycat/storage/internal'
 import {
   ConfigurationError,
   type Context,

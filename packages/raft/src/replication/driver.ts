@@ -1,35 +1,32 @@
+import type { Effect, Input, RaftCore } from '@copycat/consensus'
 import type {
   AppendEntriesRequest,
   BlockRange,
   ChangeRefusal,
-  Effect,
-  Input,
   PersistEffect,
   PersistId,
-  RaftCore,
   RaftMessage,
   ReceiveSnapshotEffect,
   ReplicateEffect,
   RoleEffect,
   SendEffect,
   SendSnapshotEffect,
-} from '@copycat/consensus'
-import { decodeConfiguration, encodeConfiguration } from '@copycat/replicated-state/entries'
-import type { Block, Log } from '@copycat/storage'
+} from '@copycat/consensus/internal'
+import { decodeConfiguration, encodeConfiguration } from '@copycat/replicated-state'
+import type { Block } from '@copycat/utils/internal'
+import type { Log } from '@copycat/storage/internal'
 import { cutBlock } from '@copycat/storage/internal'
 import {
   assert,
   type Channel,
   type Context,
   CopycatError,
-  type Incarnation,
-  InvariantError,
   type Logger,
   type LogIndex,
   type MemberId,
-  raftChannel,
   type Timer,
 } from '@copycat/utils'
+import { type Incarnation, InvariantError, raftChannel } from '@copycat/utils/internal'
 import { buggify, cover } from '@copycat/utils/instruments'
 import type { RaftEvent } from '../base/diagnostics.ts'
 import type { Peers } from '../peers/peers.ts'

@@ -1,6 +1,7 @@
-import { type Listener, Listeners, type Logger, type MemberId, type Term } from '@copycat/utils'
+import { type Listener, Listeners, type Logger, type MemberId } from '@copycat/utils'
+import type { Term } from '@copycat/utils/internal'
 
-/** An election that a member has won. */
+/** An election that a member has won. @inline */
 export interface LeaderElectedEvent {
   readonly leader: MemberId
   readonly term: Term

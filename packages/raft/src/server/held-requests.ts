@@ -1,7 +1,8 @@
 import { NotLeaderError } from '@copycat/protocol'
 import { encodeFailure } from '@copycat/protocol/internal'
 import type { Respond } from '@copycat/transport'
-import { Quota, requestMemoryLimits } from '@copycat/utils/flow'
+import { Quota } from '@copycat/utils/flow'
+import { requestMemoryLimits } from '@copycat/utils/internal'
 
 /** The most requests that may be held. */
 const maxRequests = 4096

@@ -1,4 +1,4 @@
-import type { Caller } from '@copycat/client-service'
+import type { Caller } from '@copycat/client-service/internal'
 import { guarded } from '@copycat/client-service/internal'
 import type { RaftCore } from '@copycat/consensus'
 import { NotLeaderError } from '@copycat/protocol'

@@ -1,4 +1,5 @@
-import type { Caller, ClientService } from '@copycat/client-service'
+import type { ClientService } from '@copycat/client-service'
+import type { Caller } from '@copycat/client-service/internal'
 import {
   type CalledFrame,
   clientRequestTypes,
@@ -7,11 +8,12 @@ import {
   guarded,
   memberCaller,
 } from '@copycat/client-service/internal'
-import type { RaftMessage } from '@copycat/consensus'
-import { NotLeaderError, ProtocolError } from '@copycat/protocol'
-import { encodeFailure, encodeOk } from '@copycat/protocol/internal'
+import type { RaftMessage } from '@copycat/consensus/internal'
+import { NotLeaderError } from '@copycat/protocol'
+import { encodeFailure, encodeOk, ProtocolError } from '@copycat/protocol/internal'
 import { type Connection, retainBytes, type Respond } from '@copycat/transport'
-import type { Context, Incarnation, Logger, Term } from '@copycat/utils'
+import type { Context, Logger } from '@copycat/utils'
+import type { Incarnation, Term } from '@copycat/utils/internal'
 import { cover } from '@copycat/utils/instruments'
 import type { MemberRequest } from '../admin/admin-target.ts'
 import type { LeaderRequest } from '../base/feature.ts'

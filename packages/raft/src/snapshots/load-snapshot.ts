@@ -1,6 +1,7 @@
 import type { ReplicatedState } from '@copycat/replicated-state'
 import { type SnapshotInstallation, runToEnd } from '@copycat/state-machine'
-import { type Log, StorageCorruptionError, type StoredSnapshot } from '@copycat/storage'
+import { StorageCorruptionError } from '@copycat/storage'
+import type { Log, StoredSnapshot } from '@copycat/storage/internal'
 import type { Logger } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
 

@@ -1,5 +1,5 @@
 import type { ReplicatedState } from '@copycat/replicated-state'
-import type { Backup, Log, MemberStorage } from '@copycat/storage'
+import type { Backup, Log, MemberStorage } from '@copycat/storage/internal'
 import type { LogIndex } from '@copycat/utils'
 import { readChunks } from './load-snapshot.ts'
 

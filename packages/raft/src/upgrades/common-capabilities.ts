@@ -1,4 +1,4 @@
-import type { Capabilities, UnavailableReasons, TypeCapabilities } from '@copycat/state-machine'
+import type { Capabilities, TypeCapabilities, UnavailableReasons } from '@copycat/state-machine/internal'
 import { capabilitiesAt, definitionPrefix, notActiveYet } from '@copycat/state-machine/internal'
 import type { MemberId } from '@copycat/utils'
 

@@ -1,4 +1,4 @@
-import type { Alarm } from '@copycat/client-service'
+import type { Alarm } from '@copycat/client-service/internal'
 import { definitionVersion } from '@copycat/state-machine/internal'
 import type { MemberId } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'

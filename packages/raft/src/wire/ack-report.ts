@@ -1,6 +1,6 @@
-import type { AckReport } from '@copycat/consensus'
+import type { AckReport } from '@copycat/consensus/internal'
 import { countField, decodeMessage, encodeField, flagField, listField, recordField, textField } from '@copycat/protocol/internal'
-import type { AcknowledgedEntry } from '@copycat/utils'
+import type { AcknowledgedEntry } from '@copycat/utils/internal'
 
 const ackReport = recordField<Omit<AckReport, 'type'>>({
   term: countField,

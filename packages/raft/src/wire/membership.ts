@@ -11,7 +11,8 @@ import {
   recordField,
   textField,
 } from '@copycat/protocol/internal'
-import type { Incarnation, LogPosition, MemberId, Server } from '@copycat/utils'
+import type { MemberId } from '@copycat/utils'
+import type { Incarnation, LogPosition, Server } from '@copycat/utils/internal'
 
 /** Asks to make a server a member. It comes from an operator, or from that server itself. */
 export interface JoinRequest {

@@ -1,8 +1,8 @@
 import { MalformedBytesError } from '@copycat/buffer'
-import type { AppendEntriesRequest, InstallSnapshotRequest, RaftMessage } from '@copycat/consensus'
-import { ProtocolError } from '@copycat/protocol'
-import type { Block } from '@copycat/storage'
-import { assert, type BlockKind } from '@copycat/utils'
+import type { AppendEntriesRequest, InstallSnapshotRequest, RaftMessage } from '@copycat/consensus/internal'
+import { ProtocolError } from '@copycat/protocol/internal'
+import type { Block, BlockKind } from '@copycat/utils/internal'
+import { assert } from '@copycat/utils'
 import { decodeAckReport, encodeAckReport } from './ack-report.ts'
 import { ServerMessageType } from './server-message-type.ts'
 

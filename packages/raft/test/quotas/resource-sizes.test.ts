@@ -1,5 +1,5 @@
-import { noAlarms, type QuotaAlarms } from '@copycat/replicated-state/entries'
-import type { MemoryAccount } from '@copycat/state-machine'
+import { noAlarms, type QuotaAlarms } from '@copycat/replicated-state/internal'
+import type { MemoryAccount } from '@copycat/state-machine/internal'
 import { describe, expect, it } from 'vitest'
 import { type MemoryUsage, ResourceSizes } from '../../src/quotas/resource-sizes.ts'
 

@@ -1,4 +1,4 @@
-import { defaultLimits, noAlarms } from '@copycat/replicated-state/entries'
+import { defaultLimits, noAlarms } from '@copycat/replicated-state/internal'
 import { silentLogger } from '@copycat/utils'
 import { expect, it } from 'vitest'
 import { MemoryQuota } from '../../src/quotas/memory-quota.ts'

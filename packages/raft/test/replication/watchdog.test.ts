@@ -1,4 +1,5 @@
-import type { Input, Role } from '@copycat/consensus'
+import type { Input } from '@copycat/consensus'
+import type { Role } from '@copycat/consensus/internal'
 import { describe, expect, it } from 'vitest'
 import { Watchdog } from '../../src/replication/watchdog.ts'
 import { fake } from '../fake.ts'

@@ -1,5 +1,6 @@
 import type { Input } from '@copycat/consensus'
-import { StorageCorruptionError, StorageFailedError, type StoredSnapshot } from '@copycat/storage'
+import { StorageCorruptionError } from '@copycat/storage'
+import { StorageFailedError, type StoredSnapshot } from '@copycat/storage/internal'
 import { silentLogger } from '@copycat/utils'
 import { expect, it } from 'vitest'
 import { SnapshotReceiver } from '../../src/snapshots/snapshot-receiver.ts'

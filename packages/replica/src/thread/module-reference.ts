@@ -4,6 +4,7 @@ import { moduleUrl } from '@copycat/utils/thread'
 /**
  * An object that a thread constructs for itself, because it cannot be sent there: an export of a module, and options that are
  * plain data. A class is constructed with the options, and a function is called with them.
+ * @inline
  */
 export interface ModuleReference {
   /**

@@ -1,6 +1,7 @@
 import type { ClusterMember, Health, Member } from '@copycat/protocol'
 import type { AdminCall } from '@copycat/protocol/internal'
-import type { DrainOptions, MemberChange, RaftServerOptions, ServerState, ServerStatus } from '@copycat/raft'
+import type { DrainOptions, RaftServerOptions, ServerStatus } from '@copycat/raft'
+import type { MemberChange, ServerState } from '@copycat/raft/internal'
 import type { ClusterLimits, MetricEvent } from '@copycat/utils'
 import type { ModuleReference } from './module-reference.ts'
 import type { ThrownError } from './thrown-error.ts'

@@ -1,4 +1,5 @@
-import { checkInteger, type ClientLimits, type ClusterLimits, type OptionRule, type OptionRules } from '@copycat/utils'
+import { checkInteger, type ClusterLimits, type OptionRule, type OptionRules } from '@copycat/utils'
+import type { ClientLimits } from '@copycat/utils/internal'
 
 const mebibyte = 1024 * 1024
 

@@ -1,6 +1,7 @@
 import { HeapBuffer } from '@copycat/buffer'
-import { ProtocolError } from '@copycat/protocol'
-import type { ClientLimits, ClusterLimits, Configuration, LimitedClient, Server } from '@copycat/utils'
+import { ProtocolError } from '@copycat/protocol/internal'
+import type { ClusterLimits } from '@copycat/utils'
+import type { ClientLimits, Configuration, LimitedClient, Server } from '@copycat/utils/internal'
 import { clientLimitRules, clusterLimitNames } from './cluster-limits.ts'
 
 /** The maximum size of an encoded configuration, in bytes. */
@@ -24,7 +25,7 @@ const clientLimitNames = Object.keys(clientLimitRules) as (keyof ClientLimits)[]
 
 /**
  * The body of a `configuration` block: u8 settings (bit 0: leases; bit 1: limits follow, a u64 each in the order of
- * {@link clusterLimitNames}; bit 2: joint; bit 3: limited clients follow), u16 count of servers; per server string incarnation
+ * `clusterLimitNames`; bit 2: joint; bit 3: limited clients follow), u16 count of servers; per server string incarnation
  * (empty: has never connected), u32 id, string host, u16 port, u8 role (low half: 0 voter, 1 learner, 2 learner whose promotion
  * is deferred; high half, target role: 0 none, 1 voter, 2 learner, 3 removed). A string is a varint of its length in bytes and
  * UTF-8.

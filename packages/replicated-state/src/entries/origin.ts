@@ -1,5 +1,5 @@
 import { HeapBuffer } from '@copycat/buffer'
-import type { ClientOrigin } from '@copycat/protocol'
+import type { ClientOrigin } from '@copycat/protocol/internal'
 import { claimedName, decodeRegisterRequest, type RegisterRequest } from '@copycat/protocol/internal'
 import { joinBytes } from '@copycat/utils'
 
@@ -24,7 +24,7 @@ export function withAddress(address: string, request: Uint8Array): Uint8Array {
 }
 
 /**
- * Decodes a registration request that {@link withAddress} has prefixed with the client's address.
+ * Decodes a registration request that `withAddress` has prefixed with the client's address.
  * @throws {ProtocolError} {RangeError}
  */
 export function decodeRegistration(bytes: Uint8Array, account: string): RegisterRequest & { readonly origin: ClientOrigin } {

@@ -1,7 +1,9 @@
-import { HeapBuffer, readSafeInteger, writeSafeInteger } from '@copycat/buffer'
-import type { ClientOrigin } from '@copycat/protocol'
+import { HeapBuffer } from '@copycat/buffer'
+import { readSafeInteger, writeSafeInteger } from '@copycat/buffer/internal'
+import type { ClientOrigin } from '@copycat/protocol/internal'
 import { recordEnd, sessionKeyBytes } from '@copycat/protocol/internal'
-import { InvariantError, type LogIndex, type SessionId } from '@copycat/utils'
+import type { LogIndex, SessionId } from '@copycat/utils'
+import { InvariantError } from '@copycat/utils/internal'
 import { encodeOrigin, readOrigin } from './origin.ts'
 
 /**

@@ -1,5 +1,6 @@
 import { QuotaError } from '@copycat/protocol'
-import { type ClientLimits, type ClusterLimits, type LimitedClient, fairShare } from '@copycat/utils'
+import type { ClusterLimits } from '@copycat/utils'
+import { type ClientLimits, fairShare, type LimitedClient } from '@copycat/utils/internal'
 
 /** The kinds of per-client quotas: the number of sessions, and the bytes of unacknowledged results and of events. */
 export type QuotaKind = 'sessions' | 'results' | 'events'

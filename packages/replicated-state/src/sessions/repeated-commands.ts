@@ -1,4 +1,4 @@
-import { latin1FromBytes, writeLatin1 } from '@copycat/buffer'
+import { latin1FromBytes, writeLatin1 } from '@copycat/buffer/internal'
 import { type EncodedResult, QuotaError } from '@copycat/protocol'
 import { decodeError, encodeError, type OperationResult } from '@copycat/protocol/internal'
 import { CopycatError } from '@copycat/utils'

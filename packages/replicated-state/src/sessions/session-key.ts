@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { latin1FromBytes } from '@copycat/buffer'
+import { latin1FromBytes } from '@copycat/buffer/internal'
 import { sessionKeyBytes } from '@copycat/protocol/internal'
 import type { Session } from './session.ts'
 

@@ -1,4 +1,4 @@
-import type { Block, Configuration } from '@copycat/utils'
+import type { Block, Configuration } from '@copycat/utils/internal'
 import { describeGolden, type Sample, sample } from '@copycat-tooling/vitest-config/golden'
 import { clockChangeOf, encodeClockChange } from '../../src/entries/clock-change.ts'
 import { decodeConfiguration, encodeConfiguration } from '../../src/entries/configuration.ts'

@@ -2,9 +2,10 @@ import assert from 'node:assert/strict'
 import { HeapBuffer } from '@copycat/buffer'
 import { type Opaque, opaqueBytes, opaqueText } from '@copycat/core/kit'
 import { StateMachineExecutor } from '@copycat/executor'
-import type { TestRunner } from '@copycat/executor/conformance'
+import type { TestRunner } from '@copycat/executor/internal'
 import { StateMachineTester, type TestSession } from '@copycat/executor/testing'
-import { decodeResult, encodeResult, type Operation, operationTypeOf, readOperation, writeOperation } from '@copycat/protocol'
+import { decodeResult, type Operation, operationTypeOf, writeOperation } from '@copycat/protocol'
+import { encodeResult, readOperation } from '@copycat/protocol/internal'
 import { Serializer } from '@copycat/serializer'
 import type { StateMachine } from '@copycat/state-machine'
 
@@ -30,7 +31,7 @@ export interface GoldenFormats {
   readonly snapshots: Readonly<Record<string, readonly string[]>>
 }
 
-/** Options of {@link testFormats}. */
+/** Options of {@link testFormats}. @inline */
 export interface FormatSuiteOptions {
   readonly test: TestRunner
   readonly formats: Formats

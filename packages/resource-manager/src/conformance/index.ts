@@ -8,4 +8,4 @@
  * @packageDocumentation
  */
 export { encodeFormats, testFormats } from './formats.ts'
-export type { FilledMachine, Formats, FormatSuiteOptions, GoldenFormats } from './formats.ts'
+export type { FilledMachine, Formats } from './formats.ts'

@@ -3,7 +3,7 @@ import type { SessionLease } from '@copycat/client'
 import type { OperationClient } from '@copycat/core'
 import { ApplicationError, type EncodedResult, SessionExpiredError } from '@copycat/protocol'
 import { decodeResults, ResultsWriter, unreadableResult } from '@copycat/protocol/internal'
-import { type SessionEnd, type StateMachineRuntime, stopsServer } from '@copycat/state-machine'
+import { type SessionEnd, type StateMachineRuntime, stopsServer } from '@copycat/state-machine/internal'
 import {
   bindAsyncContext,
   type Channel,

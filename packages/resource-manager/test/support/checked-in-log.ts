@@ -5,7 +5,8 @@ import { ReplicatedState } from '@copycat/replicated-state'
 import { ResourceManager } from '@copycat/resource-manager'
 import type { StateMachine } from '@copycat/state-machine'
 import { hashFormat } from '@copycat/state-machine/internal'
-import { type BlockKind, CopycatError, silentLogger, SystemContext } from '@copycat/utils'
+import { CopycatError, silentLogger, SystemContext } from '@copycat/utils'
+import type { BlockKind } from '@copycat/utils/internal'
 import { expect } from 'vitest'
 
 /** A log entry in a file: its kind, its logged time, and its body in base64. The first entry has the index 1. */

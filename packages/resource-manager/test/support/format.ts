@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
-import { type Formats, type GoldenFormats, testFormats } from '../../src/conformance/index.ts'
+import { type Formats, testFormats } from '../../src/conformance/index.ts'
+import type { GoldenFormats } from '../../src/conformance/formats.ts'
 import { describe, it } from 'vitest'
 import { replayCheckedInLog } from './checked-in-log.ts'
 

@@ -3,7 +3,7 @@ import { checkedRetention, opaqueBytes, opaqueText } from '@copycat/core/kit'
 import type { Serializer } from '@copycat/serializer'
 import { ContainsKey, GetVersioned, Put, PutIfAbsent, RemoveKey, Size } from './map-operations.ts'
 
-/** A map or a sorted map in a transaction. Each key read and each key written counts toward the limit of 1,024 parts. */
+/** A map or a sorted map in a transaction. Each key read and each key written counts toward the limit of 1,024 parts. @inline */
 export interface MapView<K, V> {
   /** Returns the value of a key, if it has one. */
   get(key: K): Promise<V | undefined>
@@ -16,7 +16,7 @@ export interface MapView<K, V> {
   delete(key: K): void
 }
 
-/** A set in a transaction. */
+/** A set in a transaction. @inline */
 export interface SetView<T> {
   has(value: T): Promise<boolean>
   size(): Promise<number>
@@ -25,7 +25,7 @@ export interface SetView<T> {
   delete(value: T): void
 }
 
-/** A multimap in a transaction. It works on single pairs, because a key can have any number of values. */
+/** A multimap in a transaction. It works on single pairs, because a key can have any number of values. @inline */
 export interface MultiMapView<K, V> {
   hasEntry(key: K, value: V): Promise<boolean>
   /** Returns the number of pairs. */

@@ -13,13 +13,13 @@ import { changesOfPages, type Selection } from '../map/map-selection.ts'
 import { prefixEnd, endsWithKey, type KeyBounds, ReadRange } from './sorted-map-operations.ts'
 import { levelsOf } from './sorted-map-state-machine.ts'
 
-/** Selects the keys of a sorted map by their beginning. */
+/** Selects the keys of a sorted map by their beginning. @inline */
 export interface KeyPrefix {
   /** Only keys that start with this text. @default all keys */
   readonly prefix?: string | undefined
 }
 
-/** A range of the keys of a sorted map. A key must meet all options. */
+/** A range of the keys of a sorted map. A key must meet all options. @inline */
 export interface KeyRange extends KeyPrefix {
   /** Only this key and higher ones, also with `reverse`. @default from the lowest key */
   readonly from?: string | undefined

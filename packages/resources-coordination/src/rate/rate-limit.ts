@@ -13,7 +13,7 @@ import { KeyTokens, type RateLimitResult, type TokenSource, type WaitingCall } f
 import { accountId, maxTextLength, tokensFreed } from './token-operations.ts'
 import { type RateLimitOptions, type Submit, TokenRequests } from './token-requests.ts'
 
-/** Options of {@link RateLimit.take}. */
+/** Options of {@link RateLimit.take}. @inline */
 export interface RateOptions extends CallOptions {
   /** Tokens that the call spends, from 1 to the `max` of the limit. @default 1 */
   readonly cost?: number | undefined

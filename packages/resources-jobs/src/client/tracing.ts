@@ -9,7 +9,7 @@ import { optionalText } from './job-values.ts'
 
 type AddEnd = Parameters<Parameters<JobsAddEvent['onEnd']>[0]>[0]
 
-/** Publishes the events of one queue on {@link jobsChannel}. Call its methods only while it {@link isEnabled}. */
+/** Publishes the events of one queue on `jobsChannel`. Call its methods only while it {@link isEnabled}. */
 export class Tracing {
   private readonly context: ResourceContext
   private readonly channel: Channel

@@ -9,7 +9,7 @@ const chunkBytes = 64 * 1024
 /** Maps with fewer entries start with a small buffer: a server may have a million of them. */
 const smallMapSize = 256
 
-/** Encodes the values of a `VersionedMap` for its snapshots. */
+/** Encodes the values of a `VersionedMap` for its snapshots. @inline */
 export interface ValueCodec<V> {
   encode(value: V): Uint8Array
   /** `bytes` is a view: copy what the value keeps. */

@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, expectTypeOf, it } from 'vitest'
-import { type MapCapture, VersionedMap } from '../../src/index.ts'
+import { VersionedMap } from '../../src/index.ts'
+import type { MapCapture } from '../../src/collections/map-capture.ts'
 
 type Change =
   | readonly ['set', string, number]

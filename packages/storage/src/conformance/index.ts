@@ -14,6 +14,5 @@
  *
  * @packageDocumentation
  */
-export type { FileSystemCapability, FileSystemSetup } from './file-system-setup.ts'
-export type { Unsupported, SuiteOptions, TestRunner } from './suite.ts'
+export type { SuiteOptions } from './suite.ts'
 export { testFileSystem } from './test-file-system.ts'

@@ -1,4 +1,5 @@
-import { assert, type Block, type LogIndex } from '@copycat/utils'
+import { assert, type LogIndex } from '@copycat/utils'
+import type { Block } from '@copycat/utils/internal'
 import { StorageError } from '../errors.ts'
 
 /**

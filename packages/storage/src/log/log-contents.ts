@@ -1,4 +1,5 @@
-import { assert, type Block, type LogIndex, type LogPosition, type Term, type TermRun } from '@copycat/utils'
+import { assert, type LogIndex } from '@copycat/utils'
+import type { Block, LogPosition, Term, TermRun } from '@copycat/utils/internal'
 import type { RecentBlocks } from './recent-blocks.ts'
 import { TermHistory } from './term-history.ts'
 

@@ -1,5 +1,6 @@
 import type { Checksum } from '../checksum.ts'
-import type { Block, LogIndex, LogPosition, Term } from '@copycat/utils'
+import type { LogIndex } from '@copycat/utils'
+import type { Block, LogPosition, Term } from '@copycat/utils/internal'
 import { buggify, cover } from '@copycat/utils/instruments'
 import { closedOnFailure } from '../closed-on-failure.ts'
 import { StorageCorruptionError, StorageMismatchError } from '../errors.ts'

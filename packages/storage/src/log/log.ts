@@ -1,4 +1,5 @@
-import type { Block, LogIndex, LogPosition, Term, TermRun } from '@copycat/utils'
+import type { LogIndex } from '@copycat/utils'
+import type { Block, LogPosition, Term, TermRun } from '@copycat/utils/internal'
 import type { StorageFailedError } from '../errors.ts'
 
 /** An unfinished write at the end of the log, which was removed when the log was opened. */
@@ -71,7 +72,7 @@ export interface Log {
   compact(throughIndex: LogIndex): void
   /**
    * Removes all entries, and goes on after `start`: a durable snapshot of another member has everything up to there.
-   * @throws {InvariantError} when `start` is before the {@link Log.start} of the log.
+   * @throws {InvariantError} when `start` is before the `Log.start` of the log.
    */
   reset(start: LogPosition): void
   /**

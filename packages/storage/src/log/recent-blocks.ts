@@ -1,4 +1,5 @@
-import type { Block, LogIndex } from '@copycat/utils'
+import type { LogIndex } from '@copycat/utils'
+import type { Block } from '@copycat/utils/internal'
 import { buggify } from '@copycat/utils/instruments'
 import { cutBlock } from './cut-block.ts'
 import { storedBytes } from './block-format.ts'

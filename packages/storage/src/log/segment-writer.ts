@@ -1,4 +1,5 @@
-import type { Block, LogIndex, LogPosition, Term } from '@copycat/utils'
+import type { LogIndex } from '@copycat/utils'
+import type { Block, LogPosition, Term } from '@copycat/utils/internal'
 import { buggify, cover } from '@copycat/utils/instruments'
 import type { LogContents } from './log-contents.ts'
 import type { Segment } from './segment.ts'

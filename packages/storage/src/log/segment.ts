@@ -1,5 +1,6 @@
 import type { Checksum } from '../checksum.ts'
-import type { Block, LogIndex, Term } from '@copycat/utils'
+import type { LogIndex } from '@copycat/utils'
+import type { Block, Term } from '@copycat/utils/internal'
 import { onDisk, StorageCorruptionError } from '../errors.ts'
 import type { File } from '../file-system.ts'
 import { Readers } from '../readers.ts'

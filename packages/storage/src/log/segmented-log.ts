@@ -1,13 +1,5 @@
-import {
-  assert,
-  type Block,
-  type Context,
-  type Logger,
-  type LogIndex,
-  type LogPosition,
-  type Term,
-  type TermRun,
-} from '@copycat/utils'
+import { assert, type Context, type Logger, type LogIndex } from '@copycat/utils'
+import type { Block, LogPosition, Term, TermRun } from '@copycat/utils/internal'
 import { cover } from '@copycat/utils/instruments'
 import { makeDirectoryDurably } from '../durable-files.ts'
 import type { Log, LogEvents, LogRecovery } from './log.ts'

@@ -1,4 +1,5 @@
-import { assert, type LogIndex, type LogPosition, type Term, type TermRun } from '@copycat/utils'
+import { assert, type LogIndex } from '@copycat/utils'
+import type { LogPosition, Term, TermRun } from '@copycat/utils/internal'
 
 /** The terms of all log entries, run-length encoded, and the term of the entry before the first. */
 export class TermHistory {

@@ -1,4 +1,5 @@
-import { assert, type Block, type Context, type LogIndex, type LogPosition, type Term, type Timer } from '@copycat/utils'
+import { assert, type Context, type LogIndex, type Timer } from '@copycat/utils'
+import type { Block, LogPosition, Term } from '@copycat/utils/internal'
 import { buggify, cover } from '@copycat/utils/instruments'
 import { StorageFailedError } from '../errors.ts'
 import { storedBytes } from './block-format.ts'

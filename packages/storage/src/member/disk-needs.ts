@@ -72,7 +72,7 @@ export function reserveSize({ minSegmentSize, maxSegmentSize }: SegmentSizes): n
   return Math.min(minSegmentSize, maxSegmentSize / 4)
 }
 
-/** See {@link DiskStatus.stateBytes}. */
+/** See `DiskStatus.stateBytes`. */
 export function stateBytes({ snapshotBytes, logBytes }: DiskUse): number {
   return snapshotBytes + logBytes
 }

@@ -1,4 +1,5 @@
-import { bytesText, type Context, type Timer } from '@copycat/utils'
+import type { Context, Timer } from '@copycat/utils'
+import { bytesText } from '@copycat/utils/internal'
 import { buggify } from '@copycat/utils/instruments'
 import { isOutOfSpace } from '../errors.ts'
 import type { FileSystem } from '../file-system.ts'

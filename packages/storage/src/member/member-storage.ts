@@ -1,4 +1,5 @@
-import type { AcknowledgedEntry, HardState, LogIndex, MemberId } from '@copycat/utils'
+import type { LogIndex, MemberId } from '@copycat/utils'
+import type { AcknowledgedEntry, HardState } from '@copycat/utils/internal'
 import type { Log, LogEvents } from '../log/log.ts'
 import type { SnapshotStore } from '../snapshot/snapshot-store.ts'
 import type { DiskPressure, DiskStatus } from './disk-needs.ts'
@@ -67,7 +68,7 @@ export interface MemberStorage {
    */
   storeHasOthers(hasOtherVoters: boolean): Promise<void>
   /**
-   * Stores {@link Identity.conflictingClusterId}. Durable when this promise or the one from {@link close} resolves. Calls may
+   * Stores `Identity.conflictingClusterId`. Durable when this promise or the one from {@link close} resolves. Calls may
    * overlap.
    */
   storeConflict(clusterId: string): Promise<void>

@@ -1,4 +1,5 @@
-import type { Context, HardState, Logger, MemberId } from '@copycat/utils'
+import type { Context, Logger, MemberId } from '@copycat/utils'
+import type { HardState } from '@copycat/utils/internal'
 import { cover } from '@copycat/utils/instruments'
 import { StorageCorruptionError, StorageFailedError, StorageMismatchError } from '../errors.ts'
 import type { File, FileSystem } from '../file-system.ts'

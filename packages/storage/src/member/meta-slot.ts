@@ -1,5 +1,6 @@
-import { readSafeInteger, writeSafeInteger } from '@copycat/buffer'
-import { assert, type HardState, type MemberId } from '@copycat/utils'
+import { readSafeInteger, writeSafeInteger } from '@copycat/buffer/internal'
+import { assert, type MemberId } from '@copycat/utils'
+import type { HardState } from '@copycat/utils/internal'
 import { checkFormatVersion, formatVersion } from '../format-version.ts'
 import type { Checksum } from '../checksum.ts'
 

@@ -3,7 +3,7 @@ import { StorageLockedError } from '../errors.ts'
 import type { File, FileLock, FileSystem } from '../file-system.ts'
 import { lockOwner } from './lock-file.ts'
 
-/** Bytes that {@link ReadOnlyFileSystem.freeze} reads at a time. */
+/** Bytes that `ReadOnlyFileSystem.freeze` reads at a time. */
 const frozenBytes = 1 << 20
 
 /** What was written to a file, and where. */

@@ -1,4 +1,4 @@
-import type { LogPosition } from '@copycat/utils'
+import type { LogPosition } from '@copycat/utils/internal'
 import type { Checksum } from '../checksum.ts'
 import { closedOnFailure } from '../closed-on-failure.ts'
 import { publishFile } from '../durable-files.ts'
@@ -24,7 +24,7 @@ export interface Backup extends LogPosition {
   readonly id: string
   /** Bytes of the file. */
   readonly size: number
-  /** As of {@link StoredSnapshot.chunks}. */
+  /** As of `StoredSnapshot.chunks`. */
   chunks(): AsyncIterable<Uint8Array>
   close(): Promise<void>
 }
@@ -44,7 +44,7 @@ export async function writeBackup(snapshot: StoredSnapshot, path: string, fileSy
 }
 
 /**
- * Opens a backup. Verifies its header and its end; {@link Backup.chunks} verifies the rest.
+ * Opens a backup. Verifies its header and its end; `Backup.chunks` verifies the rest.
  * @throws (rejects) {StorageFailedError} {StorageCorruptionError} {StorageMismatchError}
  */
 export async function openBackup(path: string, fileSystem: FileSystem, checksum: Checksum): Promise<Backup> {

@@ -1,4 +1,5 @@
-import type { LogIndex, Term } from '@copycat/utils'
+import type { LogIndex } from '@copycat/utils'
+import type { Term } from '@copycat/utils/internal'
 import type { Checksum } from '../checksum.ts'
 import { onDisk, StorageCorruptionError, StorageFailedError } from '../errors.ts'
 import type { File } from '../file-system.ts'

@@ -1,4 +1,5 @@
-import type { LogIndex, LogPosition } from '@copycat/utils'
+import type { LogIndex } from '@copycat/utils'
+import type { LogPosition } from '@copycat/utils/internal'
 import { cover } from '@copycat/utils/instruments'
 import { closedOnFailure } from '../closed-on-failure.ts'
 import { makeDirectoryDurably, renameDurably } from '../durable-files.ts'

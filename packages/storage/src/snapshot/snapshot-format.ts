@@ -1,5 +1,5 @@
-import { readSafeInteger, writeSafeInteger } from '@copycat/buffer'
-import type { LogPosition } from '@copycat/utils'
+import { readSafeInteger, writeSafeInteger } from '@copycat/buffer/internal'
+import type { LogPosition } from '@copycat/utils/internal'
 import { type Checksum, textBytes } from '../checksum.ts'
 import { formatVersion } from '../format-version.ts'
 

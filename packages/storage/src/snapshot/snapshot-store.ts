@@ -1,4 +1,4 @@
-import type { LogPosition } from '@copycat/utils'
+import type { LogPosition } from '@copycat/utils/internal'
 
 /** A complete snapshot of the replicated state. It has the effects of all entries up to its position. */
 export interface StoredSnapshot extends LogPosition {

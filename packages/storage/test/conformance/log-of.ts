@@ -1,4 +1,6 @@
-import type { Log, MemberStorage, Storage } from '@copycat/storage'
+import type { Storage } from '@copycat/storage'
+import type { Log } from '../../src/log/log.ts'
+import type { MemberStorage } from '../../src/member/member-storage.ts'
 import { silentLogger, SystemContext } from '@copycat/utils'
 import type { LogSetup } from './log-setup.ts'
 

@@ -1,4 +1,5 @@
-import type { Block, LogIndex, LogPosition, Term } from '@copycat/utils'
+import type { LogIndex } from '@copycat/utils'
+import type { Block, LogPosition, Term } from '@copycat/utils/internal'
 import assert from 'node:assert/strict'
 import { crc32 } from 'node:zlib'
 import type { Log } from '../../src/log/log.ts'

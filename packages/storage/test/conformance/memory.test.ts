@@ -1,4 +1,5 @@
-import { MemoryFileSystem, type MemoryFileSystemFaults, Storage } from '@copycat/storage'
+import { MemoryFileSystem, Storage } from '@copycat/storage'
+import type { MemoryFileSystemFaults } from '../../src/memory-file-system.ts'
 import { testFileSystem } from '@copycat/storage/conformance'
 import { tuned } from '@copycat/utils/flow'
 import { describe, it } from 'vitest'

@@ -1,13 +1,10 @@
 import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it } from 'vitest'
-import {
-  type Block,
-  type Log,
-  MemoryFileSystem,
-  type MemoryFileSystemFaults,
-  type MemberStorage,
-  Storage,
-} from '@copycat/storage'
+import { MemoryFileSystem, Storage } from '@copycat/storage'
+import type { Block } from '@copycat/utils/internal'
+import type { Log } from '../../src/log/log.ts'
+import type { MemoryFileSystemFaults } from '../../src/memory-file-system.ts'
+import type { MemberStorage } from '../../src/member/member-storage.ts'
 import { silentLogger, SystemContext } from '@copycat/utils'
 import { randomOf } from '../random-of.ts'
 

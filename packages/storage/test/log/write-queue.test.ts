@@ -1,4 +1,7 @@
-import { type Block, type Log, MemoryFileSystem, type MemberStorage, Storage } from '@copycat/storage'
+import { MemoryFileSystem, Storage } from '@copycat/storage'
+import type { Block } from '@copycat/utils/internal'
+import type { Log } from '../../src/log/log.ts'
+import type { MemberStorage } from '../../src/member/member-storage.ts'
 import { silentLogger, SystemContext } from '@copycat/utils'
 import { expect, it } from 'vitest'
 

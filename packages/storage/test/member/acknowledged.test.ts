@@ -1,4 +1,5 @@
-import { MemoryFileSystem, type MemberStorage, Storage } from '@copycat/storage'
+import { MemoryFileSystem, Storage } from '@copycat/storage'
+import type { MemberStorage } from '../../src/member/member-storage.ts'
 import { silentLogger, SystemContext } from '@copycat/utils'
 import { expect, it } from 'vitest'
 

@@ -1,4 +1,6 @@
-import { type FileSystem, MemoryFileSystem, type MemoryFileSystemFaults, type MemberStorage, Storage } from '@copycat/storage'
+import { type FileSystem, MemoryFileSystem, Storage } from '@copycat/storage'
+import type { MemoryFileSystemFaults } from '../../src/memory-file-system.ts'
+import type { MemberStorage } from '../../src/member/member-storage.ts'
 import { silentLogger, SystemContext } from '@copycat/utils'
 import { expect, it } from 'vitest'
 

@@ -1,4 +1,6 @@
-import { type DiskPressure, MemoryFileSystem, type MemoryFileSystemFaults, Storage } from '@copycat/storage'
+import { MemoryFileSystem, Storage } from '@copycat/storage'
+import type { DiskPressure } from '../../src/member/disk-needs.ts'
+import type { MemoryFileSystemFaults } from '../../src/memory-file-system.ts'
 import { silentLogger, SystemContext, type Timer } from '@copycat/utils'
 import { expect, it } from 'vitest'
 

@@ -1,4 +1,7 @@
-import { type Log, type MemberStorage, MemoryFileSystem, type MemoryFileSystemFaults, Storage } from '@copycat/storage'
+import { MemoryFileSystem, Storage } from '@copycat/storage'
+import type { Log } from '../../src/log/log.ts'
+import type { MemberStorage } from '../../src/member/member-storage.ts'
+import type { MemoryFileSystemFaults } from '../../src/memory-file-system.ts'
 import { type Context, silentLogger, SystemContext } from '@copycat/utils'
 import { expect, it } from 'vitest'
 

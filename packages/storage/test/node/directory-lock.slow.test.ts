@@ -4,7 +4,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { Worker } from 'node:worker_threads'
-import { NodeFileSystem } from '@copycat/storage'
+import { NodeFileSystem } from '../../src/node/node-file-system.ts'
 import { expect, it, onTestFinished } from 'vitest'
 import { decodeOwner, encodeOwner, ownRecord, viewpointOf } from '../../src/node/lock-owner.ts'
 

@@ -2,7 +2,7 @@ import type * as fileSystem from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { NodeFileSystem } from '@copycat/storage'
+import { NodeFileSystem } from '../../src/node/node-file-system.ts'
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest'
 
 /** The system takes and returns at most so many bytes at a time. */

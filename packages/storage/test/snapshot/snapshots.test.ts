@@ -1,4 +1,5 @@
-import { MemoryFileSystem, type StoredSnapshot } from '@copycat/storage'
+import { MemoryFileSystem } from '@copycat/storage'
+import type { StoredSnapshot } from '../../src/snapshot/snapshot-store.ts'
 import { SystemContext } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { randomOf } from '../random-of.ts'

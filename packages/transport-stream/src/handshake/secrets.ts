@@ -4,6 +4,7 @@ import { ConfigurationError } from '@copycat/utils'
 /**
  * A secret of at least 16 bytes: a text, bytes, or the place from which it is read when the transport is created. A file or a
  * variable contains a text. Trailing line breaks are ignored. Browsers support neither `file` nor `env`.
+ * @inline
  */
 export type Secret = string | Uint8Array | { readonly file: string } | { readonly env: string }
 

@@ -7,7 +7,5 @@
  *
  * @packageDocumentation
  */
-export type { WebSocketDialOptions } from './client-options.ts'
-export type { StandardWebSocket, StandardWebSocketClass } from './standard-socket.ts'
 export { WebSocketClient } from './web-socket-client.ts'
 export type { WebSocketClientOptions } from './web-socket-client.ts'

@@ -8,6 +8,6 @@
  * @packageDocumentation
  */
 export { testTransport } from './test-transport.ts'
-export type { Unsupported, TestRunner, TransportSuiteOptions } from './test-transport.ts'
-export type { TransportCapability, TransportSetup } from './transport-setup.ts'
+export type { TransportSuiteOptions } from './test-transport.ts'
+export type { TransportSetup } from './transport-setup.ts'
 export type { Wire, WireAccess, WireListener } from './wire.ts'

@@ -1,5 +1,5 @@
-import { type Checksum, encodePreface, type Preface } from '@copycat/transport-stream'
-import { negotiateVersion, prefaceBytes, PrefaceReader } from '@copycat/transport-stream/internal'
+import { encodePreface } from '@copycat/transport-stream'
+import { type Checksum, negotiateVersion, type Preface, prefaceBytes, PrefaceReader } from '@copycat/transport-stream/internal'
 import type { SeededRandom } from '@copycat/utils/testing'
 import type { Mutator } from '../mutation.ts'
 import type { Tally } from '../tally.ts'

@@ -1,5 +1,5 @@
-import { batchHeaderBytes, type Checksum, type FrameKind } from '@copycat/transport-stream'
-import { frameHeaderBytes } from '@copycat/transport-stream/internal'
+import { batchHeaderBytes, type FrameKind } from '@copycat/transport-stream'
+import { type Checksum, frameHeaderBytes } from '@copycat/transport-stream/internal'
 
 /** Number of bytes before the body, in a batch of one frame. */
 export const headersBytes: number = batchHeaderBytes + frameHeaderBytes

@@ -1,13 +1,6 @@
 import type { Transaction } from '@copycat/core'
-import {
-  type JobCleanFilter,
-  JobFailedError,
-  type JobInfo,
-  JobNotFoundError,
-  type JobQueueSettingsChange,
-  type JobReference,
-  type JobState,
-} from '@copycat/resources-jobs'
+import { JobFailedError, type JobInfo, JobNotFoundError, type JobState } from '@copycat/resources-jobs'
+import type { JobCleanFilter, JobQueueSettingsChange, JobReference } from '@copycat/resources-jobs/internal'
 import type { SeededRandom } from '../env/index.ts'
 import { CopycatError } from '@copycat/utils'
 import { type Calls, deadline } from '../resources/calls.ts'

@@ -12,7 +12,8 @@ import {
   type Workload,
   type WorkloadPorts,
 } from '../simulator/index.ts'
-import type { StateMachine, StateMachineRuntime } from '@copycat/state-machine'
+import type { StateMachine } from '@copycat/state-machine'
+import type { StateMachineRuntime } from '@copycat/state-machine/internal'
 import { CopycatError, silentLogger } from '@copycat/utils'
 import { type Actor, Calls, deadline } from '../resources/calls.ts'
 import { type Flood, floods } from './floods.ts'

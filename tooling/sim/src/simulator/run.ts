@@ -11,7 +11,8 @@ import {
   forbidAmbientCalls,
   wholeSnapshots,
 } from '../env/index.ts'
-import { type Logger, raftChannel } from '@copycat/utils'
+import type { Logger } from '@copycat/utils'
+import { raftChannel } from '@copycat/utils/internal'
 import { ClusterChecks } from './checks/cluster-checks.ts'
 import { highestCommit, notConverged } from './checks/convergence.ts'
 import { Replay } from './checks/replay.ts'

@@ -1,4 +1,4 @@
-import { Heap } from '@copycat/utils'
+import { Heap } from '@copycat/utils/internal'
 import { turnUntilFalse } from './event-loop.ts'
 import type { EventKind, SimEvent, ScheduledProcess } from './sim-event.ts'
 import { TraceHash } from './trace-hash.ts'

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict'
 import { ResourceClient } from '@copycat/core'
 import { ResourceManager } from '@copycat/resource-manager'
-import { StateMachineClient } from '@copycat/testing'
-import { TestCluster } from '@copycat/testing'
+import { StateMachineClient, TestCluster } from '@copycat/testing'
 // #region office
 import { Command, type Commit, type Executor, Resource, StateMachine } from '@copycat/all'
 

@@ -1,4 +1,4 @@
-import type { Incarnation, Term } from '@copycat/utils'
+import type { Incarnation, Term } from '@copycat/utils/internal'
 import { crc32 } from 'node:zlib'
 
 const magic = 0x56544343

@@ -1,5 +1,5 @@
-import type { Block } from '@copycat/storage'
-import type { LogIndex, LogPosition } from '@copycat/utils'
+import type { Block, LogPosition } from '@copycat/utils/internal'
+import type { LogIndex } from '@copycat/utils'
 import type { CheckPorts } from './check-ports.ts'
 import { entryHashes } from './entry-chain.ts'
 import type { ServerView } from './server-view.ts'

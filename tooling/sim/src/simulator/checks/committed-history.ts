@@ -1,6 +1,6 @@
-import type { Block } from '@copycat/storage'
+import type { Block, LogPosition, Term } from '@copycat/utils/internal'
 import { cutBlock } from '@copycat/storage/internal'
-import type { LogIndex, LogPosition, Term } from '@copycat/utils'
+import type { LogIndex } from '@copycat/utils'
 import { crc32 } from 'node:zlib'
 import { ByIndex, type IndexOrigin } from './by-index.ts'
 import { type ChainedEntry, MirrorLog } from './entry-chain.ts'

@@ -1,6 +1,6 @@
-import { decodeConfiguration } from '@copycat/replicated-state/entries'
-import type { Block } from '@copycat/storage'
-import type { Configuration, LogIndex, Term } from '@copycat/utils'
+import { decodeConfiguration } from '@copycat/replicated-state'
+import type { Block, Configuration, Term } from '@copycat/utils/internal'
+import type { LogIndex } from '@copycat/utils'
 import type { CheckPorts } from './check-ports.ts'
 import type { ServerView } from './server-view.ts'
 

@@ -1,4 +1,5 @@
-import type { LogIndex, LogPosition, Term } from '@copycat/utils'
+import type { LogIndex } from '@copycat/utils'
+import type { LogPosition, Term } from '@copycat/utils/internal'
 import { ByIndex, type IndexOrigin } from './by-index.ts'
 
 const blockMagic = 0x4b4c4243

@@ -1,5 +1,5 @@
-import type { RaftMessage } from '@copycat/consensus'
-import type { Incarnation, Server, Term } from '@copycat/utils'
+import type { RaftMessage } from '@copycat/consensus/internal'
+import type { Incarnation, Server, Term } from '@copycat/utils/internal'
 import type { CheckPorts } from './check-ports.ts'
 import { hasMajority } from './majority.ts'
 import type { ServerView } from './server-view.ts'

@@ -1,20 +1,19 @@
 import type { EncodedResult } from '@copycat/protocol'
+import { type SnapshotInstallation, type Position, runToEnd } from '@copycat/state-machine'
 import {
   type AccessNeeded,
   type Capabilities,
   type ClockOffset,
+  installationOf,
+  type Preparer,
   type QuotaTarget,
-  type SnapshotInstallation,
-  type Position,
-  runToEnd,
   type SessionEnd,
   type StateMachineHost,
   type StateMachineRuntime,
   type StatePart,
   stopsServer,
-} from '@copycat/state-machine'
-import { type Preparer, VoidEntryError } from '@copycat/state-machine/internal'
-import { installationOf } from '@copycat/state-machine/internal'
+  VoidEntryError,
+} from '@copycat/state-machine/internal'
 import { CopycatError, type LogIndex, type SessionId } from '@copycat/utils'
 import { crc32 } from 'node:zlib'
 import type { CheckedMachine } from '../workload/store-machine.ts'

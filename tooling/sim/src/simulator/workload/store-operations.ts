@@ -1,4 +1,5 @@
-import { latin1FromBytes, readVarint, varintLength } from '@copycat/buffer'
+import { readVarint, varintLength } from '@copycat/buffer'
+import { latin1FromBytes } from '@copycat/buffer/internal'
 import { Command, type OperationCodec, Query, ScheduledCommand } from '@copycat/protocol'
 
 /**

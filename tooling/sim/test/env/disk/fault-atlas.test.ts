@@ -1,4 +1,6 @@
-import { type Block, type Log, type MemberStorage, Storage, StorageCorruptionError } from '@copycat/storage'
+import { Storage, StorageCorruptionError } from '@copycat/storage'
+import type { Block } from '@copycat/utils/internal'
+import type { Log, MemberStorage } from '@copycat/storage/internal'
 import { silentLogger } from '@copycat/utils'
 import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it } from 'vitest'

@@ -1,4 +1,4 @@
-import type { Block } from '@copycat/storage'
+import type { Block } from '@copycat/utils/internal'
 import { commands, WatchedCluster } from './watched-cluster.ts'
 
 export const first: Block = commands(1, 1, 'a')

@@ -1,5 +1,5 @@
-import type { Role } from '@copycat/consensus'
-import type { Block } from '@copycat/storage'
+import type { Role } from '@copycat/consensus/internal'
+import type { Block } from '@copycat/utils/internal'
 import { describe, expect, it } from 'vitest'
 import { violationAfter } from './correct-cluster.ts'
 import { acknowledgement, sessionBlock, type WatchedCluster } from './watched-cluster.ts'

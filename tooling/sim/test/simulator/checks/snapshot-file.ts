@@ -5,7 +5,7 @@ import {
   snapshotHeaderBytes,
   snapshotSeed,
 } from '@copycat/storage/internal'
-import type { LogPosition } from '@copycat/utils'
+import type { LogPosition } from '@copycat/utils/internal'
 import { crc32 } from 'node:zlib'
 
 const clusterId = '0123456789abcdef0123456789abcdef'

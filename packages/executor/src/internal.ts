@@ -1,0 +1,4 @@
+// For Copycat's own packages. Not covered by semver: anything here may change in any release.
+export type { TestRunner } from './conformance/suite-options.ts'
+export { TimerQueue } from './timers/timer-queue.ts'
+export { TypeRevisions } from './type-revisions.ts'
