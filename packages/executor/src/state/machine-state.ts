@@ -1,20 +1,24 @@
 import { CaptureError, type SnapshotInstallation, type Snapshottable, type StateMachine } from '@copycat/state-machine'
 import { hashSnapshot, installationOf, isSnapshottable } from '@copycat/state-machine/internal'
 import { ConfigurationError } from '@copycat/utils'
+import { OtherFields } from './other-fields.ts'
 import { isObject, StateField } from './state-field.ts'
 
 /** How the state of a machine gets into a snapshot and back. */
 export interface MachineState extends Pick<Snapshottable, 'snapshot'> {
   installInSlices(chunks: Iterable<Uint8Array>): SnapshotInstallation
   stateHash(): number
+  /** Undefined for a state machine with its own `snapshot()`, which may keep its state in any field. */
+  readonly otherFields?: OtherFields
 }
 
 /**
  * Finds how to snapshot a machine: through its `snapshot()` and `install()`, or else through its field `state`.
+ * @param sessions the executor's view of the open sessions.
  * @throws {ConfigurationError} when it has neither, or its initial state cannot be written to a snapshot.
  */
-export function machineState(machine: StateMachine): MachineState {
-  if (!isSnapshottable(machine)) return stateFieldOf(machine)
+export function machineState(machine: StateMachine, sessions: object): MachineState {
+  if (!isSnapshottable(machine)) return Object.assign(stateFieldOf(machine), { otherFields: new OtherFields(machine, sessions) })
   return {
     snapshot: () => machine.snapshot(),
     installInSlices: (chunks) => installationOf(machine, chunks),

@@ -3,7 +3,7 @@ import { containerKind } from '@copycat/state-machine/internal'
 import { isObject } from './state-field.ts'
 
 /** For each field, its value, followed by the size of a collection or the values of a plain object. */
-export type Outline = ReadonlyMap<string, readonly unknown[]>
+type Outline = ReadonlyMap<string, readonly unknown[]>
 
 /**
  * Detects changes to a state machine's fields other than `state`, which a snapshot would lose. It looks one level deep, and
@@ -24,7 +24,7 @@ export class OtherFields {
     this.initial = this.outline()
   }
 
-  outline(): Outline {
+  private outline(): Outline {
     const outline = new Map<string, readonly unknown[]>()
     const { state } = this.machine
     for (const [name, value] of Object.entries(this.machine)) {
@@ -36,12 +36,15 @@ export class OtherFields {
     return outline
   }
 
-  /** @throws {TypeError} if a field differs from its outline before the command. */
-  checkCommand(before: Outline, description: string): void {
-    const field = this.changedSince(before)
-    if (field === undefined) return
-    const { name } = this.machine.constructor
-    throw new TypeError(`${description} changed ${name}.${field}, but snapshots hold only the field \`state\`. ${remedy(name)}`)
+  /** Call it before a command. @returns a function to call afterwards, which throws a `TypeError` if a field has changed. */
+  watch(description: string): () => void {
+    const before = this.outline()
+    return () => {
+      const field = this.changedSince(before)
+      if (field === undefined) return
+      const { name } = this.machine.constructor
+      throw new TypeError(`${description} changed ${name}.${field}, but snapshots hold only the field \`state\`. ${remedy(name)}`)
+    }
   }
 
   /** @throws {CaptureError} if a field differs from what it was after `configure()`. */

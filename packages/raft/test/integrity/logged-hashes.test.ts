@@ -98,7 +98,7 @@ describe('an edit without a new revision', () => {
     const large = await book('large', 1, () => 6)
     expect(await failures()).toEqual([undefined, diverged, diverged])
     expect(server(2).status.failure!.message).toMatch(
-      /^the state after entry \d+ differs .* the state machine Bookings ran 'book' at entry \d+\. .*roll back, or complete the deploy/,
+      /^the state after entry \d+ differs .* Bookings ran 'book' at entry \d+\. .*roll back, or complete the deploy/,
     )
     expect(await restart([2, 3])).toEqual(['open', 'open'])
     expect(await client.submit(new Ids())).toEqual([...small, ...large])

@@ -337,16 +337,8 @@ export class Run {
   }
 
   private makeServer(id: number, memberIds: readonly number[]): SimServer {
-    const {
-      seed,
-      electionTimeout,
-      heartbeatInterval,
-      sessionTimeout,
-      maxEventsPerSession,
-      maxSegmentSize,
-      cacheBytes,
-      maxPendingCommands,
-    } = this.options
+    const { seed, electionTimeout, heartbeatInterval, sessionTimeout } = this.options
+    const { maxEventsPerSession, maxSegmentSize, cacheBytes, maxPendingCommands } = this.options
     const process = this.makeProcess(hostOf(id), id)
     const disk = new SimDisk(process.name, this.scheduler, SeededRandom.of(seed, 'disk', id))
     return new SimServer(
