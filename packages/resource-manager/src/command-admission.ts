@@ -5,7 +5,7 @@ import { CopycatError } from '@copycat/utils'
 import { type DefinedResources, needsHandler } from './defined-resources.ts'
 import type { KnownTypes } from './known-types.ts'
 import { readCreate } from './manager-fields.ts'
-import type { ResourceTable } from './resource-table.ts'
+import type { ResourceTable } from './table/resource-table.ts'
 
 /** See {@link StateMachineRuntime.admit}. */
 export type Admission = ReturnType<StateMachineRuntime['admit']>

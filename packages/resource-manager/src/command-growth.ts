@@ -2,7 +2,7 @@ import { ManagerTag, operationHeaderBytes, operationResource, readTransaction } 
 import type { QuotaTarget } from '@copycat/state-machine'
 import { type DefinedResources, needsHandler } from './defined-resources.ts'
 import { readCreate } from './manager-fields.ts'
-import type { ResourceTable } from './resource-table.ts'
+import type { ResourceTable } from './table/resource-table.ts'
 
 /** The resources whose memory a command may increase, for the quota check. `admit` must have accepted the command. */
 export function growthOf(

@@ -4,7 +4,7 @@ import { isWireName } from '@copycat/protocol/internal'
 import { runToEnd } from '@copycat/state-machine'
 import type { LogIndex } from '@copycat/utils'
 import { readCreate, readDeletion, readPreparedCreate, readResourceDeletion } from './manager-fields.ts'
-import { readResources } from './manager-snapshot.ts'
+import { readResources } from './table/manager-snapshot.ts'
 
 /** The description of a transaction lists at most this many of its commands. */
 const maxParts = 5

@@ -26,8 +26,8 @@ import { DeferredQueryError, type NeededVersions, VoidEntryError } from '@copyca
 import type { CopycatError, SessionId } from '@copycat/utils'
 import type { KnownTypes } from './known-types.ts'
 import { readPreparedCreate } from './manager-fields.ts'
-import type { ManagedResource } from './managed-resource.ts'
-import type { ResourceTable } from './resource-table.ts'
+import type { ManagedResource } from './table/managed-resource.ts'
+import type { ResourceTable } from './table/resource-table.ts'
 
 /** The most types that are remembered because clients wanted to create them. Clients choose their names. */
 const maxWantedTypes = 256
@@ -123,7 +123,7 @@ export class DefinedResources {
   query(bytes: Uint8Array, part: Part, position: Position, session: SessionId, meter?: { steps: number }): EncodedResult {
     const resource = this.addressed(bytes, part.start)
     const [key, state] = [resourceTypeKey(resource.type), this.machineOf(resource)]
-    const own = this.types.definition(key)
+    const own = this.types.definitionOf(resource.type)
     // A newer release may have added the query without raising the version.
     const isUnknown = own?.has(nameAt(bytes, part.start + operationHeaderBytes, part.end)) === false
     if (this.defers(key, own?.version ?? 0, isUnknown ? Infinity : state.version)) throw new DeferredQueryError()
@@ -140,7 +140,7 @@ export class DefinedResources {
 
   /** This member's definition for a resource, unless it has none or one that is older than the state. */
   usableDefinition(resource: ManagedResource, version: number): DefinitionCode | undefined {
-    const definition = this.types.definition(resourceTypeKey(resource.type))
+    const definition = this.types.definitionOf(resource.type)
     return version > 0 && definition !== undefined && definition.version >= version ? definition : undefined
   }
 
@@ -158,9 +158,8 @@ export class DefinedResources {
 
   /** Whether a leader should hold back a command for this resource, because it is about to hand over to a member that can run it. */
   awaitsSuccessor(resource: ManagedResource): boolean {
-    const key = resourceTypeKey(resource.type)
-    const [own, { version }] = [this.types.definition(key)?.version ?? 0, this.machineOf(resource)]
-    return own < version && this.defers(key, own, version)
+    const [own, { version }] = [this.types.definitionOf(resource.type)?.version ?? 0, this.machineOf(resource)]
+    return own < version && this.defers(resourceTypeKey(resource.type), own, version)
   }
 
   /** Decodes and validates the operation in a part. @throws {CopycatError} */
@@ -186,7 +185,7 @@ export class DefinedResources {
   }
 
   isAllowedOverQuota({ type }: ManagedResource, bytes: Uint8Array, at: number, end: number): boolean {
-    return this.types.definition(resourceTypeKey(type))?.isAllowedOverQuota(nameAt(bytes, at, end)) === true
+    return this.types.definitionOf(type)?.isAllowedOverQuota(nameAt(bytes, at, end)) === true
   }
 
   isOverQuota({ id }: ManagedResource): boolean {

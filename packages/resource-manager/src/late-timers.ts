@@ -1,6 +1,6 @@
 import { ManagerTag, operationHeaderBytes, operationResource, partsOf } from '@copycat/core/internal'
 import type { Position } from '@copycat/state-machine'
-import type { ResourceTable } from './resource-table.ts'
+import type { ResourceTable } from './table/resource-table.ts'
 
 /**
  * Units of work for overdue timers: `minWork` before a command (about 30 timers), and at most `maxWork` after it (as many

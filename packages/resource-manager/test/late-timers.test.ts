@@ -2,7 +2,7 @@ import { ManagerTag, operationHeaderBytes } from '@copycat/core/internal'
 import type { Position } from '@copycat/state-machine'
 import { describe, expect, it } from 'vitest'
 import { fireLateTimers } from '../src/late-timers.ts'
-import type { ResourceTable } from '../src/resource-table.ts'
+import type { ResourceTable } from '../src/table/resource-table.ts'
 
 /** The units of work that a command of so many bytes grants to late timers: before it runs, and after it has set some. */
 function workOf(length: number, timersSet: number, tag: number = ManagerTag.command): readonly number[] {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { ManagedResource } from '../src/managed-resource.ts'
-import { PassivationPolicy } from '../src/passivation-policy.ts'
+import { ManagedResource } from '../src/table/managed-resource.ts'
+import { PassivationPolicy } from '../src/table/passivation-policy.ts'
 import { Tally } from './notebook.ts'
 
 describe('PassivationPolicy', () => {

@@ -1,7 +1,7 @@
 import { InvariantError } from '@copycat/utils'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { SortedPaths } from '../src/sorted-paths.ts'
+import { SortedPaths } from '../src/table/sorted-paths.ts'
 
 const path = fc.string({ unit: fc.constantFrom('a', 'b', '/', 'ä', '\u{1f600}'), maxLength: 5 }).map((rest) => `/${rest}`)
 

@@ -124,7 +124,7 @@ export const budgets: readonly Mutant[] = [
     test: { file: 'all/test/frees.test.ts', title: 'leaves no note of its session' },
     edits: [
       {
-        file: 'resource-manager/src/resource-table.ts',
+        file: 'resource-manager/src/table/resource-table.ts',
         replace: 'executor.allowedOverQuota(bytes, start, end) !== true',
         by: 'true',
       },

@@ -24,7 +24,7 @@ export const upgrades: readonly Mutant[] = [
     profile: ['upgrade'],
     edits: [
       {
-        file: 'resource-manager/src/resource-table.ts',
+        file: 'resource-manager/src/table/resource-table.ts',
         replace: 'executor.install(unpacked(passivated!))',
         by: `
           executor.install(unpacked(passivated!))

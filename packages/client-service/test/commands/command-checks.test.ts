@@ -27,6 +27,35 @@ function frameOf(session: number, firstSequence: number, count: number, payloadB
   return frame
 }
 
+describe('a frame of commands for a defined resource', () => {
+  /** Checks three commands, each of which takes `millis` to prepare. */
+  function check(prepare: (count: number) => 'wait' | undefined, millis = 0) {
+    const seen = { prepared: 0, settled: 0 }
+    const outcome = { bytes: new Uint8Array(8), keep: () => () => void (seen.settled += 1) }
+    const state = { admit: () => 'prepare', preparer: { prepare: () => prepare(++seen.prepared) ?? outcome } }
+    const log = fake<ReplicatedLog>({
+      maxBlockBytes: 1_024,
+      core: fake({ configuration: { servers: [], settings: { leases: false } } }),
+    })
+    const gate = { checkReserve: () => {}, growthCheck: () => undefined }
+    const checks = new CommandChecks(log, state as never, fake(gate), { monotonic: () => millis * seen.prepared })
+    const frame = frameOf(1, 1, 3, 1)
+    return { seen, run: () => checks.checked(frame, new DataView(frame.buffer), commandFrameHeaderBytes, memberCaller) }
+  }
+
+  it('waits in the middle if a command cannot run yet, or if its handlers have used up their time', () => {
+    expect(check(() => undefined).run()).toMatchObject({ count: 3, mustWait: false })
+    expect(check((count) => (count === 3 ? 'wait' : undefined)).run()).toMatchObject({ count: 2, mustWait: true })
+    expect(check(() => undefined, 1_000).run()).toMatchObject({ count: 1, mustWait: true })
+  })
+
+  it('gives up its earlier outcomes if an unexpected error keeps them from being logged', () => {
+    const { seen, run } = check((count) => (count === 3 ? (JSON.parse('') as never) : undefined))
+    expect(run).toThrow(SyntaxError)
+    expect(seen.settled).toBe(2)
+  })
+})
+
 describe('a frame of commands that takes more than a block', () => {
   it('is taken in parts when the reasons why its commands are refused are long', () => {
     const denied = new ForbiddenError('no'.repeat(500))
