@@ -2146,6 +2146,9 @@ importers:
       '@copycat/core':
         specifier: workspace:*
         version: link:../../packages/core
+      '@copycat/define-resource':
+        specifier: workspace:*
+        version: link:../../packages/define-resource
       '@copycat/executor':
         specifier: workspace:*
         version: link:../../packages/executor

@@ -6,6 +6,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import {
   allResources,
   CopycatReplica,
+  defineResource,
   DistributedAtomicLong,
   DistributedAtomicValue,
   DistributedIdGenerator,
@@ -18,18 +19,19 @@ import {
   restoreResource,
   type RestoreResourceOptions,
   Storage,
+  table,
 } from '../src/index.ts'
 
 const hour = 3_600_000
 
-async function open() {
+async function open(resources: RestoreResourceOptions['resources'] = allResources) {
   const folder = await mkdtemp(join(tmpdir(), 'copycat-restore-'))
   const replica = await CopycatReplica.open({
     memberId: 1,
     members: [{ id: 1, host: 'member', port: 5001 }],
     transport: new LocalTransport({ logger: silentLogger }),
     storage: new Storage({ level: 'MEMORY' }),
-    resources: allResources,
+    resources,
     logger: silentLogger,
   })
   onTestFinished(async () => {
@@ -49,6 +51,32 @@ async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
 }
 
 describe('restoreResource', () => {
+  it('writes back a defined resource with its version and timers, without its definition, and only to a free path', async () => {
+    const Shelf = defineResource({
+      name: 'shelf',
+      version: 2,
+      migrations: { 2: (c) => void (c.state.expired = -1) },
+      state: { expired: 0, books: table<{ title: string }>() },
+      timers: { expire: (c) => void (c.state.expired += 1) },
+      commands: {
+        fill(c) {
+          for (let at = 0; at < 2_000; at++) c.state.books.set(String(at), { title: `book ${at}` })
+          c.timers.expire.set('later', { after: hour })
+          c.timers.expire.set('with the session', { after: hour, orSessionEnd: true })
+        },
+      },
+      queries: { read: (c) => [c.state.expired, c.state.books.size, c.state.books.get('1999')] },
+    })
+    const { replica, restore, backup } = await open([Shelf])
+    await (await replica.create('/shelf', Shelf)).fill()
+    await backup()
+    await expect(restore('/shelf', { merge: true })).rejects.toThrow(/cannot be merged/)
+    expect((await restore('/shelf', { to: '/copy' })).commands).toBeGreaterThan(1)
+    const copy = await replica.create('/copy', Shelf)
+    await expect.poll(() => copy.read(), { timeout: 15_000 }).toEqual([1, 2_000, { title: 'book 1999' }])
+    expect(await replica.server.cluster.resources({ prefix: '/copy' })).toMatchObject([{ counts: { timers: 1 } }])
+  })
+
   it('writes back each kind of data, in its order', async () => {
     const { replica, restore, backup } = await open()
     const entries = Array.from({ length: 700 }, (_, at) => [700 - at, { at }] as const)

@@ -12,6 +12,16 @@ const Tickets = defineResource({
   },
 })
 
+it('many calls at once that store much are refused before they pass the quota', async () => {
+  await using cluster = await TestCluster.open({ size: 1, resources: [Tickets], maxMemoryBytes: 4 * 2 ** 20 })
+  const tickets = await (await cluster.client()).create('/tickets', Tickets)
+  const calls = await cluster.until(Promise.allSettled(Array.from({ length: 300 }, () => tickets.print())))
+  expect(calls.at(-1)).toMatchObject({ reason: { code: 'COPYCAT_QUOTA' } })
+  await cluster.advance(2_000)
+  const { usedBytes, quotaBytes } = cluster.replica(1).server.status.memory!
+  expect(usedBytes / quotaBytes).toBeLessThan(1)
+})
+
 it('small commands that store much are refused before they pass the quota', async () => {
   await using cluster = await TestCluster.open({ size: 1, resources: [Tickets], maxMemoryBytes: 4 * 2 ** 20 })
   const tickets = await (await cluster.client()).create('/tickets', Tickets)

@@ -2,6 +2,9 @@ import type { Mutant } from './mutant.ts'
 
 const draft = 'define-resource/src/defined-draft.ts'
 const handlers = 'define-resource/test/handlers.test.ts'
+const outcomes = 'define-resource/test/outcomes.test.ts'
+const defined = 'resource-manager/src/defined-resources.ts'
+const chains = 'resource-manager/src/outcome-chains.ts'
 
 /** Mistakes in what runs the definition of a user. */
 export const definedResources: readonly Mutant[] = [
@@ -36,5 +39,109 @@ export const definedResources: readonly Mutant[] = [
     caughtBy: [],
     test: { file: handlers, title: 'a timer that would grow the state waits for space' },
     edits: [{ file: draft, replace: 'this.refuseGrowthOverQuota(store) this.keep(attempt, 0)', by: 'this.keep(attempt, 0)' }],
+  },
+  {
+    name: 'Z64-outcome-base',
+    row: 'Z64',
+    bug: 'Members apply an outcome without checking its base.',
+    caughtBy: ['I85', 'I86', 'I87'],
+    profile: ['defined'],
+    edits: [
+      {
+        file: defined,
+        replace: 'if (outcome.base !== this.machineOf(resource).stamp) throw',
+        by: 'if (outcome.hasFailed && outcome.base !== this.machineOf(resource).stamp) throw',
+      },
+    ],
+  },
+  {
+    name: 'Z64-refusal-base',
+    row: 'Z64',
+    bug: 'Members record a refusal without checking its base.',
+    caughtBy: ['I85', 'I86'],
+    profile: ['defined'],
+    edits: [
+      {
+        file: defined,
+        replace: 'if (outcome.base !== this.machineOf(resource).stamp) throw',
+        by: 'if (!outcome.hasFailed && outcome.base !== this.machineOf(resource).stamp) throw',
+      },
+    ],
+  },
+  {
+    name: 'Z64-verdict-base',
+    row: 'Z64',
+    bug: 'Members accept a verdict without checking its base.',
+    caughtBy: [],
+    test: { file: outcomes, title: 'a condition that holds only in the overlay' },
+    edits: [{ file: defined, replace: 'if (input.varint() === stamp) return', by: 'if (input.varint() >= 0) return' }],
+  },
+  {
+    name: 'Z64-no-overlay',
+    row: 'Z64',
+    bug: 'Handlers read the applied state, and not the outcomes in flight.',
+    caughtBy: ['I85', 'I86', 'I87'],
+    profile: ['defined'],
+    edits: [{ file: chains, replace: 'return { state: chain.overlay,', by: 'return { state: machine,' }],
+  },
+  {
+    name: 'Z64-overwritten',
+    row: 'Z64',
+    bug: 'The overlay drops a key that a later outcome has overwritten.',
+    caughtBy: ['I85', 'I86', 'I87'],
+    profile: ['defined'],
+    edits: [{ file: chains, replace: 'if (chain.writers.get(key) !== stamp) continue', by: '' }],
+  },
+  {
+    name: 'Z64-next-term',
+    row: 'Z64',
+    bug: 'The overlay survives a change of term.',
+    caughtBy: ['I85', 'I86', 'I87', 'V2'],
+    profile: ['defined'],
+    edits: [{ file: chains, replace: 'this.chains.clear()', by: '' }],
+  },
+  {
+    name: 'Z64-kept-after-loss',
+    row: 'Z64',
+    bug: 'The overlay is kept after one of its outcomes was lost.',
+    caughtBy: ['V2'],
+    profile: ['defined'],
+    edits: [
+      {
+        file: chains,
+        replace: 'if (chain.length === 0) { this.chains.delete(resource)',
+        by: 'if (chain.length === 0) { this.isDraining = false; if (this.stampOf(resource) !== chain.head) return; this.chains.delete(resource)',
+      },
+    ],
+  },
+  {
+    name: 'Z64-not-rewound',
+    row: 'Z64',
+    bug: 'After a void entry, the leader still expects the later sequence number.',
+    caughtBy: ['V2'],
+    profile: ['defined'],
+    edits: [{ file: 'client-service/src/commands/command-requests.ts', replace: 'if (isIncomplete &&', by: 'if (false &&' }],
+  },
+  {
+    name: 'Z64-query-overtakes',
+    row: 'Z64',
+    bug: 'A query that has waited for a void entry is answered without its command.',
+    caughtBy: ['I87'],
+    profile: ['defined'],
+    edits: [
+      {
+        file: 'client-service/src/queries/query-requests.ts',
+        replace: 'if (!this.queries.hasCommandsBefore(frame)) {',
+        by: 'if (false) {',
+      },
+    ],
+  },
+  {
+    name: 'Z64-timer-twice',
+    row: 'Z64',
+    bug: 'A due timer runs again while an outcome that cancels it is in flight.',
+    caughtBy: [],
+    test: { file: outcomes, title: 'a timer that comes due' },
+    edits: [{ file: 'resource-manager/src/preparations.ts', replace: 'if (chains.isWritten(id, timer.key)) continue', by: '' }],
   },
 ]

@@ -65,6 +65,7 @@ export type FaultHint =
   | 'dropped-events'
   | 'resources'
   | 'transactions'
+  | 'defined'
   | 'jobs'
   | 'bullmq'
   | 'quiet'

@@ -17,9 +17,19 @@ describe('coverage points', () => {
     for (const profile of profileNames) {
       const without = coveragePoints.filter((point) => !pointsOf(profile).includes(point))
       expect(without.length > 0, profile).toBe(
-        ['overload', 'transactions', 'jobs', 'bullmq', 'quiet', 'quotas', 'partial', 'membership', 'upgrade', 'edits'].includes(
-          profile,
-        ),
+        [
+          'overload',
+          'transactions',
+          'defined',
+          'jobs',
+          'bullmq',
+          'quiet',
+          'quotas',
+          'partial',
+          'membership',
+          'upgrade',
+          'edits',
+        ].includes(profile),
       )
     }
   })

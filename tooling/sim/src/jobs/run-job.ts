@@ -37,6 +37,7 @@ export function runWithResult(job: Job, hooks: Pick<RunHooks, 'hasChart'> = {}):
 
 function workloadOf({ options }: Job, ports: WorkloadPorts): Workload {
   if (options.profile === 'transactions') return new ResourceWorkload(options, ports, ['bank'])
+  if (options.profile === 'defined') return new ResourceWorkload(options, ports, ['vault'])
   if (options.profile === 'bullmq') return new BullMQWorkload(options, ports)
   if (options.profile === 'edits') return new EditWorkload(options, ports)
   if (options.profile === 'quiet') return new QuietWorkload(options, ports)

@@ -82,6 +82,7 @@ const emphases: Readonly<Record<FaultHint, Emphasis>> = {
   // Many calls of a session wait at a time, and of two events the first is dropped. A session outlives a cut that is so long.
   'dropped-events': { shape: { maxEventsPerSession: 1, sessionTimeout: 5_000, loops: 5, thinkMillis: 100 } },
   resources: { shape: { profile: 'resources', sessionTimeout: 1_500, healedMillis: 24_000 } },
+  defined: {},
   jobs: {},
   bullmq: {},
   quiet: {},
@@ -116,6 +117,7 @@ export function mutantOptions(seed: number, hints: readonly FaultHint[]): RunOpt
   // The runs of these profiles are short as they are.
   if (hints.includes('upgrade')) return drawOptions(seed, 'upgrade')
   if (hints.includes('edits')) return drawOptions(seed, 'edits')
+  if (hints.includes('defined')) return drawOptions(seed, 'defined')
   if (hints.includes('jobs')) return drawOptions(seed, 'jobs')
   if (hints.includes('bullmq')) return drawOptions(seed, 'bullmq')
   if (hints.includes('quiet')) return drawOptions(seed, 'quiet')

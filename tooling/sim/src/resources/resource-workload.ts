@@ -16,6 +16,7 @@ import {
 } from '../simulator/index.ts'
 import type { StateMachine } from '@copycat/state-machine'
 import { CopycatError, type Logger, type MemberId, silentLogger } from '@copycat/utils'
+import { VaultUsers } from '../defined/vault-users.ts'
 import { Bookkeepers } from '../upgrade/bookkeepers.ts'
 import { Journal, ledgerReleases } from '../upgrade/ledger.ts'
 import { Bankers } from './bankers.ts'
@@ -32,7 +33,7 @@ type RaftClient = Awaited<ReturnType<ClientWorld['open']>>
 
 /** What the clients of a run do. */
 const kinds = ['lock', 'semaphore', 'election', 'queue', 'map', 'value', 'long', 'ttl', 'deletion', 'ephemeral'] as const
-type Kind = (typeof kinds)[number] | 'bank' | 'ledger'
+type Kind = (typeof kinds)[number] | 'bank' | 'ledger' | 'vault'
 
 const types: readonly ResourceType[] = [
   DistributedMap,
@@ -68,9 +69,11 @@ export class ResourceWorkload implements Workload {
   private readonly writers: Writers
   private readonly lifetimes: Lifetimes
   private readonly bookkeepers: Bookkeepers
+  private readonly vaults: VaultUsers
   /** The release with which each server was started last, and that of the state machine that is made next. */
   private readonly releases = new Map<MemberId, 1 | 2>()
   private release: 1 | 2 = 1
+  private member: MemberId | undefined
   private readonly mix: readonly Kind[]
   private readonly used = new Map<Kind, number>()
   /** When the first server applied the end of a session. */
@@ -93,9 +96,14 @@ export class ResourceWorkload implements Workload {
     this.takers = new Takers(calls, this.queues)
     this.writers = new Writers(calls, this.values)
     this.lifetimes = new Lifetimes(calls, this.endedAt)
+    this.vaults = new VaultUsers(calls)
     this.bookkeepers = new Bookkeepers(calls, () => ![...this.releases.values()].includes(1))
     this.replicas = new Replicas<Iterable<StateMachine>>({
       make: (timerThrew) => {
+        // In some runs of `defined`, one member has no definition at all until it gets the second release.
+        const lacksVault = this.release === 1 && this.member === 1 && options.seed % 4 === 0
+        if (mix.includes('vault'))
+          return resourceReplica([...types, ...(lacksVault ? [] : [this.vaults.releases[this.release]])], timerThrew)
         const own = [ledgerReleases[this.release], ...(this.release === 2 ? [Journal] : [])]
         return resourceReplica([...types, ...own], timerThrew)
       },
@@ -116,6 +124,7 @@ export class ResourceWorkload implements Workload {
 
   machine(label: string, id?: MemberId, release: 1 | 2 = 2): ReturnType<Replicas<Iterable<StateMachine>>['add']> {
     this.release = release
+    this.member = id
     if (id !== undefined) this.releases.set(id, release)
     return this.replicas.add(label, id)
   }
@@ -206,6 +215,8 @@ export class ResourceWorkload implements Workload {
     switch (kind) {
       case 'ledger':
         return this.bookkeepers.act(actor)
+      case 'vault':
+        return this.vaults.act(actor)
       case 'lock':
         return this.holders.lock(path, actor)
       case 'semaphore':

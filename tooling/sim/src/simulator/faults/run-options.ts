@@ -10,6 +10,7 @@ import type { FaultClass } from './fault-classes.ts'
  * - `overload`: clients submit far more than the servers can handle.
  * - `reads`, `events`, `sessions`, `resources`: the faults that matter for these.
  * - `transactions`: clients of a bank move money by transactions, and keep local copies.
+ * - `defined`: defined resources with pipelined commands, timers and mixed transactions, on members whose code changes.
  * - `jobs`: clients add and change jobs, and run workers that fail, drain, hang, are blocked and die.
  * - `bullmq`: the same through the backend for BullMQ, with flows and listeners.
  * - `quiet`: minutes or an hour without writes between the faults; delays and schedules must be on time.
@@ -33,6 +34,7 @@ export const profileNames = [
   'sessions',
   'resources',
   'transactions',
+  'defined',
   'jobs',
   'bullmq',
   'quiet',

@@ -12,7 +12,7 @@ import { editsOptions } from './edits-profile.ts'
 import { jobsOptions, workerOptions } from './jobs-profile.ts'
 import { quietOptions } from './quiet-profile.ts'
 import { quotasOptions } from './quotas-profile.ts'
-import { transactionsOptions } from './transactions-profile.ts'
+import { definedOptions, transactionsOptions } from './transactions-profile.ts'
 import { upgradeOptions } from './upgrade-profile.ts'
 
 /** Classes with short faults, which may therefore happen more often. */
@@ -48,6 +48,7 @@ export function drawOptions(seed: number, profile: ProfileName): RunOptions {
   if (profile === 'upgrade') return upgradeOptions(drawAll(seed, 'resources'), SeededRandom.of(seed, 'swarm-upgrade'))
   if (profile === 'transactions')
     return transactionsOptions(drawAll(seed, 'resources'), SeededRandom.of(seed, 'swarm-transactions'))
+  if (profile === 'defined') return definedOptions(drawAll(seed, 'resources'), SeededRandom.of(seed, 'swarm-defined'))
   if (profile === 'jobs') return jobsOptions(drawAll(seed, 'resources'), SeededRandom.of(seed, 'swarm-jobs'))
   if (profile === 'bullmq')
     return { ...workerOptions(drawAll(seed, 'resources'), SeededRandom.of(seed, 'swarm-bullmq')), profile }

@@ -44,3 +44,18 @@ export function transactionsOptions(resources: RunOptions, random: SeededRandom)
     rates,
   }
 }
+
+/** Options of profile `defined`: the same faults, while members are restarted with edited handlers and rolled back. */
+export function definedOptions(resources: RunOptions, random: SeededRandom): RunOptions {
+  const options = transactionsOptions(resources, random)
+  const rates = { ...options.rates, release: random.between(9, 18) }
+  return {
+    ...options,
+    profile: 'defined',
+    servers: 3,
+    thinkMillis: 1_200,
+    faultMillis: 14_000,
+    faults: Object.keys(rates) as FaultClass[],
+    rates,
+  }
+}

@@ -1,0 +1,92 @@
+import { expect, it } from 'vitest'
+import { freePorts, type Program } from './processes.ts'
+import { deployed, useProjects } from './project.ts'
+
+interface Order {
+  readonly times: number
+  readonly price: number
+  readonly receipt: string
+}
+
+const newProject = useProjects()
+const patiently = { timeout: 90_000, interval: 100 }
+
+it(
+  'three processes under load lose no call and repeat none through deploys, a rollback and kills',
+  { timeout: 600_000 },
+  async () => {
+    const [project, ports] = [newProject(), await freePorts(3)]
+    const all: Program[] = []
+    const running = new Map<number, { program: Program; release: number }>()
+    const placed = (programs: readonly Program[] = all): string[][] =>
+      programs.flatMap(({ stdout }) => Array.from(stdout.matchAll(/^placed (\S+) (\d) (\S{36})$/gm), (match) => match.slice(1)))
+    const member = (id: number): Program => running.get(id)!.program
+
+    async function start(id: number, release: number): Promise<void> {
+      const program = project.run('orders.mjs', { ...deployed(ports, id), RELEASE: String(release) })
+      all.push(program)
+      running.set(id, { program, release })
+      await expect.poll(() => placed([program]).length, patiently).toBeGreaterThan(5)
+    }
+
+    async function deploy(id: number, release: number): Promise<void> {
+      await member(id).kill('SIGTERM')
+      await start(id, release)
+    }
+
+    async function lead(id: number): Promise<void> {
+      const isLeading = async (): Promise<boolean> => {
+        const leader = await member(id).ask<number | undefined>('leader')
+        if (leader !== id && leader !== undefined)
+          await member(leader)
+            .ask('lead', id)
+            .catch(() => undefined)
+        return leader === id
+      }
+      await expect.poll(isLeading, patiently).toBe(true)
+    }
+
+    /** Kills a member while it leads, and starts it again with the same release. */
+    async function killLeader(id: number): Promise<void> {
+      await lead(id)
+      const before = placed().length
+      await expect.poll(() => placed().length, patiently).toBeGreaterThan(before + 20)
+      await member(id).kill('SIGKILL')
+      await start(id, running.get(id)!.release)
+    }
+
+    await Promise.all([1, 2, 3].map((id) => start(id, 1)))
+    // A rolling deploy with an edited handler.
+    await deploy(3, 2)
+    await killLeader(3)
+    await deploy(2, 2)
+    await deploy(1, 2)
+    // A release with a migration is rolled back before it has led. It is down for the election, which it might win.
+    await lead(1)
+    await deploy(3, 3)
+    await member(3).kill('SIGTERM')
+    await member(1).kill('SIGKILL')
+    await Promise.all([start(1, 2), start(3, 2)])
+    expect(await member(1).ask('total')).toMatchObject({ hasCents: false })
+    // The same release is deployed for good.
+    await deploy(3, 3)
+    await deploy(2, 3)
+    await killLeader(3)
+    await deploy(1, 3)
+
+    await Promise.all([1, 2, 3].map((id) => member(id).ask('stop')))
+    const rows = new Map<string, Order>()
+    for (let size = -1; size < rows.size;) {
+      size = rows.size
+      for (const [id, order] of await member(1).ask<[string, Order][]>('page', [...rows.keys()].at(-1) ?? '')) rows.set(id, order)
+    }
+    const acknowledged = placed()
+    expect(acknowledged.map(([id]) => [id, String(rows.get(id!)?.price), rows.get(id!)?.receipt])).toEqual(acknowledged)
+    expect(new Set(acknowledged.map(([, price]) => price))).toEqual(new Set(['1', '2']))
+    expect([...rows.values()].filter(({ times }) => times !== 1)).toEqual([])
+    const rejected = all.flatMap(({ stdout }) => Array.from(stdout.matchAll(/^failed (\S+) not-applied/gm), (match) => match[1]!))
+    expect(rejected.filter((id) => rows.has(id))).toEqual([])
+    const cents = [...rows.values()].reduce((sum, { price }) => sum + 100 * price, 0)
+    expect(await member(1).ask('total')).toEqual({ cents, hasCents: true })
+  },
+)

@@ -1,0 +1,185 @@
+import { HeapBuffer, latin1FromBytes } from '@copycat/buffer'
+import type { Resource } from '@copycat/core'
+import { encodeOutcome, encodeValue, ManagerTag, Restore, writeOperationHeader, writeTransaction } from '@copycat/core/internal'
+import type { Operation } from '@copycat/protocol'
+import { type PreparedCommand, VoidEntryError } from '@copycat/state-machine/internal'
+import { describe, expect, it } from 'vitest'
+import { defineResource } from '../src/index.ts'
+import { openCluster, send } from './clusters.ts'
+import { Machine, thrownBy } from './machines.ts'
+
+const Counter = defineResource({
+  name: 'counter',
+  state: { n: 0, rings: 0 },
+  errors: ['NEGATIVE'],
+  timers: { ring: (c) => void (c.state.rings += 1) },
+  commands: {
+    add: (c, by: number) => ((c.state.n += by) < 0 ? c.fail('NEGATIVE') : c.state.n),
+    ringSoon: (c) => c.timers.ring.set('a', { after: 10 }),
+    silence: (c) => c.timers.ring.cancel('a'),
+  },
+  queries: { n: (c) => c.state.n },
+})
+
+function bytesOf(write: (out: HeapBuffer) => unknown): Uint8Array {
+  const out = HeapBuffer.allocate()
+  write(out)
+  return out.flip().readBytes(out.remaining)
+}
+
+/** A leader whose entries stay in flight until the test applies them, or lets them come to nothing. */
+class Leader extends Machine {
+  private readonly view = { timeOfDay: () => 0, maxEntrySize: 1e6 }
+
+  prepare(command: Operation<unknown> | Uint8Array): PreparedCommand | 'wait' {
+    const bytes = command instanceof Uint8Array ? command : this.encode(command)
+    return this.manager.preparer.prepare(bytes, 0, bytes.length, this.session, this.view)
+  }
+
+  log(command: Operation<unknown> | Uint8Array) {
+    return this.inFlight(this.prepare(command) as PreparedCommand)
+  }
+
+  logTimers() {
+    return Array.from(this.manager.preparer.dueTimers(this.view), (prepared) => this.inFlight(prepared))
+  }
+
+  private inFlight(prepared: PreparedCommand) {
+    const [bytes, lose] = [prepared.bytes.slice(), prepared.keep()]
+    const apply = (): unknown => {
+      const position = { index: ++this.cluster.index, time: this.cluster.time }
+      const outcome = thrownBy(() => this.manager.command(bytes, 0, bytes.length, position, this.session))
+      lose()
+      return outcome
+    }
+    return { apply, lose }
+  }
+}
+
+const add = (by: number) => Counter.command('add', by)
+
+describe('behind an outcome that comes to nothing', () => {
+  it('Z64: outcomes and refusals are void, and no handler runs until all of them have been applied', () => {
+    const leader = new Leader(Counter)
+    leader.command('add', 5)
+    const [lost, refusal, outcome] = [leader.log(add(-5)), leader.log(add(-1)), leader.log(add(1))]
+    lost.lose()
+    expect([refusal.apply(), leader.prepare(add(1)), outcome.apply()]).toEqual([
+      expect.any(VoidEntryError),
+      'wait',
+      expect.any(VoidEntryError),
+    ])
+    expect(leader.command('add', -1)).toBe(4)
+  })
+
+  it('a condition that holds only in the overlay makes its whole transaction void', () => {
+    const leader = new Leader(Counter)
+    const other = bytesOf((out) => out.writeUint8(ManagerTag.create).writeString('/b').writeString('counter').writeVarint(1))
+    leader.cluster.command(other, leader.session)
+    const write = leader.encode(add(1))
+    write[1] = leader.cluster.index
+    const condition = {
+      query: latin1FromBytes(leader.encode(Counter.query('n'))),
+      comparison: 'equals',
+      expected: encodeValue(5),
+    } as const
+    const lost = leader.log(add(5))
+    const transaction = leader.log(
+      bytesOf((out) => writeTransaction(out, ManagerTag.transaction, [condition], [() => void out.writeBytes(write)])),
+    )
+    const before = leader.manager.stateHash()
+    lost.lose()
+    expect([transaction.apply(), leader.manager.stateHash()]).toEqual([expect.any(VoidEntryError), before])
+  })
+})
+
+describe('a timer that comes due', () => {
+  function due(): Leader {
+    const leader = new Leader(Counter)
+    leader.command('ringSoon')
+    leader.manager.advance((leader.cluster.time += 10), ++leader.cluster.index)
+    return leader
+  }
+
+  it('runs once while its outcome is in flight, and again if that is lost or the leader changes', () => {
+    const leader = due()
+    const [first] = leader.logTimers()
+    expect(leader.logTimers()).toEqual([])
+    first!.lose()
+    expect(leader.logTimers()).toHaveLength(1)
+    leader.restart()
+    for (const outcome of leader.logTimers()) outcome.apply()
+    expect([leader.logTimers(), leader.counts]).toEqual([[], { n: 0, rings: 1 }])
+  })
+
+  it('does not run if a command in flight cancels it', () => {
+    const leader = due()
+    leader.log(Counter.command('silence'))
+    expect(leader.logTimers()).toEqual([])
+  })
+})
+
+describe('a client', () => {
+  /** Sends bytes as they are, in the place of the manager's operation. */
+  function sendRaw(resource: Resource, bytes: Uint8Array, isQuery: boolean): Promise<unknown> {
+    const { client } = resource['~context']
+    const write = (out: { writeBytes(bytes: Uint8Array): unknown }): void => void out.writeBytes(bytes)
+    return isQuery ? client.submitQuery(write, String) : client.submitCommand(write, String)
+  }
+
+  it('cannot forge an outcome or a verdict, alone or in any kind of transaction', async () => {
+    const { cluster, errors } = await openCluster(Counter)
+    const counter = await (await cluster.client()).create('/counter', Counter)
+    const { id } = counter['~context']
+    const changes = {
+      base: 0,
+      stamp: 1,
+      writes: new Map([['n', encodeValue(666)]]),
+      events: [],
+      result: undefined,
+      hasFailed: false,
+    }
+    const outcome = bytesOf((out) => (writeOperationHeader(out, ManagerTag.outcome, id), encodeOutcome(changes, out)))
+    const verdict = bytesOf((out) => (writeOperationHeader(out, ManagerTag.verdict, id), out.writeVarint(0).writeUint8(1)))
+    const honest = bytesOf(
+      (out) => (writeOperationHeader(out, ManagerTag.command, id), out.writeLatin1(`\x03add${encodeValue({ input: 1 })}`)),
+    )
+    const conditions = [{ query: latin1FromBytes(verdict), comparison: 'absent', expected: '' } as const]
+    const transaction = (tag: number, withVerdict: boolean, ...commands: Uint8Array[]): Uint8Array =>
+      bytesOf((out) =>
+        writeTransaction(
+          out,
+          tag,
+          withVerdict ? conditions : [],
+          commands.map((part) => () => void out.writeBytes(part)),
+        ),
+      )
+    const forgeries = [
+      outcome,
+      verdict,
+      ...[ManagerTag.transaction, ManagerTag.preparedTransaction].flatMap((tag) => [
+        transaction(tag, false, outcome),
+        transaction(tag, true, honest),
+      ]),
+      transaction(ManagerTag.preparedTransaction, false, honest),
+      transaction(ManagerTag.verify, true),
+      transaction(ManagerTag.readAll, true),
+      bytesOf((out) =>
+        encodeOutcome(changes, out.writeUint8(ManagerTag.preparedCreate).writeString('/forged').writeString('counter')),
+      ),
+    ]
+    for (const bytes of forgeries) {
+      for (const isQuery of [false, true])
+        await expect(sendRaw(counter, bytes, isQuery)).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION' })
+    }
+    await expect(send(counter, new Restore(changes.writes))).rejects.toMatchObject({ code: 'COPYCAT_FORBIDDEN' })
+    await sendRaw(counter, honest, false)
+    expect([await counter.n(), await cluster.replica(1).keys(), errors]).toEqual([1, ['/counter'], []])
+  })
+
+  it('needs the permission admin to restore', () => {
+    const machine = new Machine(Counter)
+    const bytes = machine.encode(new Restore(new Map()))
+    expect(machine.manager.accessOf(bytes, 0, bytes.length)).toMatchObject({ access: 'write', needsAdmin: true })
+  })
+})

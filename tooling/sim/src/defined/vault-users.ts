@@ -1,0 +1,183 @@
+import { DistributedMap } from '@copycat/resources-collections'
+import { CopycatError } from '@copycat/utils'
+import { type Actor, type Calls, deadline } from '../resources/calls.ts'
+import { VaultHistory } from './vault-history.ts'
+import { accounts, type Booking, defineVault, type Head, type Transfer, type Vault, type VaultType } from './vault.ts'
+
+/** A timer that is this many milliseconds late on a calm cluster counts as lost. */
+const maxLateness = 4_000
+
+const options = { timeout: deadline }
+
+/** What one round of a client works on. */
+interface Round {
+  readonly actor: Actor
+  readonly vault: Vault
+  readonly marks: DistributedMap<string, number>
+  readonly history: VaultHistory
+}
+
+/** Clients that use defined resources with pipelined commands, timers and contended transactions (I85 to I87, V2). */
+export class VaultUsers {
+  /** The definition of each release. Clients use the first, which has the same operations. */
+  readonly releases: Readonly<Record<1 | 2, VaultType>>
+  private readonly calls: Calls
+  private readonly histories = new Map<string, VaultHistory>()
+  /** The transfers that were rejected with the outcome `not-applied` since a client last looked for them, by vault. */
+  private readonly denied = new Map<VaultHistory, string[]>()
+  /** When each hold was first seen on a calm cluster. */
+  private readonly heldSince = new Map<string, number>()
+  private tokens = 0
+  private transfers = 0
+
+  constructor(calls: Calls) {
+    this.calls = calls
+    this.releases = { 1: defineVault(1, () => ++this.tokens), 2: defineVault(2, () => ++this.tokens) }
+  }
+
+  async act(actor: Actor): Promise<void> {
+    const { calls } = this
+    // Most calls go to one vault. With the other, a void entry of one resource can make those of another void.
+    const path = `/vault/${Number(actor.random.chance(1, 4))}`
+    const [vault, marks] = await Promise.all([
+      calls.create(path, this.releases[1], actor),
+      calls.create('/marks', DistributedMap<string, number>, actor),
+    ])
+    if (vault === undefined || marks === undefined) return
+    const history = this.histories.get(path) ?? new VaultHistory((invariant, text) => calls.ports.fail(invariant, text))
+    this.histories.set(path, history)
+    const round = { actor, vault, marks, history }
+    const kinds = ['pipeline', 'pipeline', 'pipeline', 'mixed', 'mixed', 'mixed', 'copy', 'copy', 'read'] as const
+    await Promise.all(Array.from({ length: actor.random.between(1, 4) }, () => this[actor.random.pick(kinds)](round)))
+    if (actor.random.chance(1, 4)) await this.audit(round)
+  }
+
+  /** Sends several transfers and a query without waiting, sometimes with pauses so that they are in different frames. */
+  private async pipeline(round: Round): Promise<void> {
+    const { actor, vault, history } = round
+    const sent: Promise<Booking | undefined>[] = []
+    for (let left = actor.random.between(1, 5); left > 0; left--) {
+      const [transfer, floor] = [this.draw(actor), history.told]
+      const call = async (): Promise<Booking> => {
+        const booking = await vault.transfer(transfer, options)
+        history.booked(booking, floor)
+        return booking
+      }
+      sent.push(this.attempt(round, transfer, call))
+      if (actor.random.chance(1, 3)) await actor.world.sleep(1)
+    }
+    const floor = history.told
+    const head = await this.calls.attempt('head', actor, () => vault.head(undefined, options))
+    if (head !== undefined) history.saw(head, floor, 'a query')
+    let last = 0
+    for (const { id, number } of (await Promise.all(sent)).filter((booking) => booking !== undefined)) {
+      if (number <= last) this.calls.ports.fail('I87', `the transfer ${id} has overtaken an earlier one of its session`)
+      last = number
+    }
+    if (head !== undefined && head.number < last)
+      this.calls.ports.fail('I87', `a query has overtaken the transfer with number ${last}`)
+  }
+
+  /** A transfer that the map often rejects, because other clients write the same key. */
+  private async mixed(round: Round): Promise<void> {
+    const { actor, vault, marks, history } = round
+    const [transfer, floor, readsVault] = [this.draw(actor), history.told, actor.random.chance(1, 3)]
+    const call = async (): Promise<{ read: Head | undefined }> =>
+      actor.resources.transaction(async (t) => {
+        const read = readsVault ? await t.on(vault).head() : undefined
+        t.on(marks).put('hot', ((await t.on(marks).get('hot')) ?? 0) + 1)
+        t.on(vault).transfer(transfer)
+        t.on(marks).put(transfer.id, 1)
+        return { read }
+      }, options)
+    const committed = await this.attempt(round, transfer, call)
+    if (committed === undefined) return
+    const found = await this.calls.attempt('lookup', actor, () =>
+      Promise.all([vault.booking(transfer.id, options), marks.get(transfer.id, options)]),
+    )
+    if (found === undefined) return
+    const [booking, mark] = found
+    if (booking === undefined || mark === undefined)
+      return this.calls.ports.fail('I87', `a part of the transaction ${transfer.id} is missing after its commit`)
+    history.booked(booking, floor)
+    if (committed.read !== undefined && committed.read.token !== booking.before)
+      this.calls.ports.fail('I85', `the transaction ${transfer.id} has committed although what it read had changed`)
+  }
+
+  /**
+   * A transaction that only reads the vault, and writes to the map. It follows a transfer at once, so the answer that it rests on
+   * is often outdated by an outcome that is still in flight.
+   */
+  private async copy(round: Round): Promise<void> {
+    const { actor, vault, marks, history } = round
+    let floor = history.told
+    const read = await this.calls.attempt('copy', actor, () =>
+      actor.resources.transaction(async (t) => {
+        const head = await t.on(vault).head()
+        await actor.world.sleep(actor.random.integer(10))
+        // The condition must still hold at the commit, which comes after everything that is known now.
+        floor = history.told
+        t.on(marks).put('copy', head.number)
+        return head
+      }, options),
+    )
+    if (read !== undefined) history.saw(read, floor, 'the condition of a transaction')
+  }
+
+  /** A transaction that writes nothing. */
+  private async read({ actor, vault, marks, history }: Round): Promise<void> {
+    const [floor, id] = [history.told, `t${this.transfers - actor.random.integer(5)}`]
+    const found = await this.calls.attempt('read', actor, () =>
+      actor.resources.transaction(
+        (t) => Promise.all([t.on(vault).head(), t.on(vault).booking(id), t.on(marks).get(id)]),
+        options,
+      ),
+    )
+    if (found === undefined) return
+    history.saw(found[0], floor, 'a transaction that reads')
+    if (found[1] !== undefined) history.booked(found[1], 0)
+  }
+
+  /** Checks that rejected transfers have left nothing, and that timers fire. */
+  private async audit({ actor, vault, marks, history }: Round): Promise<void> {
+    const { calls, heldSince } = this
+    const ids = this.denied.get(history)?.splice(0, 10) ?? []
+    const startedAt = actor.world.now()
+    const found = await calls.attempt('audit', actor, () =>
+      Promise.all([
+        vault.holds(undefined, options),
+        Promise.all(ids.map(async (id) => (await vault.booking(id, options)) ?? marks.get(id, options))),
+      ]),
+    )
+    if (found === undefined) return
+    const left = found[1].findIndex((trace) => trace !== undefined)
+    if (left >= 0) calls.ports.fail('I87', `the transfer ${ids[left]} was rejected, but has taken effect`)
+    for (const id of calls.isCalm(startedAt) ? found[0] : []) {
+      if (!heldSince.has(id)) heldSince.set(id, actor.world.now())
+      if (startedAt > heldSince.get(id)! + maxLateness) calls.ports.fail('V2', `the timer of the hold ${id} does not fire`)
+    }
+  }
+
+  /** Makes a call with a transfer, and checks its refusal. @returns undefined unless it has succeeded. */
+  private attempt<R>({ actor, history }: Round, { id }: Transfer, call: () => Promise<R>): Promise<R | undefined> {
+    const floor = history.told
+    const denied = (): void => void this.denied.set(history, [...(this.denied.get(history) ?? []), id])
+    const checked = async (): Promise<R | undefined> => {
+      try {
+        return await call()
+      } catch (error) {
+        if (CopycatError.is(error, 'BROKEN')) this.calls.ports.fail('I85', error.message)
+        if (!this.releases[1].failed(error, 'REFUSED')) throw error
+        history.saw(error.data as Head, floor, `the refusal of ${id}`)
+        denied()
+        return undefined
+      }
+    }
+    return this.calls.attempt('transfer', actor, checked, denied)
+  }
+
+  private draw({ random }: Actor): Transfer {
+    const hold = random.chance(1, 4) ? random.between(1, 200) : 0
+    return { id: `t${++this.transfers}`, from: random.pick(accounts), to: random.pick(accounts), amount: random.integer(7), hold }
+  }
+}
