@@ -185,6 +185,26 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
     return index === 0 ? undefined : this.entryAt(index - 1, this.leaves[index - 1]!.keys.length - 1)
   }
 
+  /** How many entries come before (`key`, `subkey`). It counts whole leaves, so it does not visit the entries. */
+  countBefore(key: number, subkey: number = -Infinity): number {
+    if (this.count === 0) return 0
+    const index = this.leafIndex(key, subkey)
+    let count = lowerBound(this.leaves[index]!, key, subkey)
+    for (let before = 0; before < index; before++) count += this.leaves[before]!.keys.length
+    return count
+  }
+
+  /** The entry that has `rank` entries before it, or undefined if there are not that many. */
+  at(rank: number): NumberEntry<V> | undefined {
+    let left = rank
+    for (let index = 0; left >= 0 && index < this.leaves.length; index++) {
+      const { length } = this.leaves[index]!.keys
+      if (left < length) return this.entryAt(index, left)
+      left -= length
+    }
+    return undefined
+  }
+
   /** Iterates in order from (`key`, `subkey`). Entries added after the current position are visited; deleted ones are not. */
   *entries(key?: number, subkey?: number): Generator<NumberEntry<V>, void, undefined> {
     for (let entry = this.ceiling(key, subkey); entry !== undefined; entry = this.higher(entry.key, entry.subkey)) yield entry

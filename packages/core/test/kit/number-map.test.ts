@@ -41,6 +41,8 @@ describe('NumberMap', () => {
         expect(map.ceiling(start, subkey)).toEqual(all.find((entry) => compare(entry, pair) >= 0))
         expect(map.higher(start, subkey)).toEqual(all.find((entry) => compare(entry, pair) > 0))
         expect(map.lower(start, subkey)).toEqual(all.findLast((entry) => compare(entry, pair) < 0))
+        const rank = all.filter((entry) => compare(entry, pair) < 0).length
+        expect([map.countBefore(start, subkey), map.at(rank), map.at(-1)]).toEqual([rank, all[rank], undefined])
         return before
       })
       for (const { chunks, entries } of snapshots) expect([...installed(chunks).entries()]).toEqual(entries)
