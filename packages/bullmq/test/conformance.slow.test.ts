@@ -6,8 +6,9 @@ import { describe, it } from 'vitest'
 import * as commands from '../src/formats/commands.ts'
 import * as queries from '../src/formats/queries.ts'
 import { blankJob, failureRules, jobStates } from '../src/formats/records.ts'
+import * as work from '../src/formats/worker-commands.ts'
 import { BullMQStateMachine } from '../src/server/state-machine.ts'
-import { at, childOf, fetch, newJob, noRestoration, parentJob, report, rule, upsert } from './samples.ts'
+import { at, childOf, fetch, fetchOne, loopToken, newJob, noRestoration, parentJob, report, rule, upsert } from './samples.ts'
 
 const ids = ['a', 'b', 'c', 'd', '1', '2', '3']
 
@@ -16,7 +17,7 @@ function operation(random: SeededRandom, index: number): Operation<unknown> {
   const [id, other] = [random.pick(ids), random.pick(ids)]
   const flag = (): boolean => random.chance(0.5)
   const job = { queue: here.queue, timestamp: here.now, delay: random.pick([0, 0, 0, 100]), priority: random.integer(2) }
-  const next = fetch({ lockDuration: random.pick([1, 100_000, 100_000]), max: random.pick([0, 0, 2]), duration: 500 })
+  const next = fetch({ lockDuration: random.pick([1, 100_000, 100_000]), max: random.pick([0, 0, 2]), duration: 500, worker: 1 })
   const retention = random.pick([undefined, { count: random.integer(3), age: random.pick([undefined, 500]), limit: 5 }])
   const ending = { token: random.pick(['t', 't', '0']), retention, maxDataPoints: random.integer(2), delay: 100 }
   const child = childOf(other, { ...job, id, onFailure: random.pick(failureRules) })
@@ -27,12 +28,17 @@ function operation(random: SeededRandom, index: number): Operation<unknown> {
     new commands.Add({ ...here, jobs: [newJob({ ...job, id }), newJob(job)] }),
     new commands.Add({ ...here, jobs: [parentJob(other), child] }),
     new commands.Add({ ...here, jobs: [newJob({ ...job, id, deduplicationId: 'd' }, { deduplication })] }),
-    new commands.MoveToActive({ ...here, ...next }),
-    new commands.MoveToActive({ ...here, ...next }),
-    new commands.MoveFromActive({ ...here, ...report(id, { ...ending, to: random.pick(['completed', 'failed']) }) }),
-    new commands.MoveFromActive({ ...here, ...report(id, { ...ending, to: random.pick(commands.destinations), fetch: next }) }),
-    new commands.MoveFromActiveWithOutput({ ...here, ...report(id, { ...ending, returnValue: '1', stacktrace: '[]' }) }),
-    new commands.MoveFromActiveWithOutput({
+    new work.MoveToActive({ ...here, ...fetchOne(next) }),
+    new work.MoveToActive({
+      ...here,
+      fetch: { ...next, token: random.pick(['t', loopToken(0)]) },
+      count: 3,
+      running: random.integer(3),
+    }),
+    new work.MoveFromActive({ ...here, ...report(id, { ...ending, to: random.pick(['completed', 'failed']) }) }),
+    new work.MoveFromActive({ ...here, ...report(id, { ...ending, to: random.pick(work.destinations), fetch: next }) }),
+    new work.MoveFromActiveWithOutput({ ...here, ...report(id, { ...ending, returnValue: '1', stacktrace: '[]' }) }),
+    new work.MoveFromActiveWithOutput({
       ...here,
       ...report(id, { ...ending, to: random.pick(['failed', 'retry']), failedReason: 'r' }),
     }),
@@ -102,7 +108,7 @@ it('the queues refuse hostile operations, and ignore those that name nothing', (
   const elsewhere = { ...at, queue: 'bull:none' }
   checkMalformedOperations({
     create: () => new BullMQStateMachine(),
-    before: [new commands.Add({ ...at, jobs: [newJob(), newJob()] }), new commands.MoveToActive({ ...at, ...fetch() })],
+    before: [new commands.Add({ ...at, jobs: [newJob(), newJob()] }), new work.MoveToActive({ ...at, ...fetchOne() })],
     refused: {
       'a timer': new Resume(0),
       'the other timer': new commands.Tick(),
@@ -112,18 +118,18 @@ it('the queues refuse hostile operations, and ignore those that name nothing', (
       'too many ids': new commands.MoveStalled({ ...at, ids: tooMany, maxStalledCount: 1 }),
       'a delay without end': new commands.Add({ ...at, jobs: [newJob({ delay: Number.MAX_SAFE_INTEGER })] }),
       'a child that may be replaced': new commands.Add({ ...at, jobs: [{ ...childOf('1'), deduplication: rule() }] }),
-      'a result in a command that no quota refuses': new (class extends commands.MoveFromActiveWithOutput {
-        static override readonly operation = commands.MoveFromActive.operation
+      'a result in a command that no quota refuses': new (class extends work.MoveFromActiveWithOutput {
+        static override readonly operation = work.MoveFromActive.operation
       })({ ...at, ...report('1', { returnValue: '1' }) }),
     },
     noOps: [
-      new commands.MoveFromActive({ ...at, ...report('1', { token: 'other' }) }),
-      new commands.MoveFromActive({ ...at, ...report('2') }),
+      new work.MoveFromActive({ ...at, ...report('1', { token: 'other' }) }),
+      new work.MoveFromActive({ ...at, ...report('2') }),
       new commands.ExtendLocks({ ...at, locks: [{ id: '1', token: 'other' }], duration: 9_000 }),
       new commands.MoveStalled({ ...at, ids: ['1', '2', '3'], maxStalledCount: 1 }),
       new commands.Remove({ ...at, id: '1', withChildren: true }),
       new commands.Add({ ...at, jobs: [childOf('none'), childOf('1', { id: '1' })] }),
-      new commands.MoveToActive({ ...elsewhere, ...fetch() }),
+      new work.MoveToActive({ ...elsewhere, ...fetchOne() }),
       new commands.SetRateLimit({ ...elsewhere, duration: 0 }),
       new commands.Obliterate({ ...elsewhere, force: true }),
       new commands.RemoveScheduler({ ...at, id: 's' }),

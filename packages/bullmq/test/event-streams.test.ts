@@ -3,17 +3,18 @@ import * as commands from '../src/formats/commands.ts'
 import { decodeEvents, encodeEvent } from '../src/formats/events.ts'
 import { limits } from '../src/formats/fields.ts'
 import * as queries from '../src/formats/queries.ts'
+import * as work from '../src/formats/worker-commands.ts'
 import { many, Queues } from './queues.ts'
-import { at, fetch, newJob, report } from './samples.ts'
+import { at, fetchOne, newJob, report } from './samples.ts'
 
 const mebibyte = 1024 * 1024
 
 /** Adds a job, completes it with a result of this length, and removes it. */
 function run(queues: Queues, queue: string, length: number): void {
   const [id] = queues.add(newJob({ queue }))
-  queues.send(commands.MoveToActive, { ...fetch(), queue })
+  queues.send(work.MoveToActive, { ...fetchOne(), queue })
   const retention = { count: 0, age: undefined, limit: 1 }
-  queues.send(commands.MoveFromActiveWithOutput, { ...report(id!, { returnValue: '1'.repeat(length), retention }), queue })
+  queues.send(work.MoveFromActiveWithOutput, { ...report(id!, { returnValue: '1'.repeat(length), retention }), queue })
 }
 
 /** The ids of the jobs whose `completed` event is still stored. */

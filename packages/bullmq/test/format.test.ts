@@ -4,8 +4,9 @@ import { EndSubscriptions, Resume, Subscribe, Unsubscribe } from '@copycat/resou
 import * as commands from '../src/formats/commands.ts'
 import * as queries from '../src/formats/queries.ts'
 import { blankJob, type StoredJob } from '../src/formats/records.ts'
+import * as work from '../src/formats/worker-commands.ts'
 import { BullMQStateMachine } from '../src/server/state-machine.ts'
-import { at, childOf, fetch, newJob, parentJob, report, rule, upsert } from './samples.ts'
+import { at, childOf, fetch, fetchOne, newJob, parentJob, report, rule, upsert } from './samples.ts'
 
 const one = { ...at, id: 'é' }
 const child = childOf('p', { id: 'c', delay: 1, priority: 2, schedulerId: 's', deduplicationId: 'd', onFailure: 'failParent' })
@@ -15,16 +16,16 @@ const times = { wideTexts: 14, processedOn: 11, finishedOn: 12, lockEnd: 13 }
 const job: StoredJob = { ...blankJob, ...child.definition, ...counts, ...texts, ...times, state: 'active', deferredFailure: 'x' }
 const scheduler = { id: 's', name: 'n', data: '1', template: '2', repeat: '3', every: 4, next: 5, offset: 6, iterationCount: 7 }
 const cursor = { after: 'a', through: 'b', removed: 3 }
-const worker = fetch({ workerName: 'w', max: 2, duration: 3 })
+const worker = fetch({ workerName: 'w', max: 2, duration: 3, worker: 1 })
 const numbers = { retention: { count: 1, age: 2, limit: 3 }, attempts: 4, maxDataPoints: 5, delay: 6 }
 const output = { returnValue: '2', failedReason: 'f', stacktrace: '[]', child: { queue: 'q', id: 'c' } }
 const restored = { successor: newJob(), attachment: { key: 'k', value: 'v' }, deduplication: { id: 'd', jobId: 'j', ttl: 1 } }
 
 const operations = {
   add: new commands.Add({ ...at, jobs: [child, newJob({}, { lifo: true, deduplication: rule({ ttl: 1, replace: true }) })] }),
-  moveToActive: new commands.MoveToActive({ ...at, ...worker }),
-  moveFromActive: new commands.MoveFromActive({ ...at, ...report('1', { to: 'retry', lifo: true, ...numbers, fetch: worker }) }),
-  moveFromActiveWithOutput: new commands.MoveFromActiveWithOutput({ ...at, ...report('1', output) }),
+  moveToActive: new work.MoveToActive({ ...at, fetch: worker, count: 5, running: 6 }),
+  moveFromActive: new work.MoveFromActive({ ...at, ...report('1', { to: 'retry', lifo: true, ...numbers, fetch: worker }) }),
+  moveFromActiveWithOutput: new work.MoveFromActiveWithOutput({ ...at, ...report('1', output) }),
   extendLocks: new commands.ExtendLocks({ ...at, locks: [{ id: '1', token: 't' }], duration: 300 }),
   moveStalled: new commands.MoveStalled({ ...at, ids: ['1'], maxStalledCount: 2 }),
   moveToWait: new commands.MoveToWait({
@@ -89,7 +90,7 @@ const operations = {
 const limiter = { limiterCount: 3, limiterTtl: 4 }
 const samples = {
   add: [{ code: -5, id: '1' }],
-  moveToActive: { job, limitedFor: 1, readyAt: 2 },
+  moveToActive: [{ job, limitedFor: 1, readyAt: 2 }],
   moveFromActive: { code: 1, next: { job: undefined, limitedFor: 1, readyAt: 2 } },
   extendLocks: ['1'],
   remove: -8,
@@ -119,10 +120,10 @@ const queues: FilledMachine = {
     const { setMeta, upsertScheduler, connect, subscribe } = operations
     for (const operation of [setMeta, upsertScheduler, connect, subscribe]) session.submit(operation)
     session.submit(new commands.Add({ ...at, jobs: [parentJob('p'), childOf('p', { id: 'c' }), once, brief] }))
-    session.submit(new commands.MoveToActive({ ...at, ...worker }))
+    session.submit(new work.MoveToActive({ ...at, ...fetchOne(worker) }))
     const completion = report('c', { returnValue: '1', maxDataPoints: 5, fetch: worker })
-    session.submit(new commands.MoveFromActiveWithOutput({ ...at, ...completion }))
-    session.submit(new commands.MoveToActive({ ...at, ...worker }))
+    session.submit(new work.MoveFromActiveWithOutput({ ...at, ...completion }))
+    session.submit(new work.MoveToActive({ ...at, ...fetchOne(worker) }))
     session.submit(new commands.Add({ ...at, jobs: [{ ...once, definition: { ...once.definition, id: 'next' } }] }))
     session.submit(new commands.AddLog({ ...at, id: 'p', row: 'r', keep: 0 }))
   },

@@ -4,8 +4,9 @@ import { decodeEvents } from '../src/formats/events.ts'
 import type { CallType } from '../src/formats/fields.ts'
 import * as queries from '../src/formats/queries.ts'
 import { jobStates, type NewJob, type StoredJob } from '../src/formats/records.ts'
+import * as work from '../src/formats/worker-commands.ts'
 import { BullMQStateMachine } from '../src/server/state-machine.ts'
-import { at, fetch } from './samples.ts'
+import { at, fetch, fetchOne, loopToken } from './samples.ts'
 
 /** A state machine with one client. */
 export class Queues {
@@ -17,12 +18,24 @@ export class Queues {
     return result as Result
   }
 
+  /** Connects a worker whose main loop has found the queue empty. */
+  connectIdle(worker: number): void {
+    this.send(commands.Connect, { request: worker, name: 'w' })
+    this.send(work.MoveToActive, fetchOne({ worker }))
+  }
+
+  /** Asks for `count` jobs as a worker's main loop. @returns the ids, with undefined for an answer without a job. */
+  takeSeveral(count: number, running: number = 0, changes: Partial<work.Fetch> = {}): (string | undefined)[] {
+    const input = { fetch: fetch({ token: loopToken(0), worker: 1, ...changes }), count, running }
+    return this.send(work.MoveToActive, input).map(({ job }) => job?.id)
+  }
+
   add(...jobs: NewJob[]): string[] {
     return this.send(commands.Add, { jobs }).map(({ id }) => id)
   }
 
-  take(changes: Partial<commands.Fetch> = {}): string | undefined {
-    return this.send(commands.MoveToActive, fetch(changes)).job?.id
+  take(changes: Partial<work.Fetch> = {}): string | undefined {
+    return this.send(work.MoveToActive, fetchOne(changes))[0]!.job?.id
   }
 
   job(id: string): StoredJob | undefined {

@@ -1,5 +1,6 @@
-import type { Fetch, Report, Restoration, Upsert } from '../src/formats/commands.ts'
+import type { Restoration, Upsert } from '../src/formats/commands.ts'
 import type { DeduplicationRule, JobDefinition, NewJob } from '../src/formats/records.ts'
+import type { Fetch, FetchSeveral, Report } from '../src/formats/worker-commands.ts'
 
 /** The queue and the date of most operations in these tests. */
 export const at: { readonly queue: string; readonly now: number } = { queue: 'bull:q', now: 5_000 }
@@ -37,7 +38,16 @@ export function rule(changes: Partial<DeduplicationRule> = {}): DeduplicationRul
 }
 
 export function fetch(changes: Partial<Fetch> = {}): Fetch {
-  return { token: 't', workerName: '', lockDuration: 1_000, max: 0, duration: 0, ...changes }
+  return { token: 't', workerName: '', lockDuration: 1_000, max: 0, duration: 0, worker: 0, ...changes }
+}
+
+export function fetchOne(changes: Partial<Fetch> = {}): FetchSeveral {
+  return { fetch: fetch(changes), count: 1, running: 0 }
+}
+
+/** A token as the main loop of BullMQ's `Worker` makes it. */
+export function loopToken(counter: number): string {
+  return `0f8fad5b-d9cb-469f-a165-70867728950e:${counter}`
 }
 
 export function report(id: string, changes: Partial<Report> = {}): Report {

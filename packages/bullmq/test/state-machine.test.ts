@@ -2,8 +2,9 @@ import { describe, expect, it } from 'vitest'
 import * as commands from '../src/formats/commands.ts'
 import * as queries from '../src/formats/queries.ts'
 import { ErrorCode } from '../src/formats/records.ts'
+import * as work from '../src/formats/worker-commands.ts'
 import { many, Queues } from './queues.ts'
-import { childOf, fetch, newJob, parentJob, report, rule, upsert } from './samples.ts'
+import { childOf, fetch, fetchOne, newJob, parentJob, report, rule, upsert } from './samples.ts'
 
 function restore(source: Queues, target: Queues): void {
   const session = target.tester.register()
@@ -17,11 +18,11 @@ describe("the cluster's clock", () => {
     queues.take({ token: 'old' })
     expect(queues.send(commands.MoveStalled, { ids: ['1'], maxStalledCount: 1, now: 1e12 })).toEqual([])
     queues.tester.advance(1_001)
-    expect(queues.send(commands.MoveFromActive, report('1', { token: 'old' })).code).toBe(ErrorCode.lockNotFound)
+    expect(queues.send(work.MoveFromActive, report('1', { token: 'old' })).code).toBe(ErrorCode.lockNotFound)
     expect(queues.send(commands.MoveStalled, { ids: ['1'], maxStalledCount: 1, now: 0 })).toEqual(['1'])
     queues.take({ token: 'new' })
-    expect(queues.send(commands.MoveFromActive, report('1', { token: 'old' })).code).toBe(ErrorCode.lockMismatch)
-    expect(queues.send(commands.MoveFromActive, report('1', { token: 'new' })).code).toBe(ErrorCode.none)
+    expect(queues.send(work.MoveFromActive, report('1', { token: 'old' })).code).toBe(ErrorCode.lockMismatch)
+    expect(queues.send(work.MoveFromActive, report('1', { token: 'new' })).code).toBe(ErrorCode.none)
   })
 
   it('ends the window of a rate limit, and frees a deduplication id with its memory', () => {
@@ -30,7 +31,7 @@ describe("the cluster's clock", () => {
     expect(queues.add(once, once, newJob())).toEqual(['1', '1', '3'])
     const limited = { max: 1, duration: 500 }
     expect(queues.take(limited)).toBe('1')
-    expect(queues.send(commands.MoveToActive, { ...fetch(limited), now: 1e12 }).job).toBeUndefined()
+    expect(queues.send(work.MoveToActive, { ...fetchOne(limited), now: 1e12 })[0]!.job).toBeUndefined()
     queues.tester.advance(501)
     expect(queues.take(limited)).toBe('3')
     expect(queues.tester.machine['state'].deduplications.table.size).toBe(0)
@@ -54,7 +55,7 @@ describe('a short command', () => {
     const queues = new Queues()
     const returnValue = JSON.stringify('x'.repeat(1_000_000))
     queues.add(newJob({ id: 'done' }))
-    queues.send(commands.MoveFromActiveWithOutput, report(queues.take()!, { returnValue }))
+    queues.send(work.MoveFromActiveWithOutput, report(queues.take()!, { returnValue }))
     const before = queues.snapshotBytes()
     queues.add(parentJob('root'), childOf('root', { id: 'done' }))
     expect(queues.list('processed children', 'root')).toEqual([returnValue])
@@ -67,9 +68,9 @@ describe('a short command', () => {
   it('does not copy the reason of an earlier failure into an event and a parent', () => {
     const queues = new Queues()
     queues.add(parentJob('root'), childOf('root', { onFailure: 'ignoreDependency' }))
-    queues.send(commands.MoveFromActiveWithOutput, report(queues.take()!, { to: 'retry', failedReason: 'x'.repeat(500_000) }))
+    queues.send(work.MoveFromActiveWithOutput, report(queues.take()!, { to: 'retry', failedReason: 'x'.repeat(500_000) }))
     const before = queues.snapshotBytes()
-    queues.send(commands.MoveFromActive, report(queues.take()!, { to: 'failed' }))
+    queues.send(work.MoveFromActive, report(queues.take()!, { to: 'failed' }))
     expect(queues.snapshotBytes() - before).toBeLessThan(1_000)
   })
 
@@ -84,7 +85,7 @@ describe('a short command', () => {
     const queues = new Queues()
     const finishAt = (minutes: number, maxDataPoints: number): string | undefined => {
       queues.add(newJob())
-      queues.send(commands.MoveFromActive, { ...report(queues.take()!, { maxDataPoints }), now: minutes * 60_000 })
+      queues.send(work.MoveFromActive, { ...report(queues.take()!, { maxDataPoints }), now: minutes * 60_000 })
       return queues.send(queries.GetMetrics, { state: 'completed' })?.points
     }
     expect([0, 0, 90_000, 90_001].map((minutes) => finishAt(minutes, 100_000))).toEqual(['', '', '-89999,2,', '1,-89999,2,'])
@@ -136,7 +137,7 @@ describe('long work', () => {
     queues.add(...many(1_200, (at) => newJob({ deduplicationId: `d${at}` }, { deduplication: rule({ ttl: 1e6 }) })))
     queues.send(commands.AddLog, { id: '1', row: 'row', keep: 0 })
     queues.send(commands.UpsertScheduler, upsert('s'))
-    queues.send(commands.MoveFromActive, report(queues.take()!, { maxDataPoints: 10 }))
+    queues.send(work.MoveFromActive, report(queues.take()!, { maxDataPoints: 10 }))
     queues.send(commands.SetMeta, { fields: [{ name: 'version', value: '6' }] })
     queues.send(commands.Pause, { isPaused: true })
     let commandCount = 1
@@ -151,10 +152,10 @@ describe('flows', () => {
   it('Z52: a parent goes on when its last child is done, also if an earlier one had completed before', () => {
     const queues = new Queues()
     queues.add(newJob({ id: 'early' }))
-    queues.send(commands.MoveFromActive, report(queues.take()!))
+    queues.send(work.MoveFromActive, report(queues.take()!))
     queues.add(parentJob('root'), childOf('root', { id: 'early' }), childOf('root'), childOf('root'))
     for (const state of ['waiting-children', 'waiting']) {
-      queues.send(commands.MoveFromActive, report(queues.take()!))
+      queues.send(work.MoveFromActive, report(queues.take()!))
       expect(queues.job('root')?.state).toBe(state)
     }
   })
@@ -162,7 +163,7 @@ describe('flows', () => {
   it('a parent fails if the quota had no space for the result of a child', () => {
     const queues = new Queues()
     queues.add(parentJob('root'), childOf('root'))
-    queues.send(commands.MoveFromActive, report(queues.take()!, { isResultLost: true }))
+    queues.send(work.MoveFromActive, report(queues.take()!, { isResultLost: true }))
     expect(queues.job('root')?.deferredFailure).toMatch(/result of a child was not stored/)
   })
 
@@ -191,7 +192,7 @@ describe('the job that keepLastIfActive has saved', () => {
     const queues = withSavedJob()
     queues.send(commands.RemoveDeduplication, { id: 'd', jobId: 'first' })
     queues.add(...others.map(once))
-    queues.send(commands.MoveFromActive, report('first'))
+    queues.send(work.MoveFromActive, report('first'))
     expect([queues.list('waiting'), queues.send(queries.GetDeduplication, { id: 'd' })]).toEqual([
       [...others, 'second'],
       'second',
@@ -201,7 +202,7 @@ describe('the job that keepLastIfActive has saved', () => {
   it('is part of a backup', () => {
     const target = new Queues()
     restore(withSavedJob(), target)
-    target.send(commands.MoveFromActive, report(target.take()!))
+    target.send(work.MoveFromActive, report(target.take()!))
     expect(target.list('waiting')).toEqual(['second'])
   })
 
@@ -222,7 +223,7 @@ describe('a restore from a backup', () => {
     const [source, target] = [new Queues(), new Queues()]
     source.add(parentJob('root'), childOf('root', { id: 'a' }), childOf('root', { id: 'b' }))
     source.add(newJob({ deduplicationId: 'd', delay: 9 }, { deduplication: rule() }))
-    source.send(commands.MoveFromActiveWithOutput, report(source.take()!, { returnValue: '7', fetch: fetch() }))
+    source.send(work.MoveFromActiveWithOutput, report(source.take()!, { returnValue: '7', fetch: fetch() }))
     for (const row of ['one', 'two']) source.send(commands.AddLog, { id: 'b', row, keep: 1 })
     source.send(commands.UpsertScheduler, upsert('s', { startDate: 9_000 }))
     restore(source, target)
@@ -230,7 +231,7 @@ describe('a restore from a backup', () => {
     expect([list('log', 'b'), list('processed children', 'root'), list('schedulers', '')]).toEqual([['two'], ['7'], ['s']])
     expect(target.send(queries.GetDeduplication, { id: 'd' })).toBe('4')
     expect(target.take()).toBe('b')
-    target.send(commands.MoveFromActive, report('b'))
+    target.send(work.MoveFromActive, report('b'))
     restore(source, target)
     expect([target.count(), target.take(), list('unprocessed children', 'root')]).toEqual([5, 'root', []])
   })

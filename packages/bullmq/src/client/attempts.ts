@@ -18,6 +18,10 @@ export class Attempts {
     this.context = context
   }
 
+  get size(): number {
+    return this.attempts.size
+  }
+
   begin(id: string, token: string, lockDuration: number, endWork: () => void): void {
     const now = this.context.monotonic()
     // Drop attempts whose locks have expired. A job from `getNextJob` may be finished by another process, which we never see.

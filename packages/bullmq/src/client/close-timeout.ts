@@ -19,9 +19,10 @@ interface Wait {
 export class CloseTimeout {
   /** Whether a wait has timed out since {@link start}. */
   hasExpired = false
+  /** Whether the worker is closing or pausing. */
+  isStarted = false
   private readonly context: Environment['context']
   private readonly waits = new Set<Wait>()
-  private isStarted = false
   private timer: Timer | undefined
 
   constructor(context: Environment['context']) {

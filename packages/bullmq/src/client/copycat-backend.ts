@@ -86,13 +86,13 @@ export class CopycatBackend extends BackendGetters implements IQueueBackend {
     const { reader, processing } = this
     this.connection.isClosed = true
     reader?.interrupt()
-    processing.signal?.interrupt()
+    processing.interrupt()
     await Promise.all([reader?.presence.end(), processing.signal?.presence.end()])
   }
 
   disconnectBlocking(): Promise<void> {
     this.processing.closeTimeout.start()
-    return Promise.resolve(this.processing.signal?.interrupt())
+    return Promise.resolve(this.processing.interrupt())
   }
 
   reconnectBlocking(): Promise<void> {

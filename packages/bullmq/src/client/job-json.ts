@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto'
 import type { JobJson, JobsOptions, KeepJobs, ParentKeyOpts } from 'bullmq'
-import type { Iteration, Report, Retention } from '../formats/commands.ts'
+import type { Iteration } from '../formats/commands.ts'
 import { limits } from '../formats/fields.ts'
 import { type FailureRule, jsonOf, type NewJob, type StoredJob } from '../formats/records.ts'
+import type { Report, Retention } from '../formats/worker-commands.ts'
 import { whole } from './queue-connection.ts'
 
 /** Maps each rule for a failed child to the flag that BullMQ sets for it in `job.parent`. */

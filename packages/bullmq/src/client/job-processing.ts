@@ -2,14 +2,24 @@ import type { Transaction } from '@copycat/core'
 import { ClosedError, ConfigurationError, CopycatError } from '@copycat/utils'
 import type { KeepJobs, MinimalJob, WorkerOptions } from 'bullmq'
 import * as commands from '../formats/commands.ts'
-import type { Fetch, Fetched, Report, Reported } from '../formats/commands.ts'
 import { type Address, limits } from '../formats/fields.ts'
 import { GetStalled, GetStatus } from '../formats/queries.ts'
 import { ErrorCode, never } from '../formats/records.ts'
+import { counterOf } from '../formats/tokens.ts'
+import {
+  type Fetch,
+  type Fetched,
+  MoveFromActive,
+  MoveFromActiveWithOutput,
+  MoveToActive,
+  type Report,
+  type Reported,
+} from '../formats/worker-commands.ts'
 import { Attempts } from './attempts.ts'
 import { pagesOf } from './backend-getters.ts'
 import type { BullMQQueues } from './bullmq-queues.ts'
 import { CloseTimeout } from './close-timeout.ts'
+import { FetchAhead } from './fetch-ahead.ts'
 import type { Refusal } from './host.ts'
 import { jobJsonOf, retentionOf, returnValueOf, shortenedStacktrace, textOf, tokenOf } from './job-json.ts'
 import type { JobSignal } from './job-signal.ts'
@@ -19,7 +29,16 @@ import { type QueueConnection, whole } from './queue-connection.ts'
 export type BackendOptions = Partial<
   Pick<
     WorkerOptions,
-    'prefix' | 'name' | 'lockDuration' | 'limiter' | 'maxStalledCount' | 'removeOnComplete' | 'removeOnFail' | 'metrics'
+    | 'prefix'
+    | 'name'
+    | 'concurrency'
+    | 'skipStalledCheck'
+    | 'lockDuration'
+    | 'limiter'
+    | 'maxStalledCount'
+    | 'removeOnComplete'
+    | 'removeOnFail'
+    | 'metrics'
   >
 >
 
@@ -69,6 +88,9 @@ export class JobProcessing {
   private readonly connection: QueueConnection
   private readonly options: BackendOptions
   private readonly warn: (error: Error) => void
+  private readonly ahead: FetchAhead
+  /** Whether the worker may be running its main loop, which first starts the check for stalled jobs, unless that is off. */
+  private mayBeRunning: boolean
   /** The opened resource. Undefined until the worker's first call. */
   private resource: BullMQQueues | undefined
   /** Whether the last `wait` timed out without any job becoming ready. */
@@ -83,6 +105,12 @@ export class JobProcessing {
     this.warn = warn
     this.attempts = new Attempts(connection.environment.context)
     this.closeTimeout = new CloseTimeout(connection.environment.context)
+    this.mayBeRunning = options.skipStalledCheck === true
+    this.ahead = new FetchAhead(connection.environment.context, whole(options.concurrency), {
+      running: () => this.attempts.size,
+      beginWork: () => this.resource!['~port'].beginWork(),
+      giveBack: (id, token) => this.giveBack(id, token),
+    })
   }
 
   private get isStopped(): boolean {
@@ -90,19 +118,24 @@ export class JobProcessing {
   }
 
   async activate(token: string, name: string | undefined): Promise<NextJob> {
-    const { connection, signal } = this
+    const { connection, signal, ahead } = this
     try {
       this.resource ??= await connection.open()
       if (this.isStopped) return [null, 0, 0, 0]
+      const fetch = this.fetchOf(token, name)
+      const fetchedAhead = ahead.take(fetch.token, (answer) => this.nextJobOf(answer, fetch))
+      if (fetchedAhead !== undefined) return fetchedAhead
       // An idle worker polls every few seconds. Check with a query first, which unlike a command writes nothing to the log.
       const idle = this.isIdle ? await this.confirmIdle() : undefined
       if (idle !== undefined) return idle
-      const fetch = this.fetchOf(token, name)
+      const input = { fetch, count: fetch.worker === 0 ? 1 : ahead.countFor(fetch.token), running: this.attempts.size }
       const answered = signal?.expectAnswer()
       return await this.asWork(async () => {
-        const fetched = await connection.send(commands.MoveToActive, fetch, { timeout: Infinity })
-        answered?.(fetched.readyAt)
-        return this.nextJobOf(fetched, fetch)
+        const answers = await connection.send(MoveToActive, input, { timeout: Infinity })
+        answered?.(answers.at(-1)!.readyAt)
+        ahead.keep(fetch.token, answers.slice(1))
+        if (connection.isClosed || this.closeTimeout.isStarted) ahead.release()
+        return this.nextJobOf(answers[0]!, fetch)
       })
     } catch (error) {
       await signal?.wait(errorDelay, () => true)
@@ -114,10 +147,17 @@ export class JobProcessing {
     if (this.connection.isClosed) throw this.connection.environment.closedError()
     // BullMQ does not tell the backend of a `resume()` that comes before `pause()` has resolved.
     this.closeTimeout.cancel()
+    if (this.ahead.hasJob && !this.isStopped) return { member: '0', score: 0 }
     const outcome = await (this.signal?.wait(timeout, () => this.isStopped) ?? this.connection.sleep(timeout))
     this.isIdle = outcome === 'timeout'
     // BullMQ reads `score` as the time from which it may ask for a job: 0 means now.
     return outcome === 'ready' || outcome === 'interrupted' ? { member: '0', score: outcome === 'ready' ? 0 : Infinity } : null
+  }
+
+  /** The worker closes or pauses: ends its wait for a job, and gives back the jobs that were fetched ahead. */
+  interrupt(): void {
+    this.signal?.interrupt()
+    this.ahead.release()
   }
 
   /** The fields of a report that finishes a job. */
@@ -211,6 +251,7 @@ export class JobProcessing {
   async recoverStalled(): Promise<string[]> {
     const maxStalledCount = whole(this.options.maxStalledCount ?? defaultMaxStalledCount)
     const recovered: string[] = []
+    this.mayBeRunning = true
     this.resource ??= await this.connection.open()
     for (let cursor: string | undefined = ''; cursor !== undefined && !this.isStopped;) {
       const page: { ids: readonly string[]; cursor: string | undefined } = await this.connection.send(GetStalled, { cursor })
@@ -244,6 +285,15 @@ export class JobProcessing {
       `job ${id} of '${this.connection.queue}' has ended, but that may not be recorded, and then it runs again: ${reason}`,
     )
     return error
+  }
+
+  /** It is sent only once. By the time of a second try, the worker could be running the job under the same token. */
+  private async giveBack(id: string, token: string): Promise<void> {
+    const report = this.reportOf({ id, token, to: 'unstarted' }, undefined)
+    await this.connection.send(MoveFromActive, report, { timeout: Infinity, whileDraining: true }).catch((error: unknown) => {
+      const job = `job ${id} of '${this.connection.queue}'`
+      this.resource?.['~port'].warn(`${job} was fetched but not started, and may wait until its lock expires: ${String(error)}`)
+    })
   }
 
   /** Runs a request as work that draining waits for, because its response may assign a new job to this worker. */
@@ -293,7 +343,7 @@ export class JobProcessing {
       if (!CopycatError.is(error, 'COPYCAT_QUOTA') && !CopycatError.is(error, 'COPYCAT_TOO_LARGE')) throw error
       const isResultLost = report.returnValue !== ''
       const short = { returnValue: '', failedReason: failedReason?.slice(0, limits.shortReason), stacktrace: undefined }
-      const reported = await this.deliver(commands.MoveFromActive, { ...report, ...short, isResultLost })
+      const reported = await this.deliver(MoveFromActive, { ...report, ...short, isResultLost })
       const lost = isResultLost ? 'return value' : 'stack trace'
       this.warn(new Error(`the ${lost} of job ${report.id} was not stored: ${(error as Error).message}`, { cause: error }))
       return reported
@@ -302,12 +352,15 @@ export class JobProcessing {
 
   private fetchOf(token: string, name: string | undefined): Fetch {
     const { lockDuration = defaultLockDuration, limiter } = this.options
+    // BullMQ does not say whether its main loop asks, or the application through `getNextJob`. The form of the token does.
+    const isMainLoop = this.mayBeRunning && counterOf(textOf(token)) !== undefined
     return {
       token: tokenOf(token),
       workerName: textOf(name),
       lockDuration: whole(lockDuration),
       max: whole(limiter?.max),
       duration: whole(Math.abs(limiter?.duration ?? 0)),
+      worker: isMainLoop ? (this.signal?.presence.request ?? 0) : 0,
     }
   }
 
@@ -325,7 +378,7 @@ function explainClosed(error: unknown, isWorkerClosed: boolean): never {
   throw new ClosedError(`the lock of a running job cannot be extended: ${closedEarly}`, { outcome: error.outcome })
 }
 
-function typeOf({ returnValue, failedReason = '', stacktrace = '' }: Report): typeof commands.MoveFromActive {
+function typeOf({ returnValue, failedReason = '', stacktrace = '' }: Report): typeof MoveFromActive {
   const isShort = returnValue === '' && stacktrace === '' && failedReason.length <= limits.shortReason
-  return isShort ? commands.MoveFromActive : commands.MoveFromActiveWithOutput
+  return isShort ? MoveFromActive : MoveFromActiveWithOutput
 }

@@ -14,12 +14,13 @@ export interface Interest<T> {
 
 /** An event subscription, plus an entry in the queue's client list (for `getWorkers`). Both are renewed in each new session. */
 export class Presence<T> {
+  /** Identifies the entry within its session. 0 until the subscription begins. */
+  request = 0
   private readonly connection: QueueConnection
   private readonly name: string
   private readonly interest: Interest<T>
   private beginning: Promise<void> | undefined
   private subscription: Listener | undefined
-  private request = 0
   private hasEnded = false
 
   constructor(connection: QueueConnection, name: string, interest: Interest<T>) {

@@ -14,10 +14,20 @@ import {
   textField,
 } from '@copycat/core/kit'
 import { type OperationCodec, ScheduledCommand } from '@copycat/protocol'
-import { type CommandType, command, idField, limitedText, limits, noField, numberField, tokenField } from './fields.ts'
+import {
+  always,
+  type CommandType,
+  command,
+  idField,
+  limitedText,
+  limits,
+  noField,
+  numberField,
+  reserve,
+  tokenField,
+} from './fields.ts'
 import {
   dataField,
-  errorField,
   type JobState,
   type MetaField,
   metaField,
@@ -33,13 +43,8 @@ import {
   stateField,
   type StoredJob,
   storedJobField,
-  workerNameField,
 } from './records.ts'
 
-/** Flags of commands that are always allowed over quota, because they do not grow the state then. */
-const always = { allowedOverQuota: true } as const
-/** Flags of commands that may use the quota's reserve, because an instance needs them to start or to work off a backlog. */
-const reserve = { allowedOverQuota: 'reserve' } as const
 const audited = { allowedOverQuota: true, audited: true } as const
 
 /** Codec of a result that is a negative `ErrorCode`, or a non-negative number that the command documents. */
@@ -62,118 +67,6 @@ export const Add: CommandType<{ jobs: readonly NewJob[] }, readonly Added[]> = c
   'add',
   { jobs: listField(newJobField, limits.flow) },
   listField(addedField, limits.flow),
-)
-
-/** A worker asks for a job. */
-export interface Fetch {
-  readonly token: string
-  readonly workerName: string
-  readonly lockDuration: number
-  /** `max` and `duration` of the worker's `limiter` option. 0: no limiter. */
-  readonly max: number
-  readonly duration: number
-}
-
-/** The job that a worker gets, or when it should ask again. */
-export interface Fetched {
-  readonly job: StoredJob | undefined
-  /** Milliseconds for which the rate limit holds back all jobs. */
-  readonly limitedFor: number
-  /** The time from which the queue has work for a worker, as in the event `ready`. 0: now. */
-  readonly readyAt: number
-}
-
-const fetchFields: Fields<Fetch> = {
-  token: tokenField,
-  workerName: workerNameField,
-  lockDuration: numberField,
-  max: numberField,
-  duration: numberField,
-}
-const fetchedField = recordField<Fetched>({ job: optionalField(storedJobField), limitedFor: countField, readyAt: countField })
-
-export const MoveToActive: CommandType<Fetch, Fetched> = command('moveToActive', fetchFields, fetchedField, always)
-
-/** Which finished jobs are kept: BullMQ's `removeOnComplete` or `removeOnFail`. */
-export interface Retention {
-  readonly count: number | undefined
-  /** Maximum age of a finished job in milliseconds. */
-  readonly age: number | undefined
-  /** Most jobs that one command removes for their age. */
-  readonly limit: number
-}
-
-export const destinations = ['completed', 'failed', 'delayed', 'retry', 'waiting', 'waiting-children'] as const
-
-/** A worker's request to move an active job to another state. Which fields apply depends on `to`. */
-export interface Report extends Id {
-  readonly token: string
-  /** The target state. `retry`: back of the waiting list, counts as an attempt. `waiting`: front of the list, does not count. */
-  readonly to: (typeof destinations)[number]
-  readonly returnValue: string
-  readonly failedReason: string | undefined
-  readonly stacktrace: string | undefined
-  /** Whether the job's return value was dropped because it is too large, or the resource is over quota. */
-  readonly isResultLost: boolean
-  readonly retention: Retention | undefined
-  readonly attempts: number
-  readonly maxDataPoints: number
-  readonly delay: number
-  readonly skipAttempt: boolean
-  readonly lifo: boolean
-  /** For `waiting-children`: move the job only if this child is still unprocessed. */
-  readonly child: { readonly queue: string; readonly id: string } | undefined
-  readonly fetch: Fetch | undefined
-}
-
-export interface Reported {
-  /**
-   * Negative: an `ErrorCode`. For `waiting-children`, 1: no child to wait for. For `waiting`: milliseconds left of the rate
-   * limit.
-   */
-  readonly code: number
-  readonly next: Fetched | undefined
-}
-
-const reportFields: Fields<Report> = {
-  id: idField,
-  token: tokenField,
-  to: choiceField(destinations),
-  returnValue: returnValueField,
-  failedReason: optionalField(errorField),
-  stacktrace: optionalField(errorField),
-  isResultLost: flagField,
-  retention: optionalField(
-    recordField<Retention>({ count: optionalField(numberField), age: optionalField(numberField), limit: numberField }),
-  ),
-  attempts: numberField,
-  maxDataPoints: rangeField(0, limits.dataPoints),
-  delay: numberField,
-  skipAttempt: flagField,
-  lifo: flagField,
-  child: optionalField(recordField({ queue: idField, id: idField })),
-  fetch: optionalField(recordField(fetchFields)),
-}
-const reportedField = recordField<Reported>({ code: codeField, next: optionalField(fetchedField) })
-
-/** Moves an active job without storing a return value or stack trace. So it is allowed over quota. */
-export const MoveFromActive: CommandType<Report, Reported> = command<Report, Reported>(
-  'moveFromActive',
-  {
-    ...reportFields,
-    returnValue: limitedText('the return value of a short report', 0),
-    failedReason: optionalField(limitedText('the reason of a short report', limits.shortReason)),
-    stacktrace: optionalField(limitedText('the stack trace of a short report', 0)),
-  },
-  reportedField,
-  always,
-)
-
-export const MoveFromActiveWithOutput: CommandType<Report, Reported> = command(
-  'moveFromActiveWithOutput',
-  reportFields,
-  reportedField,
-  reserve,
 )
 
 interface Lock extends Id {

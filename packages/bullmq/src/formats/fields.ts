@@ -1,4 +1,5 @@
-import { decodeField, encodeField, type FieldCodec, rangeField, recordField, type Fields, textField } from '@copycat/core/kit'
+import { HeapBuffer, latin1FromBytes } from '@copycat/buffer'
+import { decodeField, type FieldCodec, rangeField, recordField, type Fields } from '@copycat/core/kit'
 import { Command, type Operation, type OperationCodec, type OperationType, Query, TooLargeError } from '@copycat/protocol'
 
 /** What one command or one job may hold. Lengths of texts are UTF-16 code units. */
@@ -40,8 +41,9 @@ export function limitedText(what: string, maxLength: number): FieldCodec<string>
     throw new TooLargeError(`${what} has ${text.length} characters; Copycat stores at most ${maxLength}`)
   }
   return {
-    write: (out, text) => textField.write(out, wellFormed(checked(text))),
-    read: (input) => checked(textField.read(input)),
+    // Most texts of most jobs are empty.
+    write: (out, text) => void (text === '' ? out.writeVarint(0) : out.writeString(wellFormed(checked(text)))),
+    read: (input) => checked(input.text()),
   }
 }
 
@@ -87,10 +89,18 @@ export type CallType<Input, Result = void> = ClassOf<Command<Result> | Query<Res
 
 type CommandFlags = Pick<OperationType<Command>, 'allowedOverQuota' | 'audited'>
 
+/** Flags of commands that are always allowed over quota, because they do not grow the state then. */
+export const always: CommandFlags = { allowedOverQuota: true }
+/** Flags of commands that may use the quota's reserve, because an instance needs them to start or to work off a backlog. */
+export const reserve: CommandFlags = { allowedOverQuota: 'reserve' }
+
+/** The codecs of the fields of an operation's arguments. On a hot path, one hand-written codec may cover all of them. */
+type Arguments<Input> = Fields<Input> | FieldCodec<Input & Address>
+
 /** Defines a class of commands by the fields of its arguments and of its result. */
 export function command<Input, Result>(
   operation: string,
-  fields: Fields<Input>,
+  fields: Arguments<Input>,
   result: FieldCodec<Result>,
   flags: CommandFlags = {},
 ): CommandType<Input, Result> {
@@ -106,22 +116,37 @@ export function query<Input, Result>(
   return define(Query, operation, fields, result) as QueryType<Input, Result>
 }
 
+const scratchBytes = 4_096
+let scratch: HeapBuffer | undefined
+
+/** Encodes a short result as a string with one character per byte, which is much cheaper to allocate than an `ArrayBuffer`. */
+function encodeResult<Result>(field: FieldCodec<Result>, value: Result): string | Uint8Array {
+  const out = scratch?.clear() ?? HeapBuffer.allocate(scratchBytes)
+  scratch = undefined
+  field.write(out, value)
+  // A buffer that has grown is given away, so that a large result is neither copied nor kept.
+  if (out.capacity > scratchBytes) return out.bytes.subarray(0, out.position)
+  scratch = out
+  return latin1FromBytes(out.bytes, 0, out.position)
+}
+
 function define<Input, Result>(
   base: abstract new () => object,
   operation: string,
-  fields: Fields<Input>,
+  fields: Arguments<Input>,
   result: FieldCodec<Result>,
 ): unknown {
-  const field = recordField({ queue: queueField, now: numberField, ...fields } as Fields<Input & Address>)
+  const field =
+    'read' in fields ? fields : recordField({ queue: queueField, now: numberField, ...fields } as Fields<Input & Address>)
   class Defined extends base {
     static readonly operation = operation
     static readonly codec: OperationCodec<Defined, Result> = {
       write: ({ input }, out) => field.write(out, input),
       read: (bytes, start, end) => new Defined(decodeField(field, bytes, start, end)),
-      encodeResult: (value) => encodeField(result, value),
+      encodeResult: (value) => encodeResult(result, value),
       decodeResult: (bytes) => decodeField(result, bytes ?? new Uint8Array(0)),
     }
-    readonly input: Input & Address
+    declare readonly input: Input & Address
 
     constructor(input: Input & Address) {
       super()

@@ -22,6 +22,7 @@ export type ChildKind = (typeof childKinds)[number]
 /** What the failure of a child means for its parent. By default the parent goes on waiting. */
 export const failureRules = ['wait', 'failParent', 'continueParent', 'ignoreDependency', 'removeDependency'] as const
 export type FailureRule = (typeof failureRules)[number]
+const failureRuleField = choiceField(failureRules)
 
 /** Why a command had no effect. These are the numbers of BullMQ's `ErrorCode`, which servers cannot import. */
 export const ErrorCode = {
@@ -70,20 +71,39 @@ export interface JobDefinition {
   readonly onFailure: FailureRule
 }
 
-const definitionFields: Fields<JobDefinition> = {
-  queue: queueField,
-  id: jobIdField,
-  name: nameField,
-  data: dataField,
-  opts: optionsField,
-  timestamp: numberField,
-  delay: numberField,
-  priority: numberField,
-  schedulerId: idField,
-  deduplicationId: idField,
-  parentQueue: queueField,
-  parentId: idField,
-  onFailure: choiceField(failureRules),
+// Every job passes through the codecs of its definition and its stored record several times on each member. They are written out,
+// because the generic `recordField` accesses fields by name, which is several times slower.
+const definitionField: FieldCodec<JobDefinition> = {
+  write(out, job) {
+    queueField.write(out, job.queue)
+    jobIdField.write(out, job.id)
+    nameField.write(out, job.name)
+    dataField.write(out, job.data)
+    optionsField.write(out, job.opts)
+    numberField.write(out, job.timestamp)
+    numberField.write(out, job.delay)
+    numberField.write(out, job.priority)
+    idField.write(out, job.schedulerId)
+    idField.write(out, job.deduplicationId)
+    queueField.write(out, job.parentQueue)
+    idField.write(out, job.parentId)
+    failureRuleField.write(out, job.onFailure)
+  },
+  read: (input) => ({
+    queue: queueField.read(input),
+    id: jobIdField.read(input),
+    name: nameField.read(input),
+    data: dataField.read(input),
+    opts: optionsField.read(input),
+    timestamp: numberField.read(input),
+    delay: numberField.read(input),
+    priority: numberField.read(input),
+    schedulerId: idField.read(input),
+    deduplicationId: idField.read(input),
+    parentQueue: queueField.read(input),
+    parentId: idField.read(input),
+    onFailure: failureRuleField.read(input),
+  }),
 }
 
 /** BullMQ's options of deduplication. */
@@ -105,7 +125,7 @@ export interface NewJob {
 }
 
 export const newJobField: FieldCodec<NewJob> = recordField<NewJob>({
-  definition: recordField(definitionFields),
+  definition: definitionField,
   lifo: flagField,
   waitsForChildren: flagField,
   deduplication: optionalField(
@@ -191,29 +211,67 @@ export const blankJob: StoredJob = {
   wideTexts: 0,
 }
 
-export const storedJobField: FieldCodec<StoredJob> = recordField<StoredJob>({
-  ...definitionFields,
-  serial: countField,
-  state: stateField,
-  score: numberField,
-  order: countField,
-  attemptsMade: numberField,
-  attemptsStarted: numberField,
-  stalledCounter: numberField,
-  processedOn: numberField,
-  finishedOn: numberField,
-  processedBy: workerNameField,
-  token: tokenField,
-  lockEnd: countField,
-  progress: progressField,
-  returnValue: returnValueField,
-  failedReason: errorField,
-  stacktrace: errorField,
-  deferredFailure: errorField,
-  logStart: numberField,
-  logEnd: numberField,
-  wideTexts: countField,
-})
+/** `read` lists the fields in the order of {@link blankJob}, so that its records have the same hidden class. */
+export const storedJobField: FieldCodec<StoredJob> = {
+  write(out, job) {
+    definitionField.write(out, job)
+    countField.write(out, job.serial)
+    stateField.write(out, job.state)
+    numberField.write(out, job.score)
+    countField.write(out, job.order)
+    numberField.write(out, job.attemptsMade)
+    numberField.write(out, job.attemptsStarted)
+    numberField.write(out, job.stalledCounter)
+    numberField.write(out, job.processedOn)
+    numberField.write(out, job.finishedOn)
+    workerNameField.write(out, job.processedBy)
+    tokenField.write(out, job.token)
+    countField.write(out, job.lockEnd)
+    progressField.write(out, job.progress)
+    returnValueField.write(out, job.returnValue)
+    errorField.write(out, job.failedReason)
+    errorField.write(out, job.stacktrace)
+    errorField.write(out, job.deferredFailure)
+    numberField.write(out, job.logStart)
+    numberField.write(out, job.logEnd)
+    countField.write(out, job.wideTexts)
+  },
+  read: (input) => ({
+    queue: queueField.read(input),
+    id: jobIdField.read(input),
+    name: nameField.read(input),
+    data: dataField.read(input),
+    opts: optionsField.read(input),
+    timestamp: numberField.read(input),
+    delay: numberField.read(input),
+    priority: numberField.read(input),
+    schedulerId: idField.read(input),
+    deduplicationId: idField.read(input),
+    parentQueue: queueField.read(input),
+    parentId: idField.read(input),
+    onFailure: failureRuleField.read(input),
+    serial: countField.read(input),
+    state: stateField.read(input),
+    score: numberField.read(input),
+    order: countField.read(input),
+    attemptsMade: numberField.read(input),
+    attemptsStarted: numberField.read(input),
+    stalledCounter: numberField.read(input),
+    processedOn: numberField.read(input),
+    finishedOn: numberField.read(input),
+    processedBy: workerNameField.read(input),
+    token: tokenField.read(input),
+    lockEnd: countField.read(input),
+    progress: progressField.read(input),
+    returnValue: returnValueField.read(input),
+    failedReason: errorField.read(input),
+    stacktrace: errorField.read(input),
+    deferredFailure: errorField.read(input),
+    logStart: numberField.read(input),
+    logEnd: numberField.read(input),
+    wideTexts: countField.read(input),
+  }),
+}
 
 /** The fields of a job scheduler that the client sets. */
 export interface SchedulerDefinition {

@@ -5,7 +5,7 @@ import { blankJob, ErrorCode, type JobDefinition, type NewJob, type StoredJob } 
 import type { Deduplications } from './deduplications.ts'
 import type { Flows } from './flows.ts'
 import type { Queue } from './queue.ts'
-import { type Store, waitingPlace } from './store.ts'
+import { copyOf, type Store, waitingPlace } from './store.ts'
 import { keyOf } from './tables.ts'
 
 /** Adds jobs. */
@@ -25,6 +25,7 @@ export class Additions {
     if (jobs.some(({ definition, deduplication }) => deduplication !== undefined && definition.parentId !== ''))
       throw new ApplicationError('a job cannot have both a parent and options of deduplication')
     const results = jobs.map((job) => this.add(job))
+    if (jobs.every(({ definition }) => definition.parentId === '')) return results
     // A child that already existed may be completed. So check whether a parent can run only after all its children are attached.
     const mayRelease = new Map<string, boolean>()
     for (const [at, { definition }] of jobs.entries()) {
@@ -61,7 +62,8 @@ export class Additions {
   private insert(queue: Queue, definition: JobDefinition, { lifo, waitsForChildren }: NewJob): StoredJob {
     const { store } = this
     const { id, name, timestamp, delay, priority } = definition
-    const job = { ...blankJob, ...definition, serial: store.next() }
+    const job = Object.assign(copyOf(blankJob), definition)
+    job.serial = store.next()
     queue.emit('added', 'jobId', id, 'name', name)
     if (waitsForChildren) {
       queue.emit('waiting-children', 'jobId', id)

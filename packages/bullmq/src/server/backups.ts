@@ -2,11 +2,12 @@ import { numberKey, numberKeyLength } from '@copycat/core/kit'
 import type { Command } from '@copycat/protocol'
 import { Pause, type Restoration, Restore, SetMeta } from '../formats/commands.ts'
 import { limits } from '../formats/fields.ts'
-import { blankJob, childKinds, jobStates, type StoredJob } from '../formats/records.ts'
+import { childKinds, jobStates, type StoredJob } from '../formats/records.ts'
 import { reserveId } from './additions.ts'
 import { attachmentPrefix } from './attachments.ts'
 import type { Queue } from './queue.ts'
 import type { State } from './state.ts'
+import { copyOf } from './store.ts'
 import { keyOf } from './tables.ts'
 
 const nothing: Restoration = {
@@ -75,7 +76,7 @@ function restoreJob({ store }: State, queue: Queue, job: StoredJob): number {
   if (/^\d{1,16}$/.test(id) && (store.job(queue.name, id) ?? job).timestamp !== job.timestamp) id = `${id}-${job.timestamp}`
   if (store.job(queue.name, id) !== undefined) return 0
   reserveId(queue, id)
-  const restored = { ...blankJob, ...job, queue: queue.name, id, serial: store.next() }
+  const restored = Object.assign(copyOf(job), { queue: queue.name, id, serial: store.next(), token: '', lockEnd: 0 })
   // A job that was active in the backup has no worker any more, so put it at the front of the waiting list.
   store.add(restored, job.state === 'active' ? { state: 'waiting', isFirst: true } : { state: job.state, score: job.score })
   return restored.serial

@@ -1,7 +1,13 @@
-import { type IncrementalLoop, numberKey, RequestTable, type SessionRequest } from '@copycat/core/kit'
+import { countField, type IncrementalLoop, numberKey, RequestTable, type SessionRequest, versionedMapOf } from '@copycat/core/kit'
 import type { Snapshottable, VersionedMap } from '@copycat/state-machine'
 import type { SessionId } from '@copycat/utils'
-import { keyOf, textTable } from './tables.ts'
+import { endOf, keyOf, textTable } from './tables.ts'
+
+/**
+ * Milliseconds for which jobs are left for an idle worker. One that has not come for them by then has paused or died, and no
+ * longer counts as idle.
+ */
+const patience = 250
 
 interface Client extends SessionRequest {
   readonly queue: string
@@ -14,9 +20,30 @@ export class Clients {
   /** When each client connected (a `numberKey`), followed by its name. Keyed by queue, session and request number. */
   readonly names: VersionedMap<string> = textTable()
   readonly bySession: RequestTable<Client> = new RequestTable()
+  /** For each worker that waits for a job: the logged time at which jobs were first left for it, or 0. Keyed like `names`. */
+  private readonly idle = versionedMapOf(countField)
 
   get parts(): Snapshottable[] {
-    return [this.names, this.bySession]
+    return [this.names, this.bySession, this.idle]
+  }
+
+  /** Records whether a worker waits for a job. It ignores one that has not connected, because nothing would remove its record. */
+  setIdle(worker: Client, isIdle: boolean): void {
+    const key = nameKey(worker)
+    if (!isIdle) this.idle.delete(key)
+    else if (this.idle.get(key) !== 0 && this.names.has(key)) this.idle.set(key, 0)
+  }
+
+  countIdle(queue: string): number {
+    const prefix = keyOf(queue, '')
+    return this.idle.countBetween(prefix, endOf(prefix))
+  }
+
+  /** Called when a worker that has its share asks for more, so jobs are being left for the idle workers. */
+  awaitIdle(queue: string, time: number): void {
+    const [key, since] = this.idle.first(keyOf(queue, ''))!
+    if (since === 0) this.idle.set(key, Math.ceil(time))
+    else if (time >= since + patience) this.idle.delete(key)
   }
 
   add(client: Client, name: string, now: number): void {
@@ -30,6 +57,7 @@ export class Clients {
     if (client === undefined) return
     this.bySession.delete(client)
     this.names.delete(nameKey(client))
+    this.idle.delete(nameKey(client))
   }
 
   removeAll(session: SessionId, loop: IncrementalLoop): void {

@@ -72,14 +72,16 @@ export class EventStreams {
    */
   append(queue: Queue, isOverQuota: boolean): void {
     const { events } = queue
-    while (events.length > 0) {
-      let count = 1
-      for (let length = events[0]!.length; count < events.length; count++)
-        if ((length += events[count]!.length) > limits.pageLength) break
-      const batch = { id: this.owner.next(), count, text: events.splice(0, count).join('') }
-      this.owner.subscribers.publish(emitted.of(batch), emittedTopic(queue.name))
+    const { subscribers } = this.owner
+    for (let at = 0; at < events.length;) {
+      const first = at
+      let text = events[at++]!
+      while (at < events.length && text.length + events[at]!.length <= limits.pageLength) text += events[at++]!
+      const batch = { id: this.owner.next(), count: at - first, text }
+      subscribers.publish(emitted.of(batch), emittedTopic(queue.name))
       if (!isOverQuota && queue.exists) this.store(queue, batch)
     }
+    events.length = 0
   }
 
   /** Removes a page of the oldest batches, but leaves at least `maxLength` events. @returns how many events it has removed. */

@@ -1,4 +1,5 @@
 import { countField, type FieldCodec, type Fields, flagField, recordField } from '@copycat/core/kit'
+import { hashNumber, mixHash } from '@copycat/state-machine'
 import { encodeEvent } from '../formats/events.ts'
 import { limits } from '../formats/fields.ts'
 import { type JobState, jobStates, type MetaField, never } from '../formats/records.ts'
@@ -52,6 +53,37 @@ export const queueRecordField: FieldCodec<QueueRecord> = recordField<QueueRecord
   restoredSerial: countField,
 })
 
+/** Every command makes a copy, and a spread takes several times as long. */
+function copyOf(record: QueueRecord): QueueRecord {
+  return {
+    waiting: record.waiting,
+    prioritized: record.prioritized,
+    delayed: record.delayed,
+    active: record.active,
+    completed: record.completed,
+    failed: record.failed,
+    'waiting-children': record['waiting-children'],
+    lastJobId: record.lastJobId,
+    isPaused: record.isPaused,
+    readyAt: record.readyAt,
+    limiterCount: record.limiterCount,
+    limiterEnd: record.limiterEnd,
+    stream: record.stream,
+    eventCount: record.eventCount,
+    eventBytes: record.eventBytes,
+    restoredSerial: record.restoredSerial,
+  }
+}
+
+/** Runs twice for each command, so it reads the fields directly. */
+export function hashQueue(record: QueueRecord): number {
+  const pending = record.waiting + 31 * record.prioritized + 961 * record.delayed + 29_791 * record['waiting-children']
+  const started = record.active + 31 * record.completed + 961 * record.failed + Number(record.isPaused)
+  const counters = record.lastJobId + record.limiterCount + record.eventCount + record.eventBytes + record.restoredSerial
+  const times = mixHash(hashNumber(record.readyAt), hashNumber(record.limiterEnd))
+  return mixHash(mixHash(hashNumber(pending), hashNumber(started)), mixHash(hashNumber(counters), times))
+}
+
 /** The working copy of a queue during one operation. `Store.commit` writes it back at the end of a command. */
 export class Queue {
   readonly name: string
@@ -64,7 +96,7 @@ export class Queue {
 
   constructor(name: string, record: QueueRecord | undefined, meta: readonly MetaField[] = []) {
     this.name = name
-    this.record = { ...(record ?? blankRecord) }
+    this.record = copyOf(record ?? blankRecord)
     this.meta = meta
     this.exists = record !== undefined
   }

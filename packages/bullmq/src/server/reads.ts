@@ -6,18 +6,17 @@ import type { Entry, ListName, Page, QueueStatus, Range, Selection, StalledPage 
 import type { ChildKind, JobState, StoredJob } from '../formats/records.ts'
 import { attachmentPrefix } from './attachments.ts'
 import { lengthOfJob } from './job-memory.ts'
+import { type JobList, placeOf, positionOf } from './job-table.ts'
 import type { State } from './state.ts'
-import { listPrefix, positionOf } from './store.ts'
 import { endOf, keyOf } from './tables.ts'
 
-/** A list as a range of a table. All its keys begin with `prefix`. */
+/** A sorted list that clients can read by rank. */
 interface List {
-  readonly table: VersionedMap<string>
-  readonly prefix: string
-  readonly from: string
-  readonly to: string
-  /** Gives the value that clients see, if that is not the stored one. */
-  readonly resolve?: (key: string, value: string) => string
+  readonly size: number
+  /** How many entries have a key below this one. */
+  countBefore(key: string): number
+  /** The entries from this rank on, towards the end or the start. It may run on past either. */
+  entries(rank: number, isAscending: boolean): Iterable<Entry>
 }
 
 /** Registers the queries. Each reads at most a page. */
@@ -79,42 +78,73 @@ function stalled({ store }: State, queue: string, cursor: string, time: number):
 
 function listOf(state: State, queue: string, id: string, name: ListName): List | undefined {
   const { store, schedulers, clients, attachments, flows } = state
-  const whole = (table: VersionedMap<string>, prefix: string): List => ({ table, prefix, from: prefix, to: endOf(prefix) })
-  if (name === 'schedulers') return whole(schedulers.byDate, keyOf(queue, ''))
-  if (name === 'clients') return whole(clients.names, keyOf(queue, ''))
-  if (name !== 'log' && !name.endsWith(' children')) return whole(store.lists, listPrefix(queue, name as JobState))
+  if (name === 'schedulers') return tableList(schedulers.byDate, keyOf(queue, ''))
+  if (name === 'clients') return tableList(clients.names, keyOf(queue, ''))
+  if (name !== 'log' && !name.endsWith(' children')) {
+    const jobs = store.jobs.list(queue, name as JobState)
+    return jobs && jobList(jobs)
+  }
   const job = store.job(queue, id)
   if (job === undefined) return undefined
-  const list = whole(attachments.table, attachmentPrefix(job, name.split(' ')[0] as ChildKind | 'log'))
-  if (name === 'processed children') return { ...list, resolve: (key, value) => flows.resultOf(key, value) }
-  return name === 'log' ? { ...list, from: list.prefix + numberKey(job.logStart) } : list
+  const prefix = attachmentPrefix(job, name.split(' ')[0] as ChildKind | 'log')
+  if (name === 'processed children') return tableList(attachments.table, prefix, '', (key, value) => flows.resultOf(key, value))
+  return tableList(attachments.table, prefix, name === 'log' ? numberKey(job.logStart) : '')
+}
+
+/** The ids of the jobs in a list, under their positions. */
+function jobList(jobs: JobList): List {
+  return {
+    size: jobs.size,
+    countBefore: (key) => jobs.countBefore(...placeOf(key)),
+    *entries(rank, isAscending) {
+      const { key, subkey } = jobs.at(rank)!
+      for (const { value } of isAscending ? jobs.entries(key, subkey) : jobs.entriesBefore(key, subkey + 1))
+        yield { key: positionOf(value), value: value.id }
+    },
+  }
+}
+
+/**
+ * The entries of a table whose keys begin with `prefix`, from the key `prefix + start` on.
+ * @param resolve gives the value that clients see, if that is not the stored one.
+ */
+function tableList(
+  table: VersionedMap<string>,
+  prefix: string,
+  start: string = '',
+  resolve?: (key: string, value: string) => string,
+): List {
+  const from = prefix + start
+  return {
+    size: table.countBetween(from, endOf(prefix)),
+    countBefore: (key) => table.countBetween(from, prefix + key),
+    *entries(rank, isAscending) {
+      const first = table.keyAt(table.countBetween('', from) + rank)!
+      for (const [key, value] of isAscending ? table.entries(first) : table.entriesBefore(`${first}\0`))
+        yield { key: key.slice(prefix.length), value: resolve?.(key, value) ?? value }
+    },
+  }
 }
 
 function count(state: State, queue: string, id: string, { list: name, scores }: Selection): number {
   const list = listOf(state, queue, id, name)
   if (list === undefined) return 0
-  const { table, prefix, from, to } = list
-  return scores
-    ? table.countBetween(prefix + numberKey(scores.from), prefix + numberKey(scores.to))
-    : table.countBetween(from, to)
+  return scores ? Math.max(0, list.countBefore(numberKey(scores.to)) - list.countBefore(numberKey(scores.from))) : list.size
 }
 
 function page(list: List | undefined, { start, end, isAscending, after }: Range): Page {
   if (list === undefined) return { entries: [], left: 0, total: 0 }
-  const { table, prefix } = list
-  const from = after !== undefined && isAscending ? `${prefix}${after}\0` : list.from
-  const to = after !== undefined && !isAscending ? prefix + after : list.to
-  const total = table.countBetween(from, to)
+  const from = after !== undefined && isAscending ? list.countBefore(`${after}\0`) : 0
+  const to = after !== undefined && !isAscending ? list.countBefore(after) : list.size
+  const total = to - from
   const first = start < 0 ? Math.max(0, total + start) : start
   const wanted = Math.min(end < 0 ? total + end : end, total - 1) - first + 1
   const entries: Entry[] = []
   if (wanted <= 0) return { entries, left: 0, total }
-  const firstKey = table.keyAt(table.countBetween('', from) + (isAscending ? first : total - 1 - first))!
   let length = 0
-  for (const [key, stored] of isAscending ? table.entries(firstKey) : table.entriesBefore(`${firstKey}\0`)) {
-    const value = list.resolve?.(key, stored) ?? stored
-    entries.push({ key: key.slice(prefix.length), value })
-    length += key.length + value.length
+  for (const entry of list.entries(isAscending ? from + first : to - 1 - first, isAscending)) {
+    entries.push(entry)
+    length += entry.key.length + entry.value.length
     if (entries.length === Math.min(wanted, limits.page) || length >= limits.pageLength) break
   }
   return { entries, left: wanted - entries.length, total }

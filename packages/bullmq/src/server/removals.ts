@@ -1,14 +1,16 @@
 import { choiceField, countField, numberKey, recordField, textField, versionedMapOf } from '@copycat/core/kit'
 import type { Snapshottable } from '@copycat/state-machine'
-import type { Cleaned, Cleaning, Obliteration, Retention } from '../formats/commands.ts'
+import type { Cleaned, Cleaning, Obliteration } from '../formats/commands.ts'
 import { limits } from '../formats/fields.ts'
 import { childKinds, ErrorCode, jobStates, type StoredJob } from '../formats/records.ts'
+import type { Retention } from '../formats/worker-commands.ts'
 import { attachmentPrefix, type Attachments, childKeyOf } from './attachments.ts'
 import type { Deduplications } from './deduplications.ts'
 import type { Flows } from './flows.ts'
+import { positionOf } from './job-table.ts'
 import type { Queue } from './queue.ts'
 import type { Schedulers } from './schedulers.ts'
-import { positionOf, type Store } from './store.ts'
+import type { Store } from './store.ts'
 import { keyOf } from './tables.ts'
 
 const scopes = ['children', 'unprocessedChildren', 'parent'] as const

@@ -16,6 +16,7 @@ import type { SessionId } from '@copycat/utils'
 import * as commands from '../formats/commands.ts'
 import { type Address, type Call, type CallType, limits } from '../formats/fields.ts'
 import { ErrorCode, jobStates, type MetaField, noToken, type StoredJob } from '../formats/records.ts'
+import { MoveFromActive, MoveFromActiveWithOutput, MoveToActive, type Report, type Reported } from '../formats/worker-commands.ts'
 import { recreate, restore } from './backups.ts'
 import type { Queue } from './queue.ts'
 import { registerQueries } from './reads.ts'
@@ -115,9 +116,9 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
   private registerWork(): void {
     const { store, additions, transitions, schedulers, clients } = this.state
     this.on(commands.Add, (_, { jobs }) => additions.addAll(jobs))
-    this.on(commands.MoveToActive, (queue, fetch) => transitions.activate(queue, fetch))
-    for (const type of [commands.MoveFromActive, commands.MoveFromActiveWithOutput])
-      this.on(type, (queue, report) => transitions.report(queue, report), this.checkCompletion)
+    this.on(MoveToActive, (queue, fetch, { id }) => transitions.activateSeveral(queue, fetch, id))
+    for (const type of [MoveFromActive, MoveFromActiveWithOutput])
+      this.on(type, (queue, report, { id }) => transitions.report(queue, report, id), this.checkCompletion)
     this.on(commands.ExtendLocks, ({ name }, { locks, duration }) =>
       locks.filter(({ id, token }) => !transitions.extendLock(store.job(name, id), token, duration)).map(({ id }) => id),
     )
@@ -242,7 +243,7 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
    * Checks that a transaction may complete this job. The transaction's other operations cannot invalidate the check: none of them
    * can remove a locked job, or add children to a job.
    */
-  private checkCompletion({ operation: { input }, time }: Commit<Call<commands.Report, commands.Reported>>): string {
+  private checkCompletion({ operation: { input }, time }: Commit<Call<Report, Reported>>): string {
     const { store, transitions } = this.state
     const { queue, id, to, token, fetch } = input
     if (to !== 'completed' || token === noToken || fetch !== undefined)

@@ -1,30 +1,13 @@
 import { Subscribers } from '@copycat/core'
-import { decodeField, numberAt, numberKey, versionedMapOf } from '@copycat/core/kit'
+import { versionedMapOf } from '@copycat/core/kit'
 import { QuotaError } from '@copycat/protocol'
-import {
-  type Executor,
-  hashNumber,
-  hashText,
-  mixHash,
-  SnapshotList,
-  type Snapshottable,
-  type VersionedMap,
-} from '@copycat/state-machine'
+import { type Executor, SnapshotList, type Snapshottable, type VersionedMap } from '@copycat/state-machine'
 import { ready, readyTopic } from '../formats/queries.ts'
-import {
-  blankJob,
-  type JobState,
-  jobStates,
-  type MetaField,
-  metaField,
-  never,
-  type StoredJob,
-  storedJobField,
-} from '../formats/records.ts'
+import { blankJob, type JobState, type MetaField, metaField, never, type StoredJob } from '../formats/records.ts'
 import { EventStreams } from './event-streams.ts'
-import { memoryOfJob, wideTextsOf } from './job-memory.ts'
-import { Queue, type QueueRecord, queueRecordField } from './queue.ts'
-import { keyOf, textTable } from './tables.ts'
+import { wideTextsOf } from './job-memory.ts'
+import { JobTable, placeOf, positionOf } from './job-table.ts'
+import { hashQueue, Queue, type QueueRecord, queueRecordField } from './queue.ts'
 
 /** Jobs added at the front of a list get an `order` below this number, and jobs added at the back get one above it. */
 const middleOrder = 2 ** 52
@@ -46,21 +29,15 @@ export interface Place {
 export class Store {
   readonly subscribers: Subscribers = new Subscribers()
   readonly streams: EventStreams = new EventStreams(this)
-  readonly queues: VersionedMap<QueueRecord> = versionedMapOf(queueRecordField, { memoryBytes: () => 200 })
+  readonly queues: VersionedMap<QueueRecord> = versionedMapOf(queueRecordField, { hash: hashQueue, memoryBytes: () => 200 })
   readonly meta: VersionedMap<readonly MetaField[]> = versionedMapOf(metaField)
-  /** Ids of jobs, by queue, state, score and order. */
-  readonly lists: VersionedMap<string> = textTable()
+  readonly jobs: JobTable = new JobTable()
   executor!: Executor
   /** For the running command: the caller's clock (`now`) and the cluster's logged time (`time`), in milliseconds. */
   now = 0
   time = 0
   /** The logged time at which the last window of any rate limit ends. */
   limitersEnd = 0
-  private readonly jobs = versionedMapOf(storedJobField, {
-    decode: (bytes) => ({ ...blankJob, ...decodeField(storedJobField, bytes) }),
-    hash: hashJob,
-    memoryBytes: memoryOfJob,
-  })
   private sequence = 0
   /** The queues that the running command has opened. */
   private readonly opened = new Map<string, Queue>()
@@ -70,7 +47,7 @@ export class Store {
       () => [this.sequence, this.limitersEnd],
       ([sequence = 0, limitersEnd = 0]) => void Object.assign(this, { sequence, limitersEnd }),
     )
-    return [numbers, this.subscribers, ...this.streams.parts, this.queues, this.meta, this.jobs, this.lists]
+    return [numbers, this.subscribers, ...this.streams.parts, this.queues, this.meta, this.jobs]
   }
 
   /** The highest number that {@link next} has returned. */
@@ -133,61 +110,62 @@ export class Store {
   readyAt(queue: Queue): number {
     const { name, record } = queue
     if (queue.hasWaitingJobs && !record.isPaused && !queue.isMaxed) return 0
-    if (record.delayed === 0) return never
-    const prefix = listPrefix(name, 'delayed')
-    return numberAt(this.lists.first(prefix)![0], prefix.length)
+    return record.delayed === 0 ? never : this.jobs.list(name, 'delayed')!.firstKey
   }
 
   job(queue: string, id: string): StoredJob | undefined {
-    return this.jobs.get(keyOf(queue, id))
+    return this.jobs.get(queue, id)
   }
 
+  /** @param key what `keyOf` makes of the job's queue and id. */
   jobAt(key: string): StoredJob | undefined {
-    return this.jobs.get(key)
+    const separator = key.indexOf('\0')
+    return separator < 0 ? undefined : this.job(key.slice(0, separator), key.slice(separator + 1))
   }
 
   first({ name, record }: Queue, state: JobState): StoredJob | undefined {
-    return record[state] === 0 ? undefined : this.job(name, this.lists.first(listPrefix(name, state))![1])
+    return record[state] === 0 ? undefined : this.jobs.list(name, state)!.firstValue
   }
 
-  /** Iterates over the jobs in a state, in order, after the position `after`. The list may change during the iteration. */
+  /** Iterates over the jobs in a state, in order, after the position `after`. Jobs may be removed during the iteration. */
   *inState(queue: string, state: JobState, after: string = ''): Generator<StoredJob, void, undefined> {
-    for (const [, id] of this.lists.entriesWithPrefix(listPrefix(queue, state), `${after}\0`)) yield this.job(queue, id)!
+    for (const { value } of this.jobs.list(queue, state)?.entries(...placeOf(`${after}\0`)) ?? []) yield value
   }
 
   /** The position of the last job of a state, if it has any. */
-  lastPosition({ name, record }: Queue, state: JobState): string {
-    if (record[state] === 0) return ''
-    const prefix = listPrefix(name, state)
-    return this.lists.entriesBefore(`${prefix}\x7f`).next().value![0].slice(prefix.length)
+  lastPosition({ name }: Queue, state: JobState): string {
+    const last = this.jobs.list(name, state)?.lower(Infinity)
+    return last === undefined ? '' : positionOf(last.value)
   }
 
   isLocked(job: StoredJob, time: number = this.time): boolean {
     return job.state === 'active' && job.lockEnd > time
   }
 
-  /** Stores a new job, and adds it to the list of a state. */
-  add(job: StoredJob, place: Place): StoredJob {
-    return this.insert({ ...job, wideTexts: wideTextsOf(job, blankJob) }, place)
+  /** Stores a new job, and adds it to the list of a state. The store takes over `job`, which must be a copy of `blankJob`. */
+  add(job: Draft, place: Place): StoredJob {
+    job.wideTexts = wideTextsOf(job, blankJob)
+    this.jobs.set(this.place(job, place))
+    return job
   }
 
   /** Moves a job to another state or position, which releases its lock. `job` must be the current record, not a stale copy. */
   move(job: StoredJob, place: Place, changes?: Partial<StoredJob>): StoredJob {
-    this.unlist(job)
-    return this.insert(job, place, changes)
+    this.leave(job)
+    const moved = copyOf(job)
+    moved.token = ''
+    moved.lockEnd = 0
+    return this.replace(job, this.place(moved, place), changes)
   }
 
   /** Changes fields of a job without moving it to another state or position. */
   update(job: StoredJob, changes: Partial<StoredJob>): StoredJob {
-    const updated = { ...job, ...changes }
-    updated.wideTexts = wideTextsOf(updated, job)
-    this.jobs.set(keyOf(job.queue, job.id), updated)
-    return updated
+    return this.replace(job, copyOf(job), changes)
   }
 
   delete(job: StoredJob): void {
-    this.unlist(job)
-    this.jobs.delete(keyOf(job.queue, job.id))
+    this.leave(job)
+    this.jobs.delete(job)
   }
 
   /** Moves a job to `waiting`, or to `prioritized` if it has a priority. @param previous its former state, for the event. */
@@ -202,40 +180,70 @@ export class Store {
     this.open(job.queue).emit('delayed', 'jobId', job.id, 'delay', String(from + delay))
   }
 
-  private insert(job: StoredJob, { state, score = 0, isFirst = false }: Place, changes?: Partial<StoredJob>): StoredJob {
-    const order = isFirst ? middleOrder - this.next() : middleOrder + this.next()
-    const placed = { ...job, token: '', lockEnd: 0, ...changes, state, score: Math.min(score, never), order }
-    placed.wideTexts = wideTextsOf(placed, job)
-    this.jobs.set(keyOf(job.queue, job.id), placed)
-    this.lists.set(listPrefix(job.queue, state) + positionOf(placed), job.id)
-    this.open(job.queue).record[state] += 1
-    return placed
+  private replace(job: StoredJob, copy: Draft, changes: Partial<StoredJob> | undefined): StoredJob {
+    Object.assign(copy, changes)
+    copy.wideTexts = wideTextsOf(copy, job)
+    this.jobs.set(copy, job)
+    return copy
   }
 
-  private unlist(job: StoredJob): void {
+  private place(job: Draft, { state, score = 0, isFirst = false }: Place): Draft {
+    job.state = state
+    job.score = Math.min(score, never)
+    job.order = isFirst ? middleOrder - this.next() : middleOrder + this.next()
+    this.open(job.queue).record[state] += 1
+    return job
+  }
+
+  private leave(job: StoredJob): void {
     this.charge((job.id.length + job.parentId.length) / idLengthPerStep)
-    this.lists.delete(listPrefix(job.queue, job.state) + positionOf(job))
     this.open(job.queue).record[job.state] -= 1
+  }
+}
+
+/** A job's record before it is stored. Once it is stored it never changes, because a snapshot may be reading it. */
+type Draft = { -readonly [Field in keyof StoredJob]: StoredJob[Field] }
+
+/** It is written out, because V8 takes several times as long for a spread of this many fields. */
+export function copyOf(job: StoredJob): Draft {
+  return {
+    queue: job.queue,
+    id: job.id,
+    name: job.name,
+    data: job.data,
+    opts: job.opts,
+    timestamp: job.timestamp,
+    delay: job.delay,
+    priority: job.priority,
+    schedulerId: job.schedulerId,
+    deduplicationId: job.deduplicationId,
+    parentQueue: job.parentQueue,
+    parentId: job.parentId,
+    onFailure: job.onFailure,
+    serial: job.serial,
+    state: job.state,
+    score: job.score,
+    order: job.order,
+    attemptsMade: job.attemptsMade,
+    attemptsStarted: job.attemptsStarted,
+    stalledCounter: job.stalledCounter,
+    processedOn: job.processedOn,
+    finishedOn: job.finishedOn,
+    processedBy: job.processedBy,
+    token: job.token,
+    lockEnd: job.lockEnd,
+    progress: job.progress,
+    returnValue: job.returnValue,
+    failedReason: job.failedReason,
+    stacktrace: job.stacktrace,
+    deferredFailure: job.deferredFailure,
+    logStart: job.logStart,
+    logEnd: job.logEnd,
+    wideTexts: job.wideTexts,
   }
 }
 
 /** The state and position of a job that waits for a worker. Jobs without a priority come before all that have one. */
 export function waitingPlace(priority: number, isFirst: boolean): Place {
   return { state: priority === 0 ? 'waiting' : 'prioritized', score: priority, isFirst }
-}
-
-export function listPrefix(queue: string, state: JobState): string {
-  return keyOf(queue, String(jobStates.indexOf(state)))
-}
-
-/** A job's sort key within the list of its state: the last part of its key in `lists`. */
-export function positionOf({ score, order }: StoredJob): string {
-  return numberKey(score) + numberKey(order)
-}
-
-/** Hashes the fields that commands change most. The job's state and position are already covered by the hash of `lists`. */
-function hashJob(job: StoredJob): number {
-  const counts = job.attemptsMade + 31 * job.attemptsStarted + 961 * job.stalledCounter + job.logEnd + job.priority
-  const texts = mixHash(hashText(job.data, 8), mixHash(hashText(job.returnValue, 8), hashText(job.token, 8)))
-  return mixHash(mixHash(hashNumber(job.serial), hashNumber(job.lockEnd)), mixHash(hashNumber(counts), texts))
 }

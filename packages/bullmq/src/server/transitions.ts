@@ -1,7 +1,11 @@
-import type { Fetch, Fetched, Report, Reported } from '../formats/commands.ts'
+import type { SessionId } from '@copycat/utils'
 import { limits } from '../formats/fields.ts'
 import { ErrorCode, jsonOf, noToken, type StoredJob } from '../formats/records.ts'
+import { tokenAfter } from '../formats/tokens.ts'
+import type { Fetch, Fetched, FetchSeveral, Report, Reported } from '../formats/worker-commands.ts'
 import type { Additions } from './additions.ts'
+import type { Clients } from './clients.ts'
+import { lengthOfJob } from './job-memory.ts'
 import type { JobMetrics } from './job-metrics.ts'
 import type { Queue } from './queue.ts'
 import type { RemovalParts, Removals } from './removals.ts'
@@ -12,7 +16,10 @@ export interface TransitionParts extends RemovalParts {
   readonly additions: Additions
   readonly removals: Removals
   readonly metrics: JobMetrics
+  readonly clients: Clients
 }
+
+const neverStarted = { attemptsStarted: 0, processedOn: 0, processedBy: '' }
 
 /** Takes jobs from state to state. A method that returns an error code has changed nothing. */
 export class Transitions {
@@ -22,36 +29,24 @@ export class Transitions {
     this.owner = owner
   }
 
-  /** Locks the next job for a worker, unless a limit forbids it. */
-  activate(queue: Queue, fetch: Fetch): Fetched {
-    const { token, workerName, lockDuration } = fetch
-    const { store } = this.owner
-    const { record } = queue
+  /** Locks jobs for the free slots of a worker. While other workers are idle, it gets no more than its share. */
+  activateSeveral(queue: Queue, { fetch, count, running }: FetchSeveral, session: SessionId): Fetched[] {
+    const { store, clients } = this.owner
     this.promoteDue(queue)
-    const max = queue.setting('max') ?? fetch.max
-    const ttl = queue.limiterTtl(store.time)
-    const limitedFor = max > 0 && record.limiterCount >= max ? ttl : 0
-    const isBlocked = limitedFor > 0 || record.isPaused || queue.isMaxed
-    const next = isBlocked ? undefined : (store.first(queue, 'waiting') ?? store.first(queue, 'prioritized'))
-    if (next === undefined) return { job: undefined, limitedFor, readyAt: store.readyAt(queue) }
-    // A job that is fetched only to be failed (`deferredFailure`) is not processed, so it does not count for the rate limit.
-    if (max > 0 && next.deferredFailure === '') {
-      if (ttl === 0) record.limiterEnd = store.time + (queue.setting('duration') ?? fetch.duration)
-      record.limiterCount = ttl === 0 ? 1 : record.limiterCount + 1
+    if (fetch.worker !== 0 && queue.hasWaitingJobs) clients.setIdle({ queue: queue.name, session, request: fetch.worker }, false)
+    const share = count === 1 ? 1 : this.shareOf(queue, running)
+    const answers: Fetched[] = []
+    let length = 0
+    for (let token: string | undefined = fetch.token; token !== undefined; token = tokenAfter(token)) {
+      const answer = this.activate(queue, { ...fetch, token }, session)
+      answers.push(answer)
+      // BullMQ adds the next job of a scheduler before it asks again, and jobs must not be held back for that long.
+      if (answer.job === undefined || answer.job.schedulerId !== '' || answers.length === count) break
+      length += lengthOfJob(answer.job)
+      // If nothing is left, the next answer says so, which saves the worker a round trip before it starts its jobs.
+      if (queue.hasWaitingJobs && (answers.length >= share || length >= limits.pageLength || !store.hasTime())) break
     }
-    const job = store.move(
-      next,
-      { state: 'active' },
-      {
-        token,
-        lockEnd: store.time + lockDuration,
-        processedOn: store.now,
-        processedBy: workerName === '' || store.executor.isOverQuota ? next.processedBy : workerName,
-        attemptsStarted: increased(next.attemptsStarted),
-      },
-    )
-    queue.emit('active', 'jobId', job.id, 'prev', 'waiting')
-    return { job, limitedFor: 0, readyAt: 0 }
+    return answers
   }
 
   /** The `ErrorCode` with which a report would be refused at this logged time. Read-only, so transaction checks can call it. */
@@ -66,7 +61,7 @@ export class Transitions {
   }
 
   /** Moves an active job to the reported state. If `report.fetch` is set, also locks the worker's next job. */
-  report(queue: Queue, report: Report): Reported {
+  report(queue: Queue, report: Report, session: SessionId): Reported {
     const { store, attachments, flows } = this.owner
     const { to, child } = report
     const job = store.job(queue.name, report.id)
@@ -77,7 +72,8 @@ export class Transitions {
     const objection = this.objection(job, report, store.time)
     if (objection !== ErrorCode.none) return { code: objection, next: undefined }
     this.leaveActive(queue, job!, report)
-    const next = report.fetch && this.activate(queue, report.fetch)
+    if (report.fetch !== undefined) this.promoteDue(queue)
+    const next = report.fetch && this.activate(queue, report.fetch, session)
     const isIdle = !queue.hasWaitingJobs && queue.record.active === 0
     const hasNews = next !== undefined && (next.limitedFor > 0 || queue.record.delayed > 0 || queue.record.isPaused)
     if ((to === 'completed' || to === 'failed') && isIdle && !hasNews) queue.emit('drained')
@@ -132,6 +128,52 @@ export class Transitions {
     else store.update(job, { priority })
   }
 
+  /**
+   * How many more jobs a worker may take, so that the idle ones get as many. It always gets one, as it would on Redis, because
+   * BullMQ takes an empty answer to mean that the queue is drained.
+   */
+  private shareOf({ name, record }: Queue, running: number): number {
+    const { store, clients } = this.owner
+    const waiting = record.waiting + record.prioritized
+    const share = Math.ceil((waiting + running) / (clients.countIdle(name) + 1)) - running
+    if (share < 1 && waiting > 0) clients.awaitIdle(name, store.time)
+    return share
+  }
+
+  /** Locks the next job for a worker, unless a limit forbids it. */
+  private activate(queue: Queue, fetch: Fetch, session: SessionId): Fetched {
+    const { token, workerName, lockDuration, worker } = fetch
+    const { store, clients } = this.owner
+    const { record } = queue
+    const max = queue.setting('max') ?? fetch.max
+    const ttl = queue.limiterTtl(store.time)
+    const limitedFor = max > 0 && record.limiterCount >= max ? ttl : 0
+    const isBlocked = limitedFor > 0 || record.isPaused || queue.isMaxed
+    const next = isBlocked ? undefined : (store.first(queue, 'waiting') ?? store.first(queue, 'prioritized'))
+    if (next === undefined) {
+      if (worker !== 0 && !store.executor.isOverQuota) clients.setIdle({ queue: queue.name, session, request: worker }, true)
+      return { job: undefined, limitedFor, readyAt: store.readyAt(queue) }
+    }
+    // A job that is fetched only to be failed (`deferredFailure`) is not processed, so it does not count for the rate limit.
+    if (max > 0 && next.deferredFailure === '') {
+      if (ttl === 0) record.limiterEnd = store.time + (queue.setting('duration') ?? fetch.duration)
+      record.limiterCount = ttl === 0 ? 1 : record.limiterCount + 1
+    }
+    const job = store.move(
+      next,
+      { state: 'active' },
+      {
+        token,
+        lockEnd: store.time + lockDuration,
+        processedOn: store.now,
+        processedBy: workerName === '' || store.executor.isOverQuota ? next.processedBy : workerName,
+        attemptsStarted: increased(next.attemptsStarted),
+      },
+    )
+    queue.emit('active', 'jobId', job.id, 'prev', 'waiting')
+    return { job, limitedFor: 0, readyAt: 0 }
+  }
+
   private promoteDue(queue: Queue): void {
     this.requeueAll(queue, 'delayed', this.owner.store.now, limits.page)
   }
@@ -157,6 +199,10 @@ export class Transitions {
         return store.enqueue(job, 'active', report.lifo && job.priority === 0, changes)
       case 'waiting':
         return store.enqueue(job, 'active', true)
+      case 'unstarted': {
+        const attemptsStarted = Math.max(0, job.attemptsStarted - 1)
+        return store.enqueue(job, 'active', true, attemptsStarted > 0 ? { attemptsStarted } : neverStarted)
+      }
       case 'waiting-children':
         store.move(job, { state: to, score: store.now })
         return queue.emit(to, 'jobId', job.id, 'prev', 'active')
@@ -168,7 +214,11 @@ export class Transitions {
     const { now, executor } = store
     const { returnValue, retention, maxDataPoints } = report
     const state = report.to === 'completed' ? 'completed' : 'failed'
-    const job = store.move(active, { state, score: now }, { returnValue, finishedOn: now, deferredFailure: '', ...changes })
+    const job = store.move(
+      active,
+      { state, score: now },
+      Object.assign(changes, { returnValue, finishedOn: now, deferredFailure: '' }),
+    )
     flows.finished(job, report.isResultLost)
     const next = deduplications.finished(job)
     if (next !== undefined) additions.add({ ...next, definition: { ...next.definition, timestamp: now } })

@@ -15,7 +15,7 @@ import type { StateMachine } from '@copycat/state-machine'
 import { CopycatError } from '@copycat/utils'
 import { type Actor, Calls } from '../resources/calls.ts'
 import { type AuditedJob, BullMQOracle } from './bullmq-oracle.ts'
-import { lockDuration, RefusalError, SimulatedWorker, type Workplace } from './simulated-worker.ts'
+import { concurrency, lockDuration, RefusalError, SimulatedWorker, type Workplace } from './simulated-worker.ts'
 
 type RaftClient = Awaited<ReturnType<ClientWorld['open']>>
 type FlowEntry = Parameters<CopycatBackend['addFlow']>[0][number]
@@ -74,7 +74,9 @@ export class BullMQWorkload implements Workload {
     if (receipts === undefined) return
     const place = { actor, calls, oracle, receipts }
     const host = hostOf(actor, client)
-    const workers = queues.map((name) => new CopycatBackend(host, name, { lockDuration, maxStalledCount: Infinity }, true))
+    const workers = queues.map(
+      (name) => new CopycatBackend(host, name, { concurrency, lockDuration, maxStalledCount: Infinity }, true),
+    )
     const [producer, listener] = [new CopycatBackend(host, queues[0], {}), new CopycatBackend(host, queues[0], {})]
     for (const backend of workers) void new SimulatedWorker(backend, place).run()
     void this.listen(listener, actor)

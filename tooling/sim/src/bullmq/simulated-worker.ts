@@ -7,6 +7,9 @@ import type { BullMQOracle } from './bullmq-oracle.ts'
 /** Milliseconds for which a worker has a job. */
 export const lockDuration = 1_000
 
+/** Jobs that a worker runs at a time. */
+export const concurrency = 3
+
 /** Seconds for which an idle worker waits. It is longer than a run, so a lost wake-up leaves jobs behind. */
 const blockTimeout = 600
 
@@ -35,6 +38,7 @@ export interface Workplace {
 export class SimulatedWorker {
   private readonly backend: CopycatBackend
   private readonly place: Workplace
+  private readonly running = new Set<Promise<unknown>>()
   private tokens = 0
 
   constructor(backend: CopycatBackend, place: Workplace) {
@@ -42,17 +46,36 @@ export class SimulatedWorker {
     this.place = place
   }
 
+  /** Fills the free slots one call after the other, and then starts the jobs. */
   async run(): Promise<void> {
-    const { backend } = this
-    const { name, random } = this.place.actor
+    const { backend, running } = this
+    const { random } = this.place.actor
+    // The backend fetches ahead only for tokens that begin with something like a UUID.
+    const id = String(random.integer(2 ** 30)).padEnd(36, '-')
     void this.recoverStalled()
     while (backend.closing === undefined) {
-      const token = `${name}:${random.integer(2 ** 30)}:${++this.tokens}`
-      let next = await this.call('take', () => backend.moveToActive(token))
-      if (next === undefined) continue
-      if (next[0] === null && backend.closing === undefined) await backend.waitForJob(blockTimeout)
-      while ((next?.[0] ?? null) !== null) next = await this.process(next![0] as Job, token)
+      const fetched: [job: Job, token: string][] = []
+      let isDrained = false
+      // Sometimes it stops early, like a worker that is paused, so that the backend must give back what it has fetched ahead.
+      const free = random.chance(1, 5) ? 1 : concurrency - running.size
+      while (fetched.length < free && !isDrained && backend.closing === undefined) {
+        const token = `${id}:${this.tokens++}`
+        const next = await this.call('take', () => backend.moveToActive(token))
+        isDrained = next?.[0] === null
+        if (next !== undefined && !isDrained) fetched.push([next[0] as Job, token])
+      }
+      for (const [job, token] of fetched) {
+        const slot: Promise<unknown> = this.work(job, token).finally(() => running.delete(slot))
+        running.add(slot)
+      }
+      if (running.size === concurrency || (free === 1 && fetched.length === 1)) await Promise.race(running)
+      else if (isDrained && backend.closing === undefined) await backend.waitForJob(blockTimeout)
     }
+  }
+
+  /** Runs a job, and the jobs that the reports bring. */
+  private async work(first: Job, token: string): Promise<void> {
+    for (let job: Job | null = first; job !== null;) job = ((await this.process(job, token))?.[0] ?? null) as Job | null
   }
 
   private async recoverStalled(): Promise<void> {

@@ -1,0 +1,127 @@
+import type { Job, Queue, Worker } from 'bullmq'
+import { describe, expect, it, vi } from 'vitest'
+import * as commands from '../src/formats/commands.ts'
+import { MoveToActive } from '../src/formats/worker-commands.ts'
+import { Application, next, openCluster } from './application.ts'
+import { many, Queues } from './queues.ts'
+import { loopToken, newJob, upsert } from './samples.ts'
+
+function withJobs(count: number, idleWorkers: readonly number[] = []): Queues {
+  const queues = new Queues()
+  for (const worker of idleWorkers) queues.connectIdle(worker)
+  queues.add(...many(count, () => newJob()))
+  return queues
+}
+
+describe('one command', () => {
+  it('locks a job for each free slot under the next tokens, and says so if the queue has run empty', () => {
+    const queues = withJobs(5)
+    expect([queues.takeSeveral(3), queues.takeSeveral(9)]).toEqual([
+      ['1', '2', '3'],
+      ['4', '5', undefined],
+    ])
+    expect(['1', '2', '3'].map((id) => queues.job(id)?.token)).toEqual(many(3, loopToken))
+  })
+
+  it('keeps to the rate limit and to the global concurrency', () => {
+    expect(withJobs(9).takeSeveral(9, 0, { max: 2, duration: 1_000 })).toEqual(['1', '2', undefined])
+    const queues = withJobs(9)
+    queues.send(commands.SetMeta, { fields: [{ name: 'concurrency', value: '1' }] })
+    expect(queues.takeSeveral(9)).toEqual(['1', undefined])
+  })
+
+  it("ends with a scheduler's job, with a full page, and if the next token is unknown", () => {
+    const queues = withJobs(1)
+    queues.send(commands.UpsertScheduler, upsert('s'))
+    queues.add(...many(5, () => newJob({ data: '1'.repeat(200_000) })))
+    const lengths = [queues.takeSeveral(9), queues.takeSeveral(9), queues.takeSeveral(9, 0, { token: 'mine' })]
+    expect(lengths.map(({ length }) => length)).toEqual([2, 2, 1])
+  })
+})
+
+describe("a worker's share", () => {
+  it('is the same for all idle workers, and what one leaves goes to the others', () => {
+    const queues = withJobs(90, [1, 2, 3])
+    const taken = [100, 10, 100].map((count, at) => queues.takeSeveral(count, 0, { worker: at + 1 }).filter(Boolean).length)
+    expect(taken).toEqual([30, 10, 50])
+  })
+
+  it('does not grow when the worker asks again, until an idle worker has stayed away for too long', () => {
+    const queues = withJobs(100, [1, 2])
+    expect([queues.takeSeveral(100).length, queues.takeSeveral(50, 50).length]).toEqual([50, 1])
+    queues.tester.advance(200)
+    expect([queues.takeSeveral(49, 51).length, queues.takeSeveral(48, 52).length]).toEqual([1, 1])
+    queues.tester.advance(100)
+    expect([queues.takeSeveral(47, 53).length, queues.takeSeveral(46, 54).length]).toEqual([1, 46])
+  })
+
+  it('leaves nothing for a worker that has disconnected', () => {
+    const queues = withJobs(100, [1, 2])
+    queues.send(commands.Disconnect, { request: 2 })
+    expect(queues.takeSeveral(100)).toHaveLength(100)
+  })
+})
+
+describe("BullMQ's worker", () => {
+  const never = (): Promise<void> => new Promise(() => {})
+  const add = (queue: Queue, count: number): Promise<Job[]> => queue.addBulk(many(count, () => ({ name: 'mail', data: {} })))
+
+  it('fills 50 slots with a few commands', async () => {
+    const app = await Application.open()
+    await add(app.queue(), 60)
+    const sent = vi.spyOn(MoveToActive.codec!, 'write')
+    const started: string[] = []
+    app.worker((job) => (started.push(job.id!), never()), { concurrency: 50 })
+    await expect.poll(() => started).toEqual(many(50, (at) => String(at + 1)))
+    expect(await app.queue().getJobCounts('active', 'waiting')).toMatchObject({ active: 50, waiting: 10 })
+    expect(sent.mock.calls.length).toBeLessThan(3)
+    sent.mockRestore()
+  })
+
+  it('shares a burst with another idle worker', async () => {
+    const cluster = await openCluster()
+    const apps = [await Application.open(cluster), await Application.open(cluster)]
+    const started = [0, 0]
+    const workers = apps.map((app, at) => app.worker(() => (started[at]!++, never()), { concurrency: 100, drainDelay: 600 }))
+    await Promise.all(workers.map((worker) => next(worker, 'drained')))
+    await add(apps[0]!.queue(), 100)
+    await expect.poll(() => started[0]! + started[1]!).toBe(100)
+    expect(Math.min(...started)).toBeGreaterThan(40)
+  })
+
+  it.each([
+    ['closes', (worker: Worker) => worker.close()],
+    ['is closed by force', (worker: Worker) => worker.close(true)],
+    ['pauses without waiting', (worker: Worker) => worker.pause(true)],
+    ['lowers its concurrency', (worker: Worker) => Promise.resolve(void (worker.concurrency = 3))],
+  ])('gives back the jobs it has not started when it %s, in their order and as if untouched', async (how, stop) => {
+    const app = await Application.open()
+    const queue = app.queue()
+    await add(queue, 12)
+    const worker = app.worker(() => (how === 'closes' ? Promise.resolve() : never()), { concurrency: 10 })
+    await new Promise((resolve) => worker.on('active', ({ id }) => id === '3' && resolve(stop(worker))))
+    const waiting = async (): Promise<unknown[]> =>
+      (await queue.getWaiting()).map(({ id, attemptsStarted, processedOn }) => [id, attemptsStarted, processedOn])
+    const untouched = many(9, (at) => [String(at + 4), 0, undefined])
+    // A process may exit as soon as `close()` has resolved.
+    if (how === 'closes') expect(await waiting()).toEqual(untouched)
+    else await expect.poll(waiting).toEqual(untouched)
+  })
+
+  it.each([
+    ['with the token of a main loop that does not run', false, loopToken(0)],
+    ['with a token of its own', true, 'mine:1'],
+  ])('fetches a single job for getNextJob %s', async (_, checksStalled, token) => {
+    const app = await Application.open()
+    const [queue, events] = [app.queue(), app.events()]
+    const active: string[] = []
+    events.on('active', ({ jobId }) => void active.push(jobId))
+    await events.waitUntilReady()
+    await add(queue, 10)
+    const worker = app.worker(null, { concurrency: 10 })
+    if (checksStalled) await worker.startStalledCheckTimer()
+    const { id } = await worker.getNextJob(token)
+    await Promise.all([next(events, 'paused'), queue.pause()])
+    expect(active).toEqual([id])
+  })
+})
