@@ -540,9 +540,6 @@ importers:
       '@copycat-tooling/build-config':
         specifier: workspace:*
         version: link:../../tooling/build-config
-      '@copycat-tooling/sim':
-        specifier: workspace:*
-        version: link:../../tooling/sim
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config

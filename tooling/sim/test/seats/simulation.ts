@@ -1,6 +1,40 @@
 import assert from 'node:assert/strict'
-import { drawOptions, runScript } from '@copycat-tooling/sim/script'
-import { Seats } from './seats.ts'
+import { defineResource, event, table } from '@copycat/define-resource'
+import { drawOptions, runScript } from '../../src/simulator/scripted/run-script.ts'
+
+/** Seats that are held for a while, and then booked or free again. */
+const Seats = defineResource({
+  name: 'seats',
+  state: { holds: table<number>(), sold: table<string>() },
+  events: { freed: event<{ seat: string }>() },
+  errors: ['TAKEN', 'NOT_YOURS'],
+  timers: {
+    expire(c, seat) {
+      c.state.holds.delete(seat)
+      c.emit('freed', { seat })
+    },
+  },
+  commands: {
+    hold(c, { seats, ms }: { seats: string[]; ms: number }) {
+      for (const seat of seats) {
+        if (c.state.holds.has(seat) || c.state.sold.has(seat)) c.fail('TAKEN', `${seat} is taken`, { seat })
+        c.state.holds.set(seat, c.session)
+        c.timers.expire.set(seat, { after: ms, orSessionEnd: true })
+      }
+      return c.now + ms
+    },
+    book(c, { seat, name }: { seat: string; name: string }) {
+      if (c.state.holds.get(seat) !== c.session) c.fail('NOT_YOURS')
+      c.state.holds.delete(seat)
+      c.timers.expire.cancel(seat)
+      c.state.sold.set(seat, name)
+    },
+  },
+  queries: {
+    owner: (c, seat: string) => c.state.sold.get(seat),
+    held: (c) => Array.from(c.state.holds.entries(), ([seat]) => seat),
+  },
+})
 
 /** Runs the seeds from 1 to `seeds`, and returns the number of snapshots that servers installed. */
 export async function simulateSeats(seeds: number): Promise<number> {
