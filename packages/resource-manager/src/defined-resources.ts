@@ -156,7 +156,7 @@ export class DefinedResources {
     )
   }
 
-  /** Whether a leader should hold back a command for this resource, because it is about to hand over to a member that can run it. */
+  /** Whether commands for this resource should wait, because this leader is about to hand over to one that can run them. */
   awaitsSuccessor(resource: ManagedResource): boolean {
     const [own, { version }] = [this.types.definitionOf(resource.type)?.version ?? 0, this.machineOf(resource)]
     return own < version && this.defers(resourceTypeKey(resource.type), own, version)

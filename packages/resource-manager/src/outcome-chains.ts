@@ -51,7 +51,7 @@ type StampOf = (resource: ResourceId) => number | undefined
  */
 export class OutcomeChains {
   /**
-   * Whether entries in flight are void. No handler runs until all chains have been applied, because the sessions with void entries
+   * Whether entries in flight are void. No handler runs until all chains are applied, because the sessions with void entries
    * are not known until then. Their next commands would be skipped too, and make ever more entries void.
    */
   isDraining = false

@@ -3,7 +3,7 @@ import { StorageMismatchError } from './errors.ts'
 /** Version of the formats of all files in a member's directory, and of backups. */
 export const formatVersion = 2
 
-/** The oldest version that this code reads. In version 1, the log held the calls of defined resources instead of their outcomes. */
+/** The oldest version that this code reads. In version 1, the log held the calls of defined resources, not their outcomes. */
 const oldestReadable = 2
 
 /** @throws {StorageMismatchError} unless this code can read a file with this version. */
@@ -11,7 +11,7 @@ export function checkFormatVersion(path: string, version: number): void {
   if (version > formatVersion) throw new StorageMismatchError(`${path} was written by a newer version (format ${version})`)
   if (version < oldestReadable)
     throw new StorageMismatchError(
-      `${path} was written by Copycat 0.3.0 or earlier (format ${version}), and this release cannot read it. Nothing was changed. `
+      `${path} was written by Copycat 0.3.0 or earlier (format ${version}), and this release cannot read it. Nothing is changed. `
         + 'Run the old release to copy the data out, or start with an empty directory',
     )
 }

@@ -39,9 +39,7 @@ function failureOf(error: unknown, file: string, { path, to = path }: RestoreFla
   if (error instanceof ConfigurationError && error.option === 'to') return failure(`${error.message} with --to.`)
   if (error instanceof ConfigurationError) return failure(`${error.message}. \`copycat restore ${file}\` lists what is in it.`)
   if (!CopycatError.is(error))
-    return failure(
-      `This command cannot read ${path} from ${file}. For a resource that you wrote as a class, call restoreResource in a program.`,
-    )
+    return failure(`This command cannot read ${path} from ${file}. For a class of your own, call restoreResource in a program.`)
   if (error.code.startsWith('COPYCAT_STORAGE')) return failure(`${error.message}. Use another backup.`)
   // A restore sends many commands. Even if the last one was refused, earlier ones may have been applied.
   return failure(`${failureText(error)} A part of ${to} may have been written. Add --merge to continue.`, ExitCode.unknown)

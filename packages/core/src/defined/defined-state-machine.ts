@@ -155,7 +155,7 @@ export class DefinedStateMachine extends StateMachine implements Snapshottable, 
     const [first] = this.timers.failed
     if (first === undefined) return []
     const message =
-      `${describeTimer(first.key)} keeps failing, and is being retried (${this.timers.failed.size} failed timers in all). The log `
+      `${describeTimer(first.key)} keeps failing, and is being retried (${this.timers.failed.size} timers in all). The log `
       + 'of the member that was the leader at its first failure has the error. Correct the handler, and deploy'
     return [{ code: 'COPYCAT_TIMER_FAILED', message, since: first.failedSince }]
   }

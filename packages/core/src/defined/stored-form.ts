@@ -3,7 +3,7 @@ import type { SessionId } from '@copycat/utils'
 import { opaqueBytes, opaqueText } from '../codecs/opaque.ts'
 
 // The state of a defined resource is one sorted map of encoded values, so a member needs no definition to apply writes, hash the
-// state or take a snapshot. A field has its name as its key. Names begin with a letter or `_`, and the other keys are built below.
+// state or take a snapshot. A field has its name as its key. Names begin with a letter or `_`, unlike our own keys.
 
 const serializer = /* @__PURE__ */ new Serializer()
 

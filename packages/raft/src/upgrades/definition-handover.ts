@@ -61,7 +61,7 @@ export class DefinitionHandover implements Feature {
     return this.lackedBy(this.dependencies.core.id).map(([type, version]) => ({
       code: 'COPYCAT_DEFINITION_MISSING',
       message:
-        `calls and timers of ${type} cannot run, because they need version ${version} or later of its definition, and no voter that `
+        `calls and timers of ${type} cannot run: they need version ${version} or later of its definition, and no voter that `
         + 'could lead has it in its option `resources`. Start one with such a release',
       since,
     }))

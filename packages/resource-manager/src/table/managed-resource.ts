@@ -1,5 +1,5 @@
 import type { ResourceId, ResourceType } from '@copycat/core'
-import { lacksDefinition } from '@copycat/core/internal'
+import { encodeCreation, lacksDefinition } from '@copycat/core/internal'
 import type { StateMachineExecutor } from '@copycat/executor'
 import type { MemoryAccount } from '@copycat/state-machine'
 import type { SessionId } from '@copycat/utils'
@@ -63,4 +63,9 @@ export class ManagedResource implements MemoryAccount {
     if ((executor.reported?.length ?? 0) > 0) return false
     return !executor.hasTimers && !executor.hasRegisterHook && this.owners().length === 0
   }
+}
+
+/** The result with which a client opens this resource. */
+export function creationOf({ id, type }: ManagedResource): Uint8Array {
+  return encodeCreation({ id, type: type.type, version: type.version })
 }

@@ -27,7 +27,7 @@ export interface Transfer {
 }
 
 /**
- * A defined resource whose handlers are not deterministic, and differ between releases. They check the state that they run on, and
+ * A defined resource whose handlers are not deterministic, and differ between releases. They check the state they run on, and
  * fail with `BROKEN` if it cannot be the result of any history.
  * @param nextToken returns a number that no run of a handler has had.
  */

@@ -13,8 +13,7 @@ import {
   type StatePart,
   stopsServer,
 } from '@copycat/state-machine'
-import { type Preparer, VoidEntryError } from '@copycat/state-machine/internal'
-import { installationOf } from '@copycat/state-machine/internal'
+import { installationOf, type Preparer, VoidEntryError } from '@copycat/state-machine/internal'
 import { CopycatError, type LogIndex, type SessionId } from '@copycat/utils'
 import { crc32 } from 'node:zlib'
 import type { CheckedMachine } from '../workload/store-machine.ts'
