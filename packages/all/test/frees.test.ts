@@ -88,6 +88,7 @@ it('only what an instance needs to start, or to work off a backlog, may use the 
     'finishWithResult',
     'retry',
     'schedule',
+    'step',
     'subscribe',
     'takeTokens',
     'work',

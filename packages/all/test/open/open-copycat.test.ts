@@ -99,7 +99,8 @@ describe('openCopycat', () => {
 
   it('says what to do when the data of the local cluster needs a type that is gone', async () => {
     const { open, dataDir } = newProject()
-    const Seats = seatsWith(() => 1)
+    // Only classes can be missing, because a member follows a defined resource without its code.
+    const Seats = Object.assign(class extends DistributedMap<string, string> {}, { type: 'seats' } as object)
     const first = await open({ resources: [Seats] })
     await first.create('/seats', Seats)
     await first.close()

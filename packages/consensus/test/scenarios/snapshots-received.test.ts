@@ -258,7 +258,9 @@ describe('snapshots: a log that starts behind one', () => {
   it('moves only forward, and only over what is applied', () => {
     const fixture = new Fixture({ start: { index: 5, term: 2 }, terms: [2, 2] })
     expect(() => fixture.step({ type: 'compacted', through: 6 })).toThrow('only what a snapshot covers goes from the log')
-    expect(() => fixture.step({ type: 'compacted', through: 4 })).toThrow('the start of a log moves forward')
+    // The log itself may be compacted less far than the snapshot that a server has started from.
+    expect(fixture.step({ type: 'compacted', through: 4 })).toEqual([])
+    expect([fixture.core.lastIndex, fixture.core.lastTerm]).toEqual([7, 2])
   })
 
   it('R14: refuses to start with a state that the log does not reach', () => {

@@ -52,7 +52,8 @@ it('runs late if everything was down at 3 o’clock, and again elsewhere if its 
   // The job may first go to a worker from before the outage, which keeps it for its lockDuration.
   await cluster.advance(40_000)
   await cluster.kill(runs[0]!.instance)
-  await cluster.advance(40_000)
+  // That may be the job's second interruption, after which it waits up to 30 seconds longer.
+  await cluster.advance(70_000)
   expect(runs.map(({ date }) => date)).toEqual([night, night])
   expect(runs[1]!.instance).not.toBe(runs[0]!.instance)
 })

@@ -48,5 +48,6 @@ export function jobsOptions(resources: RunOptions, random: SeededRandom): RunOpt
  */
 function withFullLeaderDisk(options: RunOptions): RunOptions {
   const kept = options.faults.filter((fault) => fault.startsWith('client') || fault === 'endSession')
-  return { ...options, faults: [...kept, 'fullLeaderDisk'], rates: { ...options.rates, fullLeaderDisk: 24 } }
+  const rates = Object.fromEntries(kept.map((fault) => [fault, options.rates[fault]]))
+  return { ...options, faults: [...kept, 'fullLeaderDisk'], rates: { ...rates, fullLeaderDisk: 24 } }
 }
