@@ -226,6 +226,9 @@ importers:
 
   packages/bullmq:
     dependencies:
+      '@copycat/buffer':
+        specifier: workspace:^
+        version: link:../buffer
       '@copycat/core':
         specifier: workspace:^
         version: link:../core
@@ -537,9 +540,6 @@ importers:
       '@copycat-tooling/build-config':
         specifier: workspace:*
         version: link:../../tooling/build-config
-      '@copycat-tooling/sim':
-        specifier: workspace:*
-        version: link:../../tooling/sim
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
@@ -2152,6 +2152,9 @@ importers:
       '@copycat/core':
         specifier: workspace:*
         version: link:../../packages/core
+      '@copycat/define-resource':
+        specifier: workspace:*
+        version: link:../../packages/define-resource
       '@copycat/executor':
         specifier: workspace:*
         version: link:../../packages/executor

@@ -1,6 +1,5 @@
 import type { ResourceType } from '@copycat/core'
-import type { ResourceId } from '@copycat/core/internal'
-import { lacksDefinition } from '@copycat/core/internal'
+import { encodeCreation, lacksDefinition, type ResourceId } from '@copycat/core/internal'
 import type { StateMachineExecutor } from '@copycat/executor'
 import type { MemoryAccount } from '@copycat/state-machine/internal'
 import type { SessionId } from '@copycat/utils'
@@ -64,4 +63,9 @@ export class ManagedResource implements MemoryAccount {
     if ((executor.reported?.length ?? 0) > 0) return false
     return !executor.hasTimers && !executor.hasRegisterHook && this.owners().length === 0
   }
+}
+
+/** The result with which a client opens this resource. */
+export function creationOf({ id, type }: ManagedResource): Uint8Array {
+  return encodeCreation({ id, type: type.type, version: type.version })
 }
