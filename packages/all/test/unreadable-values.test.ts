@@ -131,12 +131,12 @@ describe('An unreadable value', () => {
     expect(await older.mails.take()).toBe('fine')
   })
 
-  it('is logged by default, less and less often', async () => {
+  it('is logged by default, but only eight times at first', async () => {
     const [topic, writer] = await open(DistributedTopic)
     await topic.onMessage(hear)
     for (let round = 0; round < 40; round++) for (const value of values) await writer.publish(value)
     await settled()
-    expect([heard.length, older.logged.length]).toEqual([40, 10])
-    expect(older.logged.at(-1)).toMatch(/^'\/it' has an undecodable value .*32 so far/)
+    expect([heard.length, older.logged.length]).toEqual([40, 8])
+    expect(older.logged.at(-1)).toMatch(/^'\/it' has an undecodable value .*8 so far/)
   })
 })

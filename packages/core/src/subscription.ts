@@ -1,5 +1,6 @@
 import type { Command } from '@copycat/protocol'
 import { bindAsyncContext, checkOptions, CopycatError, type Listener, listenerOf, Listeners, type Timer } from '@copycat/utils'
+import { backoffDelay } from '@copycat/utils/flow'
 import { deletion } from './events/deletion.ts'
 import { isOnTopic } from './events/event-type.ts'
 import { skipped, redacted } from './events/notifications.ts'
@@ -104,7 +105,7 @@ export class Subscription {
     if (this.attempts <= quickRenewals) return this.subscribeAgain()
     // The cluster is over quota for the subscription, or for the event that confirms it. That may last, so call `onGap` now, and
     // again once the subscription is restored.
-    this.pause = this.ports.context.after(Math.min(maxPause, minPause * 2 ** (this.attempts - quickRenewals - 1)), () => {
+    this.pause = this.ports.context.after(backoffDelay(this.attempts - quickRenewals - 1, minPause, maxPause), () => {
       this.pause = undefined
       this.subscribeAgain()
     })

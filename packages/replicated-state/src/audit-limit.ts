@@ -1,26 +1,19 @@
 import type { Context } from '@copycat/utils'
-import { TokenBucket } from '@copycat/utils/flow'
+import { LogLimit } from '@copycat/utils/flow'
 
-/** The token bucket of each client: a burst of 100 audit lines, and then one every 10 seconds. */
-const burst = 100
-const interval = 10_000
+/** The limit of each client: a burst of 100 audit lines, and then one every 10 seconds. */
+const rate = { burst: 100, interval: 10_000 }
 
-/** The most token buckets. New client hosts keep appearing, so all buckets are cleared at this number. */
-const maxBuckets = 50_000
-
-interface Account {
-  readonly bucket: TokenBucket
-  /** Events that were left out since the last one that was admitted. */
-  omitted: number
-}
+/** New client hosts keep appearing, so all limits are cleared at this number. */
+const maxClients = 50_000
 
 /**
- * Keeps clients from filling the disk with audit lines. Each client has its own token bucket, so a flood hides nothing that
+ * Keeps clients from filling the disk with audit lines. Each client has its own limit, so a flood hides nothing that
  * another client does. The names come from secrets, certificates and hosts, so clients cannot simply invent more of them.
  */
 export class AuditLimit {
   private readonly context: Pick<Context, 'monotonic'>
-  private readonly buckets = new Map<string, Account>()
+  private readonly limits = new Map<string, LogLimit>()
 
   constructor(context: Pick<Context, 'monotonic'>) {
     this.context = context
@@ -31,19 +24,11 @@ export class AuditLimit {
    * @returns how many of the client's events were omitted before it, or undefined if this one must be omitted too.
    */
   admit(client: string): number | undefined {
-    const now = this.context.monotonic()
-    const account = this.buckets.get(client) ?? this.open(client, now)
-    const { bucket, omitted } = account
-    bucket.refill(now)
-    const isAdmitted = bucket.tryTake(1)
-    account.omitted = isAdmitted ? 0 : omitted + 1
-    return isAdmitted ? omitted : undefined
-  }
-
-  private open(client: string, now: number): Account {
-    if (this.buckets.size >= maxBuckets) this.buckets.clear()
-    const account = { bucket: new TokenBucket({ capacity: burst, perSecond: 1_000 / interval }, now), omitted: 0 }
-    this.buckets.set(client, account)
-    return account
+    let limit = this.limits.get(client)
+    if (limit === undefined) {
+      if (this.limits.size >= maxClients) this.limits.clear()
+      this.limits.set(client, (limit = new LogLimit(rate)))
+    }
+    return limit.admit(this.context.monotonic())
   }
 }

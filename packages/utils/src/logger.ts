@@ -1,5 +1,6 @@
 import { formatValue } from './format-value.ts'
 import type { Context } from './context.ts'
+import { LogLimit } from './log-limit.ts'
 import { realClocks } from './real-timers.ts'
 import { RepeatedWarnings } from './repeated-warnings.ts'
 
@@ -26,33 +27,20 @@ export interface LoggerTarget {
 
 /** Options of {@link warningLogger}. @inline */
 export interface WarningLoggerOptions {
-  /** Lines per minute, at most. Further lines are counted, and the next line says how many were left out. @default 30 */
-  readonly maxLinesPerMinute?: number
   /** Milliseconds on any clock that does not go back. @default `performance.now` */
   readonly now?: () => number
   /** Gets each line. @default `process.emitWarning`, or `console.warn` where there is no process */
   readonly emit?: (line: string) => void
 }
 
-/** The default logger. Warnings and errors go to `process.emitWarning` at a limited rate. The rest is dropped. */
+/** The default logger. Warnings and errors go to `process.emitWarning` at up to 30 a minute. The rest is dropped. */
 export function warningLogger(options: WarningLoggerOptions = {}): Logger {
-  const { maxLinesPerMinute = 30, now = () => realClocks().monotonic(), emit = emitWarning } = options
-  let minuteStart = -Infinity
-  let lines = 0
-  let suppressed = 0
+  const { now = () => realClocks().monotonic(), emit = emitWarning } = options
+  const limit = new LogLimit({ burst: 30, interval: 2_000 })
   const write = (message: string, details?: unknown): void => {
-    const time = now()
-    if (time - minuteStart >= 60_000) {
-      minuteStart = time
-      lines = 0
-    }
-    if (lines >= maxLinesPerMinute) {
-      suppressed += 1
-      return
-    }
-    lines += 1
-    const note = suppressed === 0 ? '' : ` (${suppressed} lines left out before this one)`
-    suppressed = 0
+    const omitted = limit.admit(now())
+    if (omitted === undefined) return
+    const note = omitted === 0 ? '' : ` (${omitted} lines left out before this one)`
     emit(`${message}${details === undefined ? '' : `: ${detailText(details)}`}${note}`)
   }
   const drop = (): void => {}

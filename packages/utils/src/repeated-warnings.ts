@@ -1,3 +1,5 @@
+import { LogLimit } from './log-limit.ts'
+
 /**
  * This many warnings of one kind are logged before suppression begins: enough for one about each member of a five-member cluster.
  */
@@ -16,7 +18,7 @@ const maxKindLength = 200
 interface Repetition {
   count: number
   seenAt: number
-  writtenAt: number
+  readonly limit: LogLimit
 }
 
 /** Suppresses repeated warnings. Warnings that differ only in numbers, such as ports, indexes and durations, are of one kind. */
@@ -32,9 +34,8 @@ export class RepeatedWarnings {
     const repetition = this.repetitionOf(message.slice(0, maxKindLength).replace(/\d+/g, '0'), now)
     repetition.seenAt = now
     repetition.count += 1
-    const { count, writtenAt } = repetition
-    if (count > writtenAtFirst && now - writtenAt < repeatInterval && !/^100+$/.test(String(count))) return undefined
-    repetition.writtenAt = now
+    const { count, limit } = repetition
+    if (limit.admit(now) === undefined && !/^100+$/.test(String(count))) return undefined
     return count < writtenAtFirst ? message : `${message} (${count} warnings like this so far; further ones are counted)`
   }
 
@@ -42,7 +43,7 @@ export class RepeatedWarnings {
     const known = this.kinds.get(kind)
     if (known !== undefined && now - known.seenAt < resetAfter) return known
     if (this.kinds.size >= maxKinds) this.kinds.delete(this.kinds.keys().next().value!)
-    const repetition = { count: 0, seenAt: now, writtenAt: now }
+    const repetition = { count: 0, seenAt: now, limit: new LogLimit({ burst: writtenAtFirst, interval: repeatInterval }) }
     this.kinds.set(kind, repetition)
     return repetition
   }

@@ -3,10 +3,10 @@ import { describe, expect, it, vi } from 'vitest'
 import { loggerOf, silentLogger, warningLogger } from '../src/logger.ts'
 import type { Logger } from '../src/logger.ts'
 
-function logged(maxLinesPerMinute = 2): { readonly logger: Logger; readonly lines: string[]; readonly clock: { now: number } } {
+function logged(): { readonly logger: Logger; readonly lines: string[]; readonly clock: { now: number } } {
   const lines: string[] = []
   const clock = { now: 0 }
-  return { logger: warningLogger({ maxLinesPerMinute, now: () => clock.now, emit: (line) => lines.push(line) }), lines, clock }
+  return { logger: warningLogger({ now: () => clock.now, emit: (line) => lines.push(line) }), lines, clock }
 }
 
 describe('loggerOf', () => {
@@ -48,7 +48,7 @@ describe('warningLogger', () => {
   })
 
   it('writes warnings and errors with their details', () => {
-    const { logger, lines } = logged(9)
+    const { logger, lines } = logged()
     logger.warn('plain')
     logger.warn('text', 'more')
     logger.error('data', { a: 1 })
@@ -74,14 +74,14 @@ describe('warningLogger', () => {
   })
 
   it('leaves lines out above its rate and reports how many with the next one', () => {
-    const { logger, lines, clock } = logged(2)
-    for (let line = 1; line <= 5; line++) logger.warn(`line ${line}`)
-    clock.now = 59_999
-    logger.warn('still the same minute')
-    clock.now = 60_000
-    logger.warn('next minute')
+    const { logger, lines, clock } = logged()
+    for (let line = 1; line <= 33; line++) logger.warn(`line ${line}`)
+    clock.now = 1_999
+    logger.warn('too early')
+    clock.now = 4_000
+    logger.warn('later')
     logger.warn('and again')
-    expect(lines).toEqual(['line 1', 'line 2', 'next minute (4 lines left out before this one)', 'and again'])
+    expect(lines.slice(29)).toEqual(['line 30', 'later (4 lines left out before this one)', 'and again'])
   })
 
   it('writes to process.emitWarning where nothing else is given', () => {

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { CopycatReplica } from '@copycat/replica'
 import { ContextFreeAbortController, CopycatError, type Logger } from '@copycat/utils'
+import { backoffDelay } from '@copycat/utils/flow'
 import type { SharedDirectory } from '../environment/shared-directory.ts'
 
 /**
@@ -53,7 +54,7 @@ export class Standby {
     const { directory, ports, logger } = this
     const { signal } = this.stopping
     for (let failures = 0; ;) {
-      await delay(Math.min(pollInterval * 2 ** failures, maxPause), undefined, { signal }).catch(() => undefined)
+      await delay(backoffDelay(failures, pollInterval, maxPause), undefined, { signal }).catch(() => undefined)
       const isFree = (await directory.owner({ wait: false })) === undefined
       if (signal.aborted) return
       if (!isFree) failures = 0

@@ -2,6 +2,7 @@ import type { MemberAddress } from '@copycat/protocol'
 import { type ClusterView, decodeClusterView, formatAddress, MessageType, parseAddress } from '@copycat/protocol/internal'
 import type { Address, Connection, Transport } from '@copycat/transport'
 import { type Context, ContextFreeAbortController, CopycatError, type Logger, type Timer } from '@copycat/utils'
+import { backoffDelay } from '@copycat/utils/flow'
 import { buggify, cover } from '@copycat/utils/instruments'
 import { checkCluster } from './check-cluster.ts'
 import { type ConnectionStrategy, isSameAddress, leaderFirst } from './connection-strategy.ts'
@@ -67,8 +68,8 @@ export class ClusterConnection {
   private sameServer = 0
   private timer: Timer | undefined
   private working = false
-  /** The leader that this client last tried to switch to, the current backoff, and the earliest time of the next attempt. */
-  private move = { leader: 0, pause: 0, againAt: 0 }
+  /** The leader that this client last tried to switch to, how often that has failed, and the earliest time of the next attempt. */
+  private move = { leader: 0, failures: 0, againAt: 0 }
   private readonly stopping = new ContextFreeAbortController()
   /** The last failure of each address, for the message of a timeout. */
   private readonly failures = new Map<string, Error>()
@@ -256,8 +257,8 @@ export class ClusterConnection {
     const now = this.options.context.monotonic()
     const isAgain = move.leader === this.view.leader
     if (isAgain && now < move.againAt) return
-    const pause = isAgain ? Math.min(2 * move.pause, maxMovePause) : minMovePause
-    this.move = { leader: this.view.leader, pause, againAt: now + pause }
+    const failures = isAgain ? move.failures + 1 : 0
+    this.move = { leader: this.view.leader, failures, againAt: now + backoffDelay(failures, minMovePause, maxMovePause) }
     this.dial(leader).then(
       (connection) => {
         if (this.connection !== present || this.working || !isSameAddress(leader, this.leader)) return connection.close()
@@ -330,7 +331,7 @@ export class ClusterConnection {
 
   /** Counts an attempt. @returns how many milliseconds to wait before it. */
   private backoff(): number {
-    const longest = Math.min(maxBackoff, minBackoff * backoffFactor ** this.attempts)
+    const longest = backoffDelay(this.attempts, minBackoff, maxBackoff, backoffFactor)
     this.attempts += 1
     return longest * (0.5 + 0.5 * this.options.context.random('client-retry').float())
   }

@@ -1,5 +1,6 @@
 import type { Serializer } from '@copycat/serializer'
 import { formatValue, Listeners, type Logger } from '@copycat/utils'
+import { LogLimit } from '@copycat/utils/flow'
 
 /** A stored key or value that this program cannot decode, for example an object of a class that only a newer program knows. */
 export interface DecodeFailure {
@@ -29,14 +30,15 @@ export const undecodable: unique symbol = Symbol.for('copycat.undecodable') as n
 
 export type Decoded<T> = T | typeof undecodable
 
-/** A decoder logs this many decode failures. After that it logs only when their number has doubled. */
-const maxWarnings = 8
+/** A decoder logs its first eight failures, and then one a minute. */
+const warningRate = { burst: 8, interval: 60_000 }
 
 /** The resource whose values are decoded. */
 interface Origin {
   readonly path: string
   readonly serializer: Serializer
   readonly logger: Logger
+  readonly client: { monotonic(): number }
 }
 
 /** Decodes the values of one iteration or listener, so that an undecodable value does not stop the others. */
@@ -44,6 +46,7 @@ export class ValueDecoder {
   private readonly origin: Origin
   private readonly listeners: Listeners<DecodeFailure>
   private count = 0
+  private limit: LogLimit | undefined
 
   constructor(resource: { readonly '~context': Origin }, options: DecodeErrorOptions | undefined) {
     this.origin = resource['~context']
@@ -87,7 +90,8 @@ export class ValueDecoder {
 
   private warn({ path, key, bytes, error }: DecodeFailure): void {
     this.count += 1
-    if (this.count > maxWarnings && !Number.isInteger(Math.log2(this.count))) return
+    this.limit ??= new LogLimit(warningRate)
+    if (this.limit.admit(this.origin.client.monotonic()) === undefined) return
     const name = typeof key === 'string' || typeof key === 'number' ? ` under ${formatValue(key, 100)}` : ''
     const what = `'${path}' has an undecodable value of ${bytes.length} bytes${name}`
     this.origin.logger.warn(`${what}, which is left out (${this.count} so far; see the option onDecodeError)`, error)

@@ -1,5 +1,6 @@
 import { errorForCaller } from '@copycat/client/internal'
 import { AbortedError, CopycatError, TimeoutError } from '@copycat/utils'
+import { backoffDelay } from '@copycat/utils/flow'
 import { cover } from '@copycat/utils/instruments'
 import { LockLostError, ResourceDeletedError } from '../errors.ts'
 import { ManagerTag } from '../manager-operations.ts'
@@ -135,7 +136,7 @@ export class TransactionCall<T> {
       this.turn = this.turns.take(lost.query)
       if (this.turn.begins !== undefined) return this.turn.begins
     }
-    return this.client.backoff(Math.min(2 ** this.conflicts, maxBackoff))
+    return this.client.backoff(backoffDelay(this.conflicts, 1, maxBackoff))
   }
 
   /**

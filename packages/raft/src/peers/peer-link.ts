@@ -9,6 +9,7 @@ import {
   type MemberId,
   type Timer,
 } from '@copycat/utils'
+import { backoffDelay } from '@copycat/utils/flow'
 import { buggify, cover } from '@copycat/utils/instruments'
 import { maxRaftMessageBytes } from '../wire/raft-message.ts'
 import { KnownAddresses } from './known-addresses.ts'
@@ -226,7 +227,7 @@ export class PeerLink {
 
   private retryLater(): void {
     if (this.stopped) return
-    const longest = Math.min(maxBackoff, minBackoff * 2 ** this.failures)
+    const longest = backoffDelay(this.failures, minBackoff, maxBackoff)
     this.failures += 1
     const wait = longest * (0.5 + 0.5 * this.options.context.random('peer-link').float())
     this.retry = this.options.context.timer(this.options.context.monotonic() + wait, () => {

@@ -4,10 +4,12 @@
  *
  * @packageDocumentation
  */
+export { LogLimit } from '../log-limit.ts'
+export { backoffDelay } from './backoff-delay.ts'
 export { FairQueue } from './fair-queue.ts'
 export { defaultsOf, oneOf, rulesOf } from './option-table.ts'
 export type { OptionTable } from './option-table.ts'
 export { Quota } from './quota.ts'
 export { TimeSlice } from './time-slice.ts'
-export { TokenBucket } from './token-bucket.ts'
+export { TokenBucket } from '../token-bucket.ts'
 export { tuned, withTuning } from './tuning.ts'
