@@ -15,11 +15,9 @@ import {
 } from '@copycat/utils'
 import { listenerLogger } from '@copycat/utils/internal'
 import type { Copycat } from './copycat.ts'
-import type { CallOptions, DeleteOptions, ReadOptions } from './operation-client.ts'
+import { ForwardingCopycat, type ResourceCalls } from './forwarding-copycat.ts'
+import type { CallOptions } from './operation-client.ts'
 import { ResourceClient } from './resource-client.ts'
-import type { ResourceType } from './resource-type.ts'
-import type { Resource } from './resource.ts'
-import type { TransactionBody } from './transaction/transaction.ts'
 
 /** Milliseconds in which the cluster must answer when the client checks its health. */
 const healthTimeout = 1_000
@@ -34,8 +32,8 @@ interface Parts {
 }
 
 /** A {@link Copycat} that is only a client: it runs no server and stores nothing. */
-export class CopycatClient implements Copycat {
-  static readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'CopycatClient')
+export class CopycatClient extends ForwardingCopycat implements Copycat {
+  static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'CopycatClient')
 
   private readonly options: ResolvedRaftClientOptions
   private readonly lifecycle = new Lifecycle('the client')
@@ -50,6 +48,7 @@ export class CopycatClient implements Copycat {
 
   /** Constructs a client that is not open yet, so that probes and a shutdown can be set up first. @throws {ConfigurationError} */
   constructor(options: RaftClientOptions) {
+    super()
     this.options = resolveRaftClientOptions(options)
     const { context, logger } = this.options
     this.states = new Listeners(listenerLogger(logger, context))
@@ -78,34 +77,6 @@ export class CopycatClient implements Copycat {
 
   get session(): RaftSession {
     return this.client.session
-  }
-
-  async exists(path: string, options?: ReadOptions): Promise<boolean> {
-    return this.resources.exists(path, options)
-  }
-
-  async typeOf(path: string, options?: ReadOptions): Promise<string | undefined> {
-    return this.resources.typeOf(path, options)
-  }
-
-  async get<R extends Resource>(path: string, type: ResourceType<R>, options?: ReadOptions): Promise<R | undefined> {
-    return this.resources.get(path, type, options)
-  }
-
-  async create<R extends Resource>(path: string, type: ResourceType<R>, options?: CallOptions): Promise<R> {
-    return this.resources.create(path, type, options)
-  }
-
-  async delete(path: string, options?: DeleteOptions): Promise<boolean> {
-    return this.resources.delete(path, options)
-  }
-
-  async keys(prefix?: string, options?: ReadOptions): Promise<string[]> {
-    return this.resources.keys(prefix, options)
-  }
-
-  async transaction<T>(body: TransactionBody<T>, options?: CallOptions): Promise<T> {
-    return this.resources.transaction(body, options)
   }
 
   /**
@@ -193,8 +164,8 @@ export class CopycatClient implements Copycat {
     return this.closing
   }
 
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.close()
+  protected forward<T>(_options: CallOptions | undefined, call: (target: ResourceCalls) => Promise<T>): Promise<T> {
+    return call(this.resources)
   }
 
   private get client(): ClientCore {

@@ -1,7 +1,7 @@
 import type { RaftSession, SessionRecovery, SessionState } from '@copycat/client'
 import type { ClientDrainOptions, ClientStall } from '@copycat/client/internal'
-import { type CallOptions, type Copycat, CopycatClient, type ReadOptions, type Resource, type ResourceType } from '@copycat/core'
-import type { DeleteOptions, TransactionBody } from '@copycat/core/internal'
+import { type CallOptions, type Copycat, CopycatClient, type Resource, type ResourceType } from '@copycat/core'
+import { ForwardingCopycat, type ResourceCalls } from '@copycat/core/internal'
 import { DeterminismGuard } from '@copycat/executor'
 import type { Health, HealthProblem } from '@copycat/protocol'
 import { type DrainOptions, RaftServer } from '@copycat/raft'
@@ -60,8 +60,8 @@ type StartServer = (signal: AbortSignal, begun: (server: RaftServer) => void) =>
  * A member of a cluster, embedded in an application. It votes, stores the log and runs the resources. The application uses the
  * resources through it, as through any {@link Copycat}; the replica's own client reaches the server without a socket.
  */
-export class CopycatReplica implements Copycat {
-  static readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'CopycatReplica')
+export class CopycatReplica extends ForwardingCopycat implements Copycat {
+  static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'CopycatReplica')
 
   private readonly options: AnyReplicaOptions
   private readonly context: Context
@@ -84,6 +84,7 @@ export class CopycatReplica implements Copycat {
 
   /** Constructs a replica that is not open yet. @throws {ConfigurationError} */
   constructor(options: AnyReplicaOptions) {
+    super()
     const defined = definedOptions(options)
     checkReplicaOptions(defined)
     this.context = defined.context ?? new SystemContext()
@@ -169,34 +170,10 @@ export class CopycatReplica implements Copycat {
     return { ...ofServer, isLive, isReady: false, canWrite: false, problems: [ended, ...ofServer.problems] }
   }
 
-  async exists(path: string, options?: ReadOptions): Promise<boolean> {
-    return this.client.exists(path, options)
-  }
-
-  async typeOf(path: string, options?: ReadOptions): Promise<string | undefined> {
-    return this.client.typeOf(path, options)
-  }
-
-  async get<R extends Resource>(path: string, type: ResourceType<R>, options?: ReadOptions): Promise<R | undefined> {
-    return this.client.get(path, type, options)
-  }
-
-  async create<R extends Resource>(path: string, type: ResourceType<R>, options?: CallOptions): Promise<R> {
+  override async create<R extends Resource>(path: string, type: ResourceType<R>, options?: CallOptions): Promise<R> {
     const { client } = this
     checkIsListed(type, this.options)
     return client.create(path, type, options)
-  }
-
-  async delete(path: string, options?: DeleteOptions): Promise<boolean> {
-    return this.client.delete(path, options)
-  }
-
-  async keys(prefix?: string, options?: ReadOptions): Promise<string[]> {
-    return this.client.keys(prefix, options)
-  }
-
-  async transaction<T>(body: TransactionBody<T>, options?: CallOptions): Promise<T> {
-    return this.client.transaction(body, options)
   }
 
   /**
@@ -262,8 +239,8 @@ export class CopycatReplica implements Copycat {
     return this.end()
   }
 
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.close()
+  protected forward<T>(_options: CallOptions | undefined, call: (target: ResourceCalls) => Promise<T>): Promise<T> {
+    return call(this.client)
   }
 
   /** While the replica drains, its client decides which calls it still accepts. */

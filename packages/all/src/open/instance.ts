@@ -1,7 +1,7 @@
 import type { RaftSession, SessionRecovery, SessionState } from '@copycat/client'
 import type { ClientDrainOptions, ClientStall } from '@copycat/client/internal'
-import type { CallOptions, CopycatClient, ReadOptions, Resource, ResourceType } from '@copycat/core'
-import type { DeleteOptions, TransactionBody } from '@copycat/core/internal'
+import type { CallOptions, CopycatClient } from '@copycat/core'
+import { ForwardingCopycat, type ResourceCalls } from '@copycat/core/internal'
 import type { Health } from '@copycat/protocol'
 import type { CopycatReplica, ReplicaServer } from '@copycat/replica'
 import { handleStopSignals } from '@copycat/replica/internal'
@@ -31,7 +31,7 @@ type Opened = CopycatReplica | CopycatClient
 /**
  * The object that all callers of `openCopycat` in a process share. It counts references, and delegates to the replica or client.
  */
-export class Instance implements CopycatInstance {
+export class Instance extends ForwardingCopycat implements CopycatInstance {
   readonly logger: Logger
   /** Resolves when the settings have passed all checks. */
   readonly checked: Promise<unknown>
@@ -55,6 +55,7 @@ export class Instance implements CopycatInstance {
   private isQuiesced = false
 
   constructor(request: Request) {
+    super()
     this.request = request
     this.logger = loggerOf(request.options.logger ?? warningLogger(), 'copycat', this.context)
     const logger = listenerLogger(this.logger, this.context)
@@ -102,34 +103,6 @@ export class Instance implements CopycatInstance {
   /** Counts one more caller of `openCopycat`. */
   retain(): void {
     this.users += 1
-  }
-
-  exists(path: string, options?: ReadOptions): Promise<boolean> {
-    return this.call(options, (copycat) => copycat.exists(path, options))
-  }
-
-  typeOf(path: string, options?: ReadOptions): Promise<string | undefined> {
-    return this.call(options, (copycat) => copycat.typeOf(path, options))
-  }
-
-  get<R extends Resource>(path: string, type: ResourceType<R>, options?: ReadOptions): Promise<R | undefined> {
-    return this.call(options, (copycat) => copycat.get(path, type, options))
-  }
-
-  create<R extends Resource>(path: string, type: ResourceType<R>, options?: CallOptions): Promise<R> {
-    return this.call(options, (copycat) => copycat.create(path, type, options))
-  }
-
-  delete(path: string, options?: DeleteOptions): Promise<boolean> {
-    return this.call(options, (copycat) => copycat.delete(path, options))
-  }
-
-  keys(prefix?: string, options?: ReadOptions): Promise<string[]> {
-    return this.call(options, (copycat) => copycat.keys(prefix, options))
-  }
-
-  transaction<T>(body: TransactionBody<T>, options?: CallOptions): Promise<T> {
-    return this.call(options, (copycat) => copycat.transaction(body, options))
   }
 
   onFailure(callback: (failure: Error) => void): Listener {
@@ -181,10 +154,6 @@ export class Instance implements CopycatInstance {
     if (this.users > 0) return this.closed
     // The first `close` after a signal waits for the running jobs. Another one cuts the drain short, as it does on a replica.
     return this.isQuiesced && this.draining === undefined ? this.drain() : this.end()
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.close()
   }
 
   private quiesce(): void {
@@ -245,7 +214,7 @@ export class Instance implements CopycatInstance {
   }
 
   /** Runs `use` synchronously if Copycat is open, so that calls keep their order. Otherwise it first waits for the opening. */
-  private call<T>(options: CallOptions | undefined, use: (copycat: Opened) => Promise<T>): Promise<T> {
+  protected forward<T>(options: CallOptions | undefined, use: (target: ResourceCalls) => Promise<T>): Promise<T> {
     return this.opened === undefined ? this.openedWithin(options ?? {}).then(use) : use(this.opened)
   }
 

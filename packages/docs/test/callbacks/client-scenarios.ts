@@ -49,7 +49,10 @@ function ignore(): void {}
 
 /** The callbacks of clients, replicas, servers and transports. */
 export const clientScenarios: Record<string, Scenario | readonly Scenario[]> = {
-  'CopycatClient.transaction(body)': client((copycat, t) => copycat.transaction(t.callback)),
+  'Copycat.transaction(body)': [
+    client((copycat, t) => copycat.transaction(t.callback)),
+    replica((copycat, t) => copycat.transaction(t.callback)),
+  ],
   'CopycatClient.onStateChange(callback)': client((copycat, t) => copycat.onStateChange(t.callback), close),
   'CopycatClient.onRecover(callback)': client((copycat, t) => copycat.onRecover(t.callback), endSession),
   'CopycatClient.onStall(callback)': client(
@@ -60,7 +63,6 @@ export const clientScenarios: Record<string, Scenario | readonly Scenario[]> = {
     (copycat, t) => copycat.onFailure(t.callback),
     endSession,
   ),
-  'CopycatReplica.transaction(body)': replica((copycat, t) => copycat.transaction(t.callback)),
   'CopycatReplica.onStateChange(callback)': replica((copycat, t) => copycat.onStateChange(t.callback), close),
   'CopycatReplica.onRecover(callback)': replica((copycat, t) => copycat.onRecover(t.callback), endSession),
   'CopycatReplica.onStall(callback)': replica(

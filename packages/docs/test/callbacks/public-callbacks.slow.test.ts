@@ -31,7 +31,8 @@ const served = new Set(
 
 const unlisted = [
   // Interfaces and parts whose methods are listed under the class that applications use.
-  /^(Copycat|ClusterPorts|ResourceClient|ResourceEvents)\./,
+  /^Copycat\.onFailure/,
+  /^(ForwardingCopycat|ClusterPorts|ResourceClient|ResourceEvents)\./,
   // Only our own code passes a function to these.
   /^(new (Cluster|CopiedEntry|CopycatReplicaBuilder|LocalMap|LocalSet|SessionLease)\(|ResourceManager\.|CopySync\.afterWrite)/,
   // Messages of a diagnostics channel, by which tracers set the context themselves.

@@ -1,0 +1,51 @@
+import type { Copycat } from './copycat.ts'
+import type { CallOptions, DeleteOptions, ReadOptions } from './operation-client.ts'
+import type { ResourceType } from './resource-type.ts'
+import type { Resource } from './resource.ts'
+import type { TransactionBody } from './transaction/transaction.ts'
+
+/** The methods of {@link Copycat} that find, create, delete and change resources. */
+export type ResourceCalls = Pick<Copycat, 'exists' | 'typeOf' | 'get' | 'create' | 'delete' | 'keys' | 'transaction'>
+
+/** The base of every {@link Copycat} that has a life cycle of its own, and passes the calls on resources on to something else. */
+export abstract class ForwardingCopycat implements ResourceCalls {
+  async exists(path: string, options?: ReadOptions): Promise<boolean> {
+    return this.forward(options, (target) => target.exists(path, options))
+  }
+
+  async typeOf(path: string, options?: ReadOptions): Promise<string | undefined> {
+    return this.forward(options, (target) => target.typeOf(path, options))
+  }
+
+  async get<R extends Resource>(path: string, type: ResourceType<R>, options?: ReadOptions): Promise<R | undefined> {
+    return this.forward(options, (target) => target.get(path, type, options))
+  }
+
+  async create<R extends Resource>(path: string, type: ResourceType<R>, options?: CallOptions): Promise<R> {
+    return this.forward(options, (target) => target.create(path, type, options))
+  }
+
+  async delete(path: string, options?: DeleteOptions): Promise<boolean> {
+    return this.forward(options, (target) => target.delete(path, options))
+  }
+
+  async keys(prefix?: string, options?: ReadOptions): Promise<string[]> {
+    return this.forward(options, (target) => target.keys(prefix, options))
+  }
+
+  async transaction<T>(body: TransactionBody<T>, options?: CallOptions): Promise<T> {
+    return this.forward(options, (target) => target.transaction(body, options))
+  }
+
+  abstract close(): Promise<void>
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close()
+  }
+
+  /**
+   * Runs `call` on the object that handles it. If that is available, it must do so synchronously, so that calls keep their order.
+   * It may throw, which rejects the call.
+   */
+  protected abstract forward<T>(options: CallOptions | undefined, call: (target: ResourceCalls) => Promise<T>): Promise<T>
+}
