@@ -30,7 +30,9 @@ export const definedResources: readonly Mutant[] = [
     bug: 'The leader validates by the revision that it has applied, although it has logged the next one.',
     caughtBy: [],
     test: { file: 'executor/test/revisions.test.ts', title: 'validates by the revision that the leader has logged' },
-    edits: [{ file: 'executor/src/configured-machine.ts', replace: 'host?.loggedRevision?.(this.revisions.type) ?? ', by: '' }],
+    edits: [
+      { file: 'executor/src/state-machine-executor.ts', replace: 'host?.loggedRevision?.(this.revisions.type) ?? ', by: '' },
+    ],
   },
   {
     name: 'Z63-grows',
