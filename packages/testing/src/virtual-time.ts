@@ -1,21 +1,8 @@
-import {
-  type Channel,
-  type Context,
-  type Random,
-  SystemContext,
-  TimeoutError,
-  type Timer,
-  withoutAsyncContext,
-} from '@copycat/utils'
+import { type Channel, type Context, type Random, SystemContext, TimeoutError, withoutAsyncContext } from '@copycat/utils'
+import { VirtualClock } from '@copycat/utils/testing'
 import type { PassingTime } from './passing-time.ts'
 import { minSkippedSpan, type QuietPeriods, skipMargin } from './quiet-periods.ts'
 import { RealIo } from './real-io.ts'
-
-interface VirtualTimer {
-  readonly setAt: number
-  readonly at: number
-  readonly callback: () => void
-}
 
 /** The cluster counts as idle after this many turns of the event loop without work. Promises and in-memory storage need a few. */
 const idleTurns = 3
@@ -27,17 +14,14 @@ const wallStart = 1_700_000_000_000
  * A clock that stands still except while a test lets time pass. Then it jumps from timer to timer, and lets all other work finish
  * in between. Messages and storage take no time, so most calls complete while the clock stands still.
  */
-export class VirtualTime implements PassingTime, Context {
+export class VirtualTime extends VirtualClock implements PassingTime, Context {
   private readonly system = new SystemContext()
   private readonly io: RealIo
   private readonly quietPeriods: QuietPeriods | undefined
-  private now = 1_000
   /** Milliseconds of quiet periods that have passed only on the wall clock. */
   private skipped = 0
   /** Monotonic time of the next check for a quiet period. */
   private nextSkipAt = 0
-  /** Sorted by time. Timers of the same time are in the order in which they were set. */
-  private timers: VirtualTimer[] = []
   private turnsAhead = 0
   /** Settles when the current `advance` or `until` is done. Later calls wait for it. */
   private passing: Promise<void> = Promise.resolve()
@@ -47,6 +31,8 @@ export class VirtualTime implements PassingTime, Context {
    * @param quietPeriods without it, no time is skipped.
    */
   constructor(ioTimeout = 0, quietPeriods?: QuietPeriods) {
+    super()
+    this.now = 1_000
     this.quietPeriods = quietPeriods
     this.io = new RealIo(this.system, ioTimeout)
   }
@@ -60,27 +46,12 @@ export class VirtualTime implements PassingTime, Context {
     return this.now + this.skipped
   }
 
-  monotonic(): number {
-    return this.now
-  }
-
   wall(): number {
     return wallStart + this.elapsed
   }
 
   random(): Random {
     return this.system.random()
-  }
-
-  timer(at: number, callback: () => void): Timer {
-    const timer = { setAt: this.now, at, callback }
-    this.timers.splice(this.placeAfter(at), 0, timer)
-    return {
-      cancel: () => {
-        const place = this.timers.indexOf(timer)
-        if (place !== -1) this.timers.splice(place, 1)
-      },
-    }
   }
 
   nextTurn(callback: () => void): void {
@@ -151,14 +122,8 @@ export class VirtualTime implements PassingTime, Context {
       return true
     }
     if (end - this.elapsed > minSkippedSpan && this.now >= this.nextSkipAt) this.skipQuietPeriod(end)
-    const last = end - this.skipped
-    const [next] = this.timers
-    if (next === undefined || next.at > last) {
-      this.now = Math.max(this.now, last)
-      return false
-    }
-    this.timers.shift()
-    this.now = Math.max(this.now, next.at)
+    const next = this.takeNext(end - this.skipped)
+    if (next === undefined) return false
     // Run the timer in its own turn of the event loop, so that an error in it is reported like that of any other callback.
     this.nextTurn(next.callback)
     await this.settle()
@@ -176,16 +141,6 @@ export class VirtualTime implements PassingTime, Context {
       await new Promise<void>((resolve) => this.system.nextTurn(resolve))
       idle = this.turnsAhead === 0 ? idle + 1 : 0
     }
-  }
-
-  private placeAfter(at: number): number {
-    let [low, high] = [0, this.timers.length]
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if (this.timers[middle]!.at <= at) low = middle + 1
-      else high = middle
-    }
-    return low
   }
 }
 

@@ -4,4 +4,5 @@
  * @packageDocumentation
  */
 export { SeededRandom } from './seeded-random.ts'
+export { VirtualClock } from './virtual-clock.ts'
 export { VirtualContext } from './virtual-context.ts'

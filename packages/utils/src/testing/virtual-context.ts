@@ -1,21 +1,16 @@
 import { checksumTable } from '../checksum.ts'
-import type { Channel, Context, Random, Timer } from '../context.ts'
+import type { Channel, Context, Random } from '../context.ts'
 import { SystemContext } from '../system-context.ts'
+import { VirtualClock } from './virtual-clock.ts'
 
 /**
  * A context for unit tests. Its time only passes when a test advances it, and nothing happens by itself. For whole clusters, use
  * `TestCluster`.
  */
-export class VirtualContext implements Context {
-  protected now = 0
+export class VirtualContext extends VirtualClock implements Context {
   private readonly system = new SystemContext()
   private readonly tasks: (() => void)[] = []
   private readonly turns: (() => void)[] = []
-  private timers: { at: number; callback: () => void }[] = []
-
-  monotonic(): number {
-    return this.now
-  }
 
   wall(): number {
     return this.now
@@ -41,12 +36,6 @@ export class VirtualContext implements Context {
     this.turns.push(callback)
   }
 
-  timer(at: number, callback: () => void): Timer {
-    const timer = { at, callback }
-    this.timers.push(timer)
-    return { cancel: () => void (this.timers = this.timers.filter((other) => other !== timer)) }
-  }
-
   get timerCount(): number {
     return this.timers.length
   }
@@ -70,9 +59,7 @@ export class VirtualContext implements Context {
   /** Lets time pass like a paused process: it wakes up late, and runs its timers before anything else. */
   pause(millis: number, onWake: () => void): void {
     this.now += millis
-    const due = this.timers.filter(({ at }) => at <= this.now)
-    this.timers = this.timers.filter(({ at }) => at > this.now)
-    for (const { callback } of due) callback()
+    for (const { callback } of this.timers.splice(0, this.countDueBy(this.now))) callback()
     onWake()
     this.runAll()
   }
@@ -86,9 +73,7 @@ export class VirtualContext implements Context {
 
   /** Jumps to the next timer that is due by `end`, and runs it. @returns false if there is none; then the clock is at `end`. */
   protected fireNext(end: number): boolean {
-    const [next] = this.timers.filter(({ at }) => at <= end).sort((a, b) => a.at - b.at)
-    this.now = Math.max(this.now, next?.at ?? end)
-    this.timers = this.timers.filter((other) => other !== next)
+    const next = this.takeNext(end)
     next?.callback()
     return next !== undefined
   }
