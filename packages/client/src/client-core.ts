@@ -35,9 +35,9 @@ import { submitOperation } from './submit-operation.ts'
 import { Unregistration } from './unregistration.ts'
 
 /**
- * The engine behind `RaftClient` and `CopycatClient`: it connects the session, the senders and the receiver of events. Members that
- * `RaftClient` forwards are documented there. The others are what resources need: encoded operations and events, timers, and work
- * for which a drain waits.
+ * The engine behind `RaftClient` and `CopycatClient`: it connects the session, the senders and the receiver of events. Members
+ * that `RaftClient` forwards are documented there. The others are what resources need: encoded operations and events, timers, and
+ * work for which a drain waits.
  */
 export class ClientCore {
   private readonly options: ResolvedRaftClientOptions

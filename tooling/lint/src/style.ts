@@ -5,8 +5,8 @@ import typescript from 'typescript-eslint'
 import { restrictedEverywhere } from './syntax.ts'
 
 /**
- * Files that may have more than 500 lines. Each is one class whose methods all work on the same fields, so splitting it would only
- * spread that state over several files.
+ * Files that may have more than 500 lines. Each is one class whose methods all work on the same fields, so splitting it would
+ * only spread that state over several files.
  */
 const longerFiles: Readonly<Record<string, number>> = {
   'packages/executor/src/state-machine-executor.ts': 750,

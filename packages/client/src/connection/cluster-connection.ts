@@ -68,7 +68,7 @@ export class ClusterConnection {
   private sameServer = 0
   private timer: Timer | undefined
   private working = false
-  /** The leader that this client last tried to switch to, how often that has failed, and the earliest time of the next attempt. */
+  /** The leader that this client last tried to switch to, how often that has failed, and when it may try again. */
   private move = { leader: 0, failures: 0, againAt: 0 }
   private readonly stopping = new ContextFreeAbortController()
   /** The last failure of each address, for the message of a timeout. */

@@ -1,6 +1,6 @@
 /**
  * Limits and fairness: the parts from which servers and clients build their flow control. They belong to one process, and some
- * read its clock, so a state machine must not use them.
+ * read its clock, so a state machine must not use them, except for `backoffDelay`.
  *
  * @packageDocumentation
  */

@@ -1,7 +1,7 @@
 import { ConfigurationError } from '../errors.ts'
 import type { OptionRule, OptionRules } from '../option-checks.ts'
 
-/** The one list of a component's options: each with the rule for a given value, and its default. Omitting one does not compile. */
+/** The one list of a component's options: each with its rule and its default. Omitting one does not compile. */
 export type OptionTable<Options> = {
   readonly [Option in keyof Options]-?: { readonly check?: OptionRule; readonly default?: Options[Option] }
 }

@@ -1,6 +1,6 @@
 /**
- * Constants that our tests and the simulator override, so that a short run reaches a limit. They are not options: users cannot set
- * them, and nothing validates them. The package that reads one has its value.
+ * Constants that our tests and the simulator override, so that a short run reaches a limit. They are not options: users cannot
+ * set them, and nothing validates them. The package that reads one has its value.
  */
 export interface Tuning {
   /** Client: milliseconds in which a server must answer a request, before the client sends it to another one. */
