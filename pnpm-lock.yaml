@@ -512,6 +512,9 @@ importers:
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
+      '@copycat/executor':
+        specifier: workspace:*
+        version: link:../executor
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2

@@ -1,8 +1,8 @@
-import { cpSync, readdirSync, statSync } from 'node:fs'
+import { cpSync, readdirSync, rmSync, statSync } from 'node:fs'
 import path from 'node:path'
 import { copycatVersion } from '@copycat/raft/internal'
 import { silentLogger } from '@copycat/utils'
-import { addsGolden } from '@copycat-tooling/vitest-config/golden'
+import { updatesGolden } from '@copycat-tooling/vitest-config/golden'
 import { temporaryFiles } from '@copycat-tooling/vitest-config/temporary-files'
 import { describe, expect, it } from 'vitest'
 import * as all from '../src/index.ts'
@@ -82,7 +82,31 @@ async function expectFilled(copycat: all.Copycat, prefix: string): Promise<void>
   await (await lock.lock()).release()
 }
 
-it.runIf(addsGolden && !readdirSync(golden).includes(copycatVersion))('adds the files of this release', async () => {
+async function expectData(release: string): Promise<void> {
+  const directory = newPath()
+  cpSync(path.join(golden, release, 'data'), directory, { recursive: true })
+  await using replica = await open(directory)
+  await expectFilled(replica, '/snapshot')
+  await expectFilled(replica, '/log')
+}
+
+async function expectBackup(release: string): Promise<void> {
+  await using replica = await open(newPath(), path.join(golden, release, 'backup.snap'))
+  await expectFilled(replica, '/snapshot')
+  expect(await replica.exists('/log/map')).toBe(false)
+}
+
+function advise(cause: unknown): never {
+  throw new Error(
+    'This code cannot use the files of a release. If that release is published, undo the change or put it behind a new revision. '
+      + `Otherwise run \`pnpm update-golden\` at the root, which writes the files of ${copycatVersion} again.`,
+    { cause },
+  )
+}
+
+it.runIf(updatesGolden)('writes the files of this version, unless it has some that work', { timeout: 60_000 }, async () => {
+  const [check] = await Promise.allSettled([expectData(copycatVersion).then(() => expectBackup(copycatVersion))])
+  if (check.status === 'fulfilled') return
   const [directory, release] = [newPath(), path.join(golden, copycatVersion)]
   const replica = await open(directory)
   await fill(replica, '/snapshot')
@@ -92,6 +116,7 @@ it.runIf(addsGolden && !readdirSync(golden).includes(copycatVersion))('adds the 
   await replica.close()
   const filter = (file: string): boolean =>
     statSync(file).isDirectory() || /(identity|meta|acknowledged|\.seg|\.snap)$/.test(file)
+  rmSync(release, { recursive: true, force: true })
   cpSync(directory, path.join(release, 'data'), { recursive: true, filter })
   cpSync(backup, path.join(release, 'backup.snap'))
 })
@@ -101,19 +126,8 @@ it('there are files of at least one release', () => {
 })
 
 describe.each(readdirSync(golden))('of release %s', { timeout: 60_000 }, (release) => {
-  it('a member opens the data directory, and has all that its snapshot and its log hold', async () => {
-    const directory = newPath()
-    cpSync(path.join(golden, release, 'data'), directory, { recursive: true })
-    await using replica = await open(directory)
-    await expectFilled(replica, '/snapshot')
-    await expectFilled(replica, '/log')
-  })
-
-  it('a new cluster begins with the backup', async () => {
-    await using replica = await open(newPath(), path.join(golden, release, 'backup.snap'))
-    await expectFilled(replica, '/snapshot')
-    expect(await replica.exists('/log/map')).toBe(false)
-  })
+  it('a member opens the data directory, and has all that its snapshot and its log hold', () => expectData(release).catch(advise))
+  it('a new cluster begins with the backup', () => expectBackup(release).catch(advise))
 })
 
 it('the data directory and a backup in the format of 0.3.0 are refused, and left as they are', async () => {

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs'
+import { goldenAdvice, readGolden } from '@copycat-tooling/vitest-config/golden'
 import { describe, expect, it } from 'vitest'
 import { bufferFields } from './conformance/index.ts'
 import { HeapBuffer } from '../src/index.ts'
@@ -12,20 +13,28 @@ interface Golden {
   readonly bytes: string
 }
 
-const golden = JSON.parse(readFileSync(new URL('./golden/formats.json', import.meta.url), 'utf8')) as readonly Golden[]
+/** The file is also the list of samples: to add one, give it an entry with empty `bytes`. */
+const file = new URL('golden/formats.json', import.meta.url)
+const golden = readGolden(file, () =>
+  (JSON.parse(readFileSync(file, 'utf8')) as Golden[]).map((one) => ({ ...one, bytes: hexOf(one) })),
+)
 const page = readFileSync(new URL('../../docs/manual/formats/buffers.md', import.meta.url), 'utf8')
 
 function valueOf({ field, value }: Golden): unknown {
   return field.endsWith('64') ? BigInt(value as string) : value
 }
 
+function hexOf(one: Golden): string {
+  const buffer = HeapBuffer.allocate(0, 200_000).order(one.endian)
+  bufferFields.find(({ name }) => name === one.field)!.write(buffer, valueOf(one))
+  return Array.from(buffer.bytes.subarray(0, buffer.position), (byte) => byte.toString(16).padStart(2, '0')).join(' ')
+}
+
 describe('formats', () => {
   it.each(golden)('$field $value is $bytes in $endian endian', (one) => {
     const field = bufferFields.find(({ name }) => name === one.field)!
     const bytes = Uint8Array.from(Buffer.from(one.bytes.replaceAll(' ', ''), 'hex'))
-    const buffer = HeapBuffer.allocate(0, 200_000).order(one.endian)
-    field.write(buffer, valueOf(one))
-    expect(buffer.bytes.subarray(0, buffer.position)).toEqual(bytes)
+    expect(hexOf(one), goldenAdvice).toBe(one.bytes)
     expect(field.read(HeapBuffer.wrap(bytes).order(one.endian), bytes.length)).toEqual(valueOf(one))
   })
 

@@ -83,7 +83,7 @@ function operation(random: SeededRandom, index: number): Operation<unknown> {
         ...noRestoration,
         job: { ...blankJob, ...child.definition, state: random.pick(jobStates) },
       }),
-      new Subscribe(random.integer(2), ''),
+      new Subscribe({ id: random.integer(2), topic: '' }),
     ]),
   ])
 }

@@ -80,7 +80,7 @@ const operations = {
   getScheduler: new queries.GetScheduler(one),
   getMetrics: new queries.GetMetrics({ ...at, state: 'failed' }),
   getEvents: new queries.GetEvents({ ...at, from: 1 }),
-  subscribe: new Subscribe(1, 'topic'),
+  subscribe: new Subscribe({ id: 1, topic: 'topic' }),
   unsubscribe: new Unsubscribe(1),
   endSubscriptions: new EndSubscriptions(1),
   tick: new commands.Tick(),

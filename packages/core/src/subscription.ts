@@ -89,7 +89,7 @@ export class Subscription {
       this.isKnown = true
       return Promise.resolve()
     }
-    return this.ports.send(new Subscribe(this.id, this.topic), this.startDelivery(), options)
+    return this.ports.send(new Subscribe({ id: this.id, topic: this.topic }), this.startDelivery(), options)
   }
 
   /**
@@ -116,7 +116,7 @@ export class Subscription {
     const renewal = this.renewals
     this.ports
       .submitWithRetry(
-        new Subscribe(this.id, this.topic),
+        new Subscribe({ id: this.id, topic: this.topic }),
         this.startDelivery(),
         () => renewal === this.renewals && !this.isClosed,
       )

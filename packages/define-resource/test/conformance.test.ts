@@ -10,7 +10,7 @@ describe('the seats', () => {
     create: Seats.stateMachine,
     operation: (random) => {
       const seat = (): string => String(random.integer(12))
-      if (random.chance(0.05)) return new Subscribe(random.integer(2), 'freed')
+      if (random.chance(0.05)) return new Subscribe({ id: random.integer(2), topic: 'freed' })
       if (random.chance(0.3)) return Seats.command('book', { seat: seat(), name: 'Ada' })
       return Seats.command('hold', { seats: [seat(), seat()], ms: 1 + random.integer(3_000) })
     },

@@ -1,9 +1,10 @@
 import { SnapshotList, StateMachine, VersionedMap } from '@copycat/state-machine'
+import { expectGolden } from '@copycat-tooling/vitest-config/golden'
 import { expect, it } from 'vitest'
 import { StateMachineExecutor } from '../src/index.ts'
 
 // The log stores these hashes, so they must be the same in every release and on every version of Node.js. If one changes on
-// purpose, raise `hashFormat`, and update the snapshot with `vitest -u`.
+// purpose, raise `hashFormat`.
 
 class Holder extends StateMachine {
   #items: readonly unknown[] = []
@@ -50,18 +51,5 @@ function hashesOf(value: unknown): number[] {
 
 it('each kind of value has a fixed hash as plain data, in a VersionedMap and in a SnapshotList, also after a snapshot', () => {
   const hashes = Object.entries(values).map(([name, value]) => `${name}: ${hashesOf(value).join(' ')}`)
-  expect(hashes).toMatchInlineSnapshot(`
-    [
-      "numbers: 1310400539 -599704080 -537854558",
-      "bigints: 120648771 1686174787 76553964",
-      "texts: 551224716 -1871259128 -838522744",
-      "constants: 310407375 -1744622834 720901034",
-      "object: 1700800757 -1733069972 730605410",
-      "collections: 297049748 1709861211 1308433278",
-      "date: 673251547 1446356716 1182955863",
-      "bytes: 931995275 1479414738 -1537201850",
-      "error: -2053513054 -1347994422 1166353884",
-      "large: -247510307 2130186480 1366504931",
-    ]
-  `)
+  expectGolden(new URL('golden/hashes.json', import.meta.url), hashes)
 })

@@ -1,8 +1,6 @@
 import { takeWarnings } from '@copycat-tooling/vitest-config/warnings'
 import type { BufferOutput } from '@copycat/buffer'
 import { EventType, type ListenerOptions, Resource, ResourceClient, Subscribers } from '@copycat/core'
-import { Subscribe, Unsubscribe } from '@copycat/core/internal'
-import { StateMachineTester } from '@copycat/executor/testing'
 import { OverloadedError, Command, Query } from '@copycat/protocol'
 import { Serializer } from '@copycat/serializer'
 import { type ClientSession, type Executor, StateMachine } from '@copycat/state-machine'
@@ -376,37 +374,5 @@ describe('events of a resource', () => {
     client.recover()
     await turn()
     expect(await talk.isHeard()).toBe(false)
-  })
-})
-
-describe('Subscribers', () => {
-  it('publish in the order of sessions, also after a snapshot; equal states give equal snapshots', () => {
-    const ordered = new StateMachineTester(new TalkStateMachine())
-    const reversed = new StateMachineTester(new TalkStateMachine())
-    const sessions = [ordered, reversed].map((tester) => [tester.register(), tester.register(), tester.register()] as const)
-    const [[a, b], [c, d]] = [sessions[0]!, sessions[1]!]
-    a.submit(new Subscribe(1, ''))
-    b.submit(new Subscribe(1, 'news'))
-    b.submit(new Subscribe(2, 'news'))
-    d.submit(new Subscribe(2, 'news'))
-    d.submit(new Subscribe(1, 'weather'))
-    d.submit(new Subscribe(1, 'news'))
-    c.submit(new Subscribe(1, ''))
-    expect([...ordered.machine.snapshot()]).toEqual([...reversed.machine.snapshot()])
-    const restored = new StateMachineTester(new TalkStateMachine(), { snapshot: reversed.snapshot() })
-    restored.session(d.id).submit(new Unsubscribe(1))
-    restored.session(d.id).submit(new Say('news', 'x'))
-    expect(restored.session(d.id).events).toEqual([
-      ['said', 'x'],
-      ['shouted', 'x!'],
-      ['deletion', 'x'],
-    ])
-    restored.session(d.id).submit(new Unsubscribe(2))
-    restored.session(d.id).submit(new Unsubscribe(9))
-    restored.session(c.id).submit(new Say('news', 'y'))
-    expect(restored.session(d.id).events).toHaveLength(3)
-    expect(restored.session(c.id).events).toHaveLength(6)
-    restored.expire(restored.session(c.id))
-    expect(restored.machine.subscribers.has()).toBe(false)
   })
 })

@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs'
+import { expectGolden, goldenAdvice } from '@copycat-tooling/vitest-config/golden'
 import { ResourceClient } from '@copycat/core'
 import type { EncodedResult } from '@copycat/protocol'
 import { Serializer } from '@copycat/serializer'
@@ -36,25 +38,8 @@ class Recorder extends StateMachineCluster {
   }
 }
 
-/** What the test below sends, in order. `ManagerTag` describes tags and fields. */
-const golden = [
-  // create: '/gate', 'turnstile', 1 -> created by entry 2
-  'command 01052f67617465097475726e7374696c6501 -> 0200000000000000097475726e7374696c6501',
-  // of entry 2: ['\0subscribed', 1]
-  'event 020000000000000092ab007375627363726962656401',
-  // of entry 2: subscribe { id: 1, topic: '' }
-  'command 040200000000000000097375627363726962650100 -> nothing',
-  // of entry 2: ['passed', { count: 1 }]
-  'event 020000000000000092a670617373656481a5636f756e7401',
-  'command 040200000000000000047061737380 -> 01',
-  'query 05052f67617465 -> 01',
-  'query 06052f67617465 -> 0200000000000000097475726e7374696c6501',
-  'query 07012f00e807 -> 01052f67617465',
-  // of entry 2: ['\0deletion', null]
-  'event 020000000000000092a90064656c6574696f6ec0',
-  'command 02052f6761746501 -> 01',
-  'command 02052f67617465 -> 00',
-]
+/** What the first test sends and receives, in order. `ManagerTag` describes tags and fields. */
+const file = new URL('golden/manager-operations.json', import.meta.url)
 
 describe('the operations of the resource manager', () => {
   it('are encoded with the same bytes as in earlier versions', async () => {
@@ -68,17 +53,18 @@ describe('the operations of the resource manager', () => {
     await copycat.keys('/')
     await copycat.delete('/gate', { force: true })
     await copycat.delete('/gate')
-    expect(cluster.lines).toEqual(golden)
+    expectGolden(file, cluster.lines)
   })
 
   it('are decoded from the bytes of earlier versions, with the same results and events', () => {
     const cluster = new Recorder(new ResourceManager([Turnstile]))
     const session = cluster.register(() => undefined)
+    const golden = JSON.parse(readFileSync(file, 'utf8')) as string[]
     for (const line of golden) {
       const [kind, bytes] = line.split(' ')
       if (kind === 'command') cluster.command(unhex(bytes!), session)
       if (kind === 'query') cluster.query(unhex(bytes!), session)
     }
-    expect(cluster.lines).toEqual(golden)
+    expect(cluster.lines, goldenAdvice).toEqual(golden)
   })
 })

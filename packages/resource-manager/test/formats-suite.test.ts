@@ -1,26 +1,16 @@
-import { countCodec, countResult } from '@copycat/core/kit'
-import { Command, type OperationCodec } from '@copycat/protocol'
+import { countField, countResult, defineCommand, type FieldCodec } from '@copycat/core/kit'
 import { type Executor, StateMachine } from '@copycat/state-machine'
 import { describe, expect, it } from 'vitest'
 import { encodeFormats, type Formats, testFormats } from '../src/conformance/index.ts'
 import type { GoldenFormats } from '../src/conformance/formats.ts'
 
-class Add extends Command<number> {
-  static readonly operation: string = 'add'
-  static readonly codec: OperationCodec<Add, number> = countCodec(Add, 'count', countResult)
-  readonly count: number
-
-  constructor(count: number) {
-    super()
-    this.count = count
-  }
-}
+const Add = defineCommand('add', countField, countResult)
 
 class Sum extends StateMachine {
   readonly state = { sum: 0 }
 
   configure(executor: Executor): void {
-    executor.register(Add, ({ operation }) => (this.state.sum += operation.count))
+    executor.register(Add, ({ operation }) => (this.state.sum += operation.input))
   }
 }
 
@@ -54,9 +44,8 @@ describe('testFormats', () => {
   })
 
   it('finds a codec that reads something else than it has written', async () => {
-    class Misread extends Add {
-      static override readonly codec = { ...Add.codec, read: () => new Misread(0), decodeResult: () => 0 }
-    }
+    const zero: FieldCodec<number> = { write: countField.write, read: (input) => countField.read(input) * 0 }
+    const Misread = defineCommand('add', zero, zero)
     const samples: Formats = { ...formats, operations: { add: new Misread(5) }, results: { sum: [new Misread(5), 7] } }
     expect(await failures(samples)).toEqual(['of operations', 'of results'])
   })

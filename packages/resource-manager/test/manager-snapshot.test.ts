@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { expectGolden } from '@copycat-tooling/vitest-config/golden'
 import { HaltError, hashFormat, maxSnapshotChunkBytes } from '@copycat/state-machine/internal'
 import type { LogIndex, SessionId } from '@copycat/utils'
 import fc from 'fast-check'
@@ -8,11 +8,6 @@ import { Journal } from './journal.ts'
 import { Diary, GuestBook, Notebook, Read, Tally, Write } from './notebook.ts'
 
 const types = [Notebook, GuestBook, Tally, Diary]
-
-/** Bytes that earlier versions wrote, in hexadecimal digits. */
-const golden = JSON.parse(readFileSync(new URL('golden/formats.json', import.meta.url), 'utf8')) as {
-  readonly snapshots: Readonly<Record<string, readonly string[]>>
-}
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
 
@@ -145,8 +140,8 @@ describe('a snapshot of the resource manager', () => {
     journal.command(one, new Write('a', 30), bob)
     journal.command(one, new Write('b'), ada)
     journal.command(other, new Write('c'), ada)
-    const expected = golden.snapshots['two resources, one with a timer']!
-    expect(Array.from(journal.snapshot().chunks, hex)).toEqual(expected)
+    const expected = Array.from(journal.snapshot().chunks, hex)
+    expectGolden(new URL('golden/formats.json', import.meta.url), { snapshots: { 'two resources, one with a timer': expected } })
     const copy = journal.restore(journal.sessions, expected.map(unhex))
     expect(Array.from(copy.manager.snapshot(), hex)).toEqual(expected)
   })

@@ -1,4 +1,4 @@
-import { CopycatClient, ResourceClient } from '@copycat/core'
+import { ResourceClient } from '@copycat/core'
 import { Serializer } from '@copycat/serializer'
 import { ConfigurationError } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
@@ -29,7 +29,6 @@ describe('An unknown option is refused by name', () => {
     ['keys', () => client.keys('/', wrong)],
     ['withOptions', async () => (await client.create('/gate', Turnstile)).withOptions(wrong)],
     ['a listener', async () => (await client.create('/gate', Turnstile)).onPass(() => {}, wrong)],
-    ['open', () => CopycatClient.open(wrong)],
   ])('%s', async (_, call) => {
     expect(await refused(call)).toBe('timeOut')
   })

@@ -49,19 +49,19 @@ export class DistributedAtomicLong extends Resource {
   /** Sets the value if the current one is `expected`. Returns whether it did. */
   async compareAndSet(expected: bigint | number, value: bigint | number, options?: CallOptions): Promise<boolean> {
     checkOptions(options, callRules)
-    return this.submit(new CompareAndSetLong(long('expected', expected), long('value', value)), options)
+    return this.submit(new CompareAndSetLong({ expected: long('expected', expected), value: long('value', value) }), options)
   }
 
   /** Adds `delta`, which may be negative, and returns the sum. */
   async addAndGet(delta: bigint | number, options?: CallOptions): Promise<bigint> {
     checkOptions(options, callRules)
-    return this.submit(new Add(long('delta', delta), false), options)
+    return this.submit(new Add({ delta: long('delta', delta), returnsPrevious: false }), options)
   }
 
   /** Adds `delta`, which may be negative, and returns the previous value. */
   async getAndAdd(delta: bigint | number, options?: CallOptions): Promise<bigint> {
     checkOptions(options, callRules)
-    return this.submit(new Add(long('delta', delta), true), options)
+    return this.submit(new Add({ delta: long('delta', delta), returnsPrevious: true }), options)
   }
 
   incrementAndGet(options?: CallOptions): Promise<bigint> {
@@ -84,17 +84,20 @@ export class DistributedAtomicLong extends Resource {
   '~inTransaction'(parts: TransactionParts): AtomicLongView {
     const key = 'value'
     const set = (value: bigint | number): void => parts.write(new SetLong(long('value', value)), key)
-    const added = (): bigint => (parts.written.get(key) as Add | undefined)?.delta ?? 0n
+    const added = (): bigint => {
+      const own = parts.written.get(key)
+      return own instanceof Add ? own.input.delta : 0n
+    }
     return {
       get: async () => {
         const own = parts.written.get(key)
-        return own instanceof SetLong ? own.value : added() + (await parts.read(new GetLong()))
+        return own instanceof SetLong ? own.input : added() + (await parts.read(new GetLong()))
       },
       set,
       add: (delta) => {
         const own = parts.written.get(key)
-        if (own instanceof SetLong) set(own.value + long('delta', delta))
-        else parts.write(new Add(long('delta', added() + long('delta', delta)), false), key)
+        if (own instanceof SetLong) set(own.input + long('delta', delta))
+        else parts.write(new Add({ delta: long('delta', added() + long('delta', delta)), returnsPrevious: false }), key)
       },
     }
   }

@@ -112,14 +112,14 @@ export class DistributedAtomicValue<T> extends Resource {
   set(value: T, options?: WriteOptions): Promise<void> {
     return this.write(
       options,
-      (retention) => new Set(this.bytesOf(value), retention),
+      (retention) => new Set({ value: this.bytesOf(value), retention }),
       () => undefined,
     )
   }
 
   /** Sets the value and returns the previous one. */
   getAndSet(value: T, options?: WriteOptions): Promise<T | undefined> {
-    return this.write(options, (retention) => new GetAndSet(this.bytesOf(value), retention), this.decodeValue)
+    return this.write(options, (retention) => new GetAndSet({ value: this.bytesOf(value), retention }), this.decodeValue)
   }
 
   /**
@@ -129,7 +129,13 @@ export class DistributedAtomicValue<T> extends Resource {
   compareAndSet(expected: T | undefined, value: T, options?: WriteOptions): Promise<boolean> {
     return this.write(
       options,
-      (retention) => new CompareAndSet(this.bytesOf(expected), expected === undefined, this.bytesOf(value), retention),
+      (retention) =>
+        new CompareAndSet({
+          expected: this.bytesOf(expected),
+          acceptsNone: expected === undefined,
+          value: this.bytesOf(value),
+          retention,
+        }),
       booleanResult.decodeResult,
     )
   }
@@ -142,7 +148,7 @@ export class DistributedAtomicValue<T> extends Resource {
     checkInteger('version', version, 0)
     return this.write(
       options,
-      (retention) => new SetIfVersion(version, this.bytesOf(value), retention),
+      (retention) => new SetIfVersion({ version, value: this.bytesOf(value), retention }),
       booleanResult.decodeResult,
     )
   }
@@ -161,7 +167,10 @@ export class DistributedAtomicValue<T> extends Resource {
       for (;;) {
         const present = await this.getVersioned({ ...limits, consistency: 'LINEARIZABLE' })
         const value = await meanwhile(change(present?.value))
-        if (await this.submit(new SetIfVersion(present?.version ?? 0, this.bytesOf(value), retention), limits)) return value
+        if (
+          await this.submit(new SetIfVersion({ version: present?.version ?? 0, value: this.bytesOf(value), retention }), limits)
+        )
+          return value
       }
     })
   }
@@ -189,10 +198,12 @@ export class DistributedAtomicValue<T> extends Resource {
     const key = 'value'
     return {
       get: async () => {
-        const stored = (parts.written.get(key) as Set | undefined) ?? (await parts.readVersioned(new GetVersioned()))
+        const own = parts.written.get(key)
+        const stored = own instanceof Set ? own.input : await parts.readVersioned(new GetVersioned())
         return this.decodeValue(stored && opaqueBytes(stored.value))
       },
-      set: (value, options) => parts.write(new Set(this.bytesOf(value), checkedRetention(this.callDefaults, options)), key),
+      set: (value, options) =>
+        parts.write(new Set({ value: this.bytesOf(value), retention: checkedRetention(this.callDefaults, options) }), key),
     }
   }
 

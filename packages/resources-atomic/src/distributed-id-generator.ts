@@ -1,6 +1,5 @@
 import { type CallOptions, Resource } from '@copycat/core'
-import { callRules, countResult, OpaqueReader, notifyDeletion } from '@copycat/core/kit'
-import { Command, type OperationCodec } from '@copycat/protocol'
+import { callRules, type CommandType, countField, countResult, defineCommand, notifyDeletion } from '@copycat/core/kit'
 import { type Executor, SnapshotList, type Snapshottable, StateMachine } from '@copycat/state-machine'
 import {
   checkInteger,
@@ -12,28 +11,8 @@ import {
   shareClass,
 } from '@copycat/utils'
 
-/** Reserves `count` ids for this client. Returns the first one. */
-export class TakeBlock extends Command<number> {
-  static readonly operation = 'takeBlock'
-  static readonly codec: OperationCodec<TakeBlock, number> = {
-    ...countResult,
-    write: ({ count }, out) => {
-      out.writeVarint(count)
-    },
-    read: (bytes, start, end) => {
-      const input = new OpaqueReader(bytes, start, end)
-      const block = new TakeBlock(input.varint())
-      input.finish()
-      return block
-    },
-  }
-  readonly count: number
-
-  constructor(count: number) {
-    super()
-    this.count = count
-  }
-}
+/** Reserves that many ids for this client. Returns the first one. */
+export const TakeBlock: CommandType<number, number> = defineCommand('takeBlock', countField, countResult)
 
 /**
  * Maximum ids that a client can fetch at a time. A restore from backup makes the log index jump ahead, and ids continue from that
@@ -56,7 +35,7 @@ export class IdStateMachine extends StateMachine implements Snapshottable {
 
   configure(executor: Executor): void {
     this.executor = executor
-    executor.register(TakeBlock, ({ operation: { count }, index }) => {
+    executor.register(TakeBlock, ({ operation: { input: count }, index }) => {
       if (count < 1 || count > maxBlockSize) throw new RangeError(`a block has 1 to ${maxBlockSize} ids, not ${count}`)
       // Start at the log index or above. A restore from backup raises the index, so ids never repeat after it.
       const first = Math.max(this.next, index)

@@ -1,62 +1,33 @@
-import { bareCodec, booleanResult, fieldsCodec, flagField, longField, plainResult, type ResultCodec } from '@copycat/core/kit'
-import { Command, type OperationCodec, Query } from '@copycat/protocol'
+import {
+  booleanResult,
+  type CommandType,
+  defineCommand,
+  defineQuery,
+  flagField,
+  longField,
+  noField,
+  plainResult,
+  type QueryType,
+  type ResultCodec,
+} from '@copycat/core/kit'
 
 const longResult: ResultCodec<bigint> = plainResult()
 
-/** Adds `delta` to the value. */
-export class Add extends Command<bigint> {
-  static readonly operation = 'add'
-  static readonly codec: OperationCodec<Add, bigint> = fieldsCodec(
-    { delta: longField, returnsPrevious: flagField },
-    ({ delta, returnsPrevious }) => new Add(delta, returnsPrevious),
-    longResult,
-  )
-  readonly delta: bigint
-  /** Whether to return the previous value instead of the sum. */
-  readonly returnsPrevious: boolean
-
-  constructor(delta: bigint, returnsPrevious: boolean) {
-    super()
-    this.delta = delta
-    this.returnsPrevious = returnsPrevious
-  }
-}
+/** Adds `delta` to the value. Returns the sum, or the previous value. */
+export const Add: CommandType<{ delta: bigint; returnsPrevious: boolean }, bigint> = defineCommand(
+  'add',
+  { delta: longField, returnsPrevious: flagField },
+  longResult,
+)
 
 /** Sets the value. Returns the previous one. */
-export class SetLong extends Command<bigint> {
-  static readonly operation = 'set'
-  static readonly codec: OperationCodec<SetLong, bigint> = fieldsCodec(
-    { value: longField },
-    ({ value }) => new SetLong(value),
-    longResult,
-  )
-  readonly value: bigint
-
-  constructor(value: bigint) {
-    super()
-    this.value = value
-  }
-}
+export const SetLong: CommandType<bigint, bigint> = defineCommand('set', longField, longResult)
 
 /** Sets the value if the current one is `expected`. */
-export class CompareAndSetLong extends Command<boolean> {
-  static readonly operation = 'compareAndSet'
-  static readonly codec: OperationCodec<CompareAndSetLong, boolean> = fieldsCodec(
-    { expected: longField, value: longField },
-    ({ expected, value }) => new CompareAndSetLong(expected, value),
-    booleanResult,
-  )
-  readonly expected: bigint
-  readonly value: bigint
+export const CompareAndSetLong: CommandType<{ expected: bigint; value: bigint }, boolean> = defineCommand(
+  'compareAndSet',
+  { expected: longField, value: longField },
+  booleanResult,
+)
 
-  constructor(expected: bigint, value: bigint) {
-    super()
-    this.expected = expected
-    this.value = value
-  }
-}
-
-export class GetLong extends Query<bigint> {
-  static readonly operation = 'get'
-  static readonly codec: OperationCodec<GetLong, bigint> = bareCodec(() => new GetLong(), longResult)
-}
+export const GetLong: QueryType<void, bigint> = defineQuery('get', noField, longResult)

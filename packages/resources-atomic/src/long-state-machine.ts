@@ -1,4 +1,6 @@
-import { cannotFail, type Commit, type Executor, SnapshotList, type Snapshottable, StateMachine } from '@copycat/state-machine'
+import type { CommitOf } from '@copycat/core/kit'
+import type { Command } from '@copycat/protocol'
+import { cannotFail, type Executor, SnapshotList, type Snapshottable, StateMachine } from '@copycat/state-machine'
 import { Add, CompareAndSetLong, GetLong, SetLong } from './long-operations.ts'
 
 /**
@@ -21,8 +23,9 @@ export class LongStateMachine extends StateMachine implements Snapshottable {
 
   configure(executor: Executor): void {
     executor.register(Add, this.add, { check: this.checkAdd })
-    executor.register(SetLong, ({ operation }) => this.replace(operation.value), { check: () => subject })
-    executor.register(CompareAndSetLong, ({ operation: { expected, value } }) => {
+    executor.register(SetLong, ({ operation }) => this.replace(operation.input), { check: () => subject })
+    executor.register(CompareAndSetLong, ({ operation }) => {
+      const { expected, value } = operation.input
       if (this.value !== expected) return false
       this.replace(value)
       return true
@@ -30,8 +33,8 @@ export class LongStateMachine extends StateMachine implements Snapshottable {
     executor.register(GetLong, () => this.value, cannotFail)
   }
 
-  override recreate(): Iterable<CompareAndSetLong> {
-    return [new CompareAndSetLong(0n, this.value)]
+  override recreate(): Iterable<Command<unknown>> {
+    return [new CompareAndSetLong({ expected: 0n, value: this.value })]
   }
 
   snapshot(): Iterable<Uint8Array> {
@@ -42,12 +45,13 @@ export class LongStateMachine extends StateMachine implements Snapshottable {
     this.list.install(chunks)
   }
 
-  private checkAdd({ operation }: Commit<Add>): string {
-    checkFits(this.value + operation.delta)
+  private checkAdd({ operation }: CommitOf<typeof Add>): string {
+    checkFits(this.value + operation.input.delta)
     return subject
   }
 
-  private add({ operation: { delta, returnsPrevious } }: Commit<Add>): bigint {
+  private add({ operation }: CommitOf<typeof Add>): bigint {
+    const { delta, returnsPrevious } = operation.input
     const previous = this.replace(this.value + delta)
     return returnsPrevious ? previous : this.value
   }

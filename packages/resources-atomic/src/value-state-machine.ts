@@ -1,15 +1,15 @@
 import { Subscribers } from '@copycat/core'
 import {
   changed,
+  type CommitOf,
   opaqueText,
   publishedChange,
-  type Retention,
   type StoredChange,
   StoredValues,
   type Versioned,
   writtenChange,
 } from '@copycat/core/kit'
-import type { StateSummary } from '@copycat/protocol'
+import type { Command, StateSummary } from '@copycat/protocol'
 import {
   cannotFail,
   type ClientSession,
@@ -23,7 +23,7 @@ import {
   StateMachine,
 } from '@copycat/state-machine'
 import type { SessionId } from '@copycat/utils'
-import { CompareAndSet, Get, GetAndSet, GetVersioned, Set, SetIfVersion } from './value-operations.ts'
+import { CompareAndSet, Get, GetAndSet, GetVersioned, Set, SetIfVersion, type Write } from './value-operations.ts'
 
 /** Key of the only value in `StoredValues`. */
 const key = ''
@@ -62,8 +62,8 @@ export class ValueStateMachine extends StateMachine implements Snapshottable {
     return this.subscribers.summarize()
   }
 
-  override *recreate(time: number): Iterable<SetIfVersion> {
-    for (const [, value, retention] of this.values.lasting(time)) yield new SetIfVersion(0, value, retention)
+  override *recreate(time: number): Iterable<Command<unknown>> {
+    for (const [, value, retention] of this.values.lasting(time)) yield new SetIfVersion({ version: 0, value, retention })
   }
 
   override onDelete(): void {
@@ -82,26 +82,26 @@ export class ValueStateMachine extends StateMachine implements Snapshottable {
     yield* this.parts.installInSlices(chunks)
   }
 
-  private compareAndSet(commit: Commit<CompareAndSet>): boolean {
-    const { expected, acceptsNone } = commit.operation
+  private compareAndSet(commit: CommitOf<typeof CompareAndSet>): boolean {
+    const { expected, acceptsNone } = commit.operation.input
     const present = this.values.get(key)?.value
     if (present === undefined ? !acceptsNone : present !== opaqueText(expected)) return false
     this.write(commit)
     return true
   }
 
-  private setIfVersion(commit: Commit<SetIfVersion>): boolean {
+  private setIfVersion(commit: CommitOf<typeof SetIfVersion>): boolean {
     const present = this.values.get(key)
-    const isUnchanged = (present?.version ?? 0) === commit.operation.version
+    const isUnchanged = (present?.version ?? 0) === commit.operation.input.version
     if (isUnchanged) this.write(commit)
     return isUnchanged
   }
 
   /** @returns the previous value. */
-  private write(commit: Commit<{ readonly value: string | Uint8Array; readonly retention: Retention }>): string | undefined {
+  private write(commit: Commit<{ readonly input: Write }>): string | undefined {
     const { operation, index } = commit
-    const value = opaqueText(operation.value)
-    const previous = this.values.set(key, value, operation.retention, commit)?.value
+    const value = opaqueText(operation.input.value)
+    const previous = this.values.set(key, value, operation.input.retention, commit)?.value
     this.tell(writtenChange(index, key, value, previous))
     return previous
   }

@@ -14,11 +14,11 @@ describe('the state machine of an atomic value', () => {
       const retention = { ttl: random.chance(0.3) ? random.integer(500) : 0, isEphemeral: random.chance(0.3) }
       const [value, other] = [random.pick(['1', '2']), random.pick(['1', '2'])]
       return random.pick([
-        new Set(value, retention),
-        new GetAndSet(value, retention),
-        new CompareAndSet(other, random.chance(0.5), value, retention),
-        new SetIfVersion(random.pick([0, index - 1]), value, retention),
-        new Subscribe(random.integer(2), ''),
+        new Set({ value, retention }),
+        new GetAndSet({ value, retention }),
+        new CompareAndSet({ expected: other, acceptsNone: random.chance(0.5), value, retention }),
+        new SetIfVersion({ version: random.pick([0, index - 1]), value, retention }),
+        new Subscribe({ id: random.integer(2), topic: '' }),
         new Unsubscribe(random.integer(2)),
         new Get(),
       ])
@@ -34,10 +34,10 @@ describe('the state machine of an atomic long', () => {
     create: () => new LongStateMachine(),
     operation: (random) =>
       random.pick([
-        new Add(BigInt(random.integer(5) - 2), random.chance(0.5)),
+        new Add({ delta: BigInt(random.integer(5) - 2), returnsPrevious: random.chance(0.5) }),
         new SetLong(BigInt(random.integer(3))),
-        new Add(2n ** 63n - 1n, false),
-        new CompareAndSetLong(BigInt(random.integer(3)), 1n),
+        new Add({ delta: 2n ** 63n - 1n, returnsPrevious: false }),
+        new CompareAndSetLong({ expected: BigInt(random.integer(3)), value: 1n }),
       ]),
     probes: [new GetLong()],
     logs: 10,

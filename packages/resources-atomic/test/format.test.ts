@@ -13,22 +13,22 @@ const none: Retention = { ttl: 0, isEphemeral: false }
 const brief: Retention = { ttl: 300, isEphemeral: true }
 
 const operations: Readonly<Record<string, Operation<unknown>>> = {
-  set: new SetValue('v', none),
-  'set for a while': new SetValue('v\xff', brief),
-  getAndSet: new GetAndSet('v', none),
-  compareAndSet: new CompareAndSet('e', false, 'v', brief),
-  'compareAndSet, of none too': new CompareAndSet('', true, 'v', none),
-  setIfVersion: new SetIfVersion(300, 'v', none),
+  set: new SetValue({ value: 'v', retention: none }),
+  'set for a while': new SetValue({ value: 'v\xff', retention: brief }),
+  getAndSet: new GetAndSet({ value: 'v', retention: none }),
+  compareAndSet: new CompareAndSet({ expected: 'e', acceptsNone: false, value: 'v', retention: brief }),
+  'compareAndSet, of none too': new CompareAndSet({ expected: '', acceptsNone: true, value: 'v', retention: none }),
+  setIfVersion: new SetIfVersion({ version: 300, value: 'v', retention: none }),
   get: new Get(),
   getVersioned: new GetVersioned(),
   expire: new Expire('k'),
-  subscribe: new Subscribe(3, 'k'),
+  subscribe: new Subscribe({ id: 3, topic: 'k' }),
   resume: new Resume(300),
   endSubscriptions: new EndSubscriptions(300),
   unsubscribe: new Unsubscribe(3),
-  add: new Add(-1n, true),
+  add: new Add({ delta: -1n, returnsPrevious: true }),
   'set a long': new SetLong(2n ** 63n - 1n),
-  'compareAndSet a long': new CompareAndSetLong(1n, 2n),
+  'compareAndSet a long': new CompareAndSetLong({ expected: 1n, value: 2n }),
   'get a long': new GetLong(),
   takeBlock: new TakeBlock(300),
 }
@@ -50,8 +50,8 @@ const machines: Readonly<Record<string, FilledMachine>> = {
   'an atomic value': {
     create: () => new ValueStateMachine(),
     fill: (_, [one, other]) => {
-      other.submit(new Subscribe(3, ''))
-      one.submit(new SetValue('v\xff', brief))
+      other.submit(new Subscribe({ id: 3, topic: '' }))
+      one.submit(new SetValue({ value: 'v\xff', retention: brief }))
     },
   },
   'an atomic long': { create: () => new LongStateMachine(), fill: (_, [one]) => one.submit(new SetLong(-(2n ** 63n))) },

@@ -65,7 +65,7 @@ export class DistributedMultiMap<K, V> extends Resource {
   async add(key: K, value: V, options?: WriteOptions): Promise<boolean> {
     checkOptions(options, writeRules)
     return this.submitDecoded(
-      new PutIfAbsent(this.pair(key, value), '', retentionOf(this.callDefaults, options)),
+      new PutIfAbsent({ key: this.pair(key, value), value: '', retention: retentionOf(this.callDefaults, options) }),
       (bytes) => bytes === undefined,
       options,
     )
@@ -100,7 +100,11 @@ export class DistributedMultiMap<K, V> extends Resource {
     checkIterable('values', values)
     const bytes = this.keyBytes(key)
     const pairs = Array.from(values, (value) => pairOf(bytes, this.serializer.encode(value)))
-    return this.submitDecoded(new ReplaceAllOf(bytes, pairs, retentionOf(this.callDefaults, options)), this.decodeValues, options)
+    return this.submitDecoded(
+      new ReplaceAllOf({ key: bytes, pairs, retention: retentionOf(this.callDefaults, options) }),
+      this.decodeValues,
+      options,
+    )
   }
 
   async has(key: K, options?: ReadOptions): Promise<boolean> {

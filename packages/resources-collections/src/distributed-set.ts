@@ -52,7 +52,11 @@ export class DistributedSet<T> extends Resource {
   async add(value: T, options?: WriteOptions): Promise<boolean> {
     checkOptions(options, writeRules)
     const retention = retentionOf(this.callDefaults, options)
-    return this.submitDecoded(new PutIfAbsent(this.bytesOf(value), '', retention), (bytes) => bytes === undefined, options)
+    return this.submitDecoded(
+      new PutIfAbsent({ key: this.bytesOf(value), value: '', retention }),
+      (bytes) => bytes === undefined,
+      options,
+    )
   }
 
   /** Removes a value. Returns whether the set had it. */

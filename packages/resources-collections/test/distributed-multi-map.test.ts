@@ -22,8 +22,8 @@ describe('DistributedMultiMap', () => {
   it('refuses to replace values that are too large for an answer, and keeps them', () => {
     const session = new StateMachineTester(new MultiMapStateMachine()).register()
     const pairs = ['1', '2', '3'].map((value) => `\x01a${value.repeat(6 * 1024 * 1024)}`)
-    for (const pair of pairs) session.submit(new operations.PutIfAbsent(pair, '', permanent))
-    const replace = (): unknown => session.submit(new ReplaceAllOf('\x01a', ['\x01ab'], permanent))
+    for (const pair of pairs) session.submit(new operations.PutIfAbsent({ key: pair, value: '', retention: permanent }))
+    const replace = (): unknown => session.submit(new ReplaceAllOf({ key: '\x01a', pairs: ['\x01ab'], retention: permanent }))
     expect(replace).toThrow(expect.objectContaining({ code: 'COPYCAT_RESULT_TOO_LARGE', outcome: 'not-applied' }))
     expect(session.submit(new operations.Size())).toBe(3)
     session.submit(new operations.RemoveKey(pairs[0]!))
@@ -133,12 +133,12 @@ describe('the state machine of a multimap', () => {
       const key = random.pick(['\x01a', '\x02ab'])
       const retention = { ttl: random.chance(0.2) ? random.integer(500) : 0, isEphemeral: random.chance(0.2) }
       return random.pick([
-        new operations.PutIfAbsent(`${key}1`, '', retention),
-        new operations.PutIfAbsent(`${key}2`, '', retention),
+        new operations.PutIfAbsent({ key: `${key}1`, value: '', retention }),
+        new operations.PutIfAbsent({ key: `${key}2`, value: '', retention }),
         new operations.RemoveKey(`${key}1`),
-        new ReplaceAllOf(key, [`${key}1`], permanent),
+        new ReplaceAllOf({ key, pairs: [`${key}1`], retention: permanent }),
         new RemoveAllOf(key),
-        new Subscribe(1, key),
+        new Subscribe({ id: 1, topic: key }),
         new PairsOf(key),
       ])
     },

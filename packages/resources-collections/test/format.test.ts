@@ -27,29 +27,29 @@ const none: Retention = { ttl: 0, isEphemeral: false }
 const brief: Retention = { ttl: 300, isEphemeral: true }
 
 const operations: Readonly<Record<string, Operation<unknown>>> = {
-  put: new map.Put('k', 'v\xff', none),
-  'put for a while': new map.Put('', '', brief),
-  putIfAbsent: new map.PutIfAbsent('k', 'v', none),
-  replace: new map.Replace('k', 'v', none),
-  replaceValue: new map.ReplaceValue('k', 'e', 'v', brief),
-  putIfVersion: new map.PutIfVersion('k', 300, 'v', none),
-  removeIfVersion: new map.RemoveIfVersion('k', 300),
+  put: new map.Put({ key: 'k', value: 'v\xff', retention: none }),
+  'put for a while': new map.Put({ key: '', value: '', retention: brief }),
+  putIfAbsent: new map.PutIfAbsent({ key: 'k', value: 'v', retention: none }),
+  replace: new map.Replace({ key: 'k', value: 'v', retention: none }),
+  replaceValue: new map.ReplaceValue({ key: 'k', expected: 'e', value: 'v', retention: brief }),
+  putIfVersion: new map.PutIfVersion({ key: 'k', version: 300, value: 'v', retention: none }),
+  removeIfVersion: new map.RemoveIfVersion({ key: 'k', version: 300 }),
   remove: new map.Remove('k'),
   removeKey: new map.RemoveKey('k'),
-  removeValue: new map.RemoveValue('k', 'v'),
-  putAll: new map.PutAll(['k', 'v', 'l', ''], brief),
+  removeValue: new map.RemoveValue({ key: 'k', value: 'v' }),
+  putAll: new map.PutAll({ fields: ['k', 'v', 'l', ''], retention: brief }),
   clear: new map.Clear(),
   get: new map.Get('k'),
   getVersioned: new map.GetVersioned('k'),
   containsKey: new map.ContainsKey('k'),
   containsValue: new ContainsValue('v'),
-  searchValue: new SearchValue(1, 300, 'v'),
+  searchValue: new SearchValue({ after: 1, through: 300, value: 'v' }),
   size: new map.Size(),
   getAll: new map.GetAll(['k', '']),
   page: new map.ReadPage({ content: 'versions', after: 1, through: 300, maxCount: 1000 }),
-  changes: new map.ReadChanges('k', 300),
+  changes: new map.ReadChanges({ topic: 'k', from: 300 }),
   expire: new Expire('k'),
-  subscribe: new Subscribe(3, 'k'),
+  subscribe: new Subscribe({ id: 3, topic: 'k' }),
   resume: new Resume(300),
   endSubscriptions: new EndSubscriptions(300),
   unsubscribe: new Unsubscribe(3),
@@ -59,7 +59,7 @@ const operations: Readonly<Record<string, Operation<unknown>>> = {
   pairsOf: new PairsOf('\x01k'),
   countOf: new CountOf('\x01k'),
   removeAllOf: new RemoveAllOf('\x01k'),
-  replaceAllOf: new ReplaceAllOf('\x01k', ['\x01kv', '\x01kw'], none),
+  replaceAllOf: new ReplaceAllOf({ key: '\x01k', pairs: ['\x01kv', '\x01kw'], retention: none }),
   offer: new Offer('i\xff'),
   poll: new Poll(),
   awaitItem: new AwaitItem(300),
@@ -98,10 +98,10 @@ const results: Readonly<Record<string, readonly [operation: Operation<unknown>, 
 const aMap: FilledMachine = {
   create: () => new MapStateMachine(),
   fill: (_, [one, other]) => {
-    one.submit(new map.Put('a', 'v\xff', none))
-    other.submit(new Subscribe(3, 'k'))
-    one.submit(new map.Put('k', 'w', brief))
-    one.submit(new map.Put('k', 'x', brief))
+    one.submit(new map.Put({ key: 'a', value: 'v\xff', retention: none }))
+    other.submit(new Subscribe({ id: 3, topic: 'k' }))
+    one.submit(new map.Put({ key: 'k', value: 'w', retention: brief }))
+    one.submit(new map.Put({ key: 'k', value: 'x', retention: brief }))
     one.submit(new map.Remove('a'))
   },
 }
@@ -111,7 +111,7 @@ const machines: Readonly<Record<string, FilledMachine>> = {
   'a sorted map': { ...aMap, create: () => new SortedMapStateMachine() },
   'a multimap': {
     create: () => new MultiMapStateMachine(),
-    fill: (_, [one]) => one.submit(new ReplaceAllOf('\x01k', ['\x01kw', '\x01kv'], none)),
+    fill: (_, [one]) => one.submit(new ReplaceAllOf({ key: '\x01k', pairs: ['\x01kw', '\x01kv'], retention: none })),
   },
   'a queue': {
     create: () => new QueueStateMachine(),

@@ -16,17 +16,17 @@ testStateMachine({
     const [key, value, other] = [random.pick(['a', 'b', 'c']), random.pick(['1', '2']), random.pick(['1', '2'])]
     const retention = { ttl: random.chance(0.2) ? random.integer(500) : 0, isEphemeral: random.chance(0.2) }
     return random.pick([
-      new Subscribe(random.integer(2), random.pick(['', 'a'])),
+      new Subscribe({ id: random.integer(2), topic: random.pick(['', 'a']) }),
       new Unsubscribe(random.integer(2)),
-      new operations.PutIfVersion(key, random.pick([0, index - 1]), value, retention),
-      new operations.RemoveIfVersion(key, index - 1),
-      new operations.Put(key, value, retention),
-      new operations.PutIfAbsent(key, value, retention),
-      new operations.Replace(key, value, retention),
+      new operations.PutIfVersion({ key, version: random.pick([0, index - 1]), value, retention }),
+      new operations.RemoveIfVersion({ key, version: index - 1 }),
+      new operations.Put({ key, value, retention }),
+      new operations.PutIfAbsent({ key, value, retention }),
+      new operations.Replace({ key, value, retention }),
       new operations.Remove(key),
-      new operations.ReplaceValue(key, value, other, retention),
-      new operations.RemoveValue(key, value),
-      new operations.PutAll([key, value, other, value], retention),
+      new operations.ReplaceValue({ key, expected: value, value: other, retention }),
+      new operations.RemoveValue({ key, value }),
+      new operations.PutAll({ fields: [key, value, other, value], retention }),
       new operations.Clear(),
       new operations.RemoveKey(key),
       new operations.Get(key),
@@ -40,8 +40,8 @@ testStateMachine({
     new operations.ReadPage({ ...whole, content: 'keys' }),
     new operations.Size(),
     new operations.ReadPage({ ...whole, content: 'versions' }),
-    new operations.ReadChanges('', 1),
-    new operations.ReadChanges('a', 50),
+    new operations.ReadChanges({ topic: '', from: 1 }),
+    new operations.ReadChanges({ topic: 'a', from: 50 }),
     new operations.GetVersioned('a'),
   ],
   logs: 8,
@@ -56,10 +56,10 @@ describe('a sorted map', () => {
       const key = random.pick(['a/1', 'a/2', 'b/1', 'c'])
       const retention = { ttl: random.chance(0.2) ? random.integer(500) : 0, isEphemeral: random.chance(0.2) }
       return random.pick([
-        new Subscribe(random.integer(2), random.pick(['', 'a/'])),
+        new Subscribe({ id: random.integer(2), topic: random.pick(['', 'a/']) }),
         new Unsubscribe(random.integer(2)),
-        new operations.Put(key, random.pick(['1', '2']), retention),
-        new operations.PutAll([key, '1', 'b/2', '2'], retention),
+        new operations.Put({ key, value: random.pick(['1', '2']), retention }),
+        new operations.PutAll({ fields: [key, '1', 'b/2', '2'], retention }),
         new RemoveKeys([key, 'c']),
         new RemoveRange({ from: key, to: 'b/2' }),
       ])

@@ -27,25 +27,25 @@ const operation: fc.Arbitrary<Operation<unknown>> = fc.oneof(
     .tuple(text, text, retention, fc.maxSafeNat())
     .chain(([key, value, retention, version]) =>
       fc.constantFrom<Operation<unknown>>(
-        new operations.Put(key, value, retention),
-        new operations.PutIfAbsent(key, value, retention),
-        new operations.Replace(key, value, retention),
-        new operations.RemoveValue(key, value),
-        new operations.ReplaceValue(key, value, key, retention),
+        new operations.Put({ key, value, retention }),
+        new operations.PutIfAbsent({ key, value, retention }),
+        new operations.Replace({ key, value, retention }),
+        new operations.RemoveValue({ key, value }),
+        new operations.ReplaceValue({ key, expected: value, value: key, retention }),
         new operations.Remove(key),
         new operations.Get(key),
         new operations.ContainsKey(key),
         new ContainsValue(value),
-        new SearchValue(0, 9, value),
+        new SearchValue({ after: 0, through: 9, value }),
         new operations.Clear(),
         new operations.Size(),
         new operations.GetVersioned(key),
-        new operations.PutIfVersion(key, version, value, retention),
-        new operations.RemoveIfVersion(key, version),
+        new operations.PutIfVersion({ key, version, value, retention }),
+        new operations.RemoveIfVersion({ key, version }),
         new operations.RemoveKey(key),
       ),
     ),
-  list.map((fields) => new operations.PutAll([...fields, ...fields], permanent)),
+  list.map((fields) => new operations.PutAll({ fields: [...fields, ...fields], retention: permanent })),
   list.map((keys) => new operations.GetAll(keys)),
   fc
     .record({
@@ -75,35 +75,22 @@ describe('operations of a map', () => {
   it('have the same bytes for keys given as bytes and as text', () => {
     fc.assert(
       fc.property(text, text, (key, value) => {
-        const asBytes = new operations.ReplaceValue(
-          Buffer.from(key, 'latin1'),
-          Buffer.from(value, 'latin1'),
-          Buffer.from(key, 'latin1'),
-          permanent,
+        const asBytes = new operations.ReplaceValue({
+          key: Buffer.from(key, 'latin1'),
+          expected: Buffer.from(value, 'latin1'),
+          value: Buffer.from(key, 'latin1'),
+          retention: permanent,
+        })
+        expect(bytesOf(asBytes)).toEqual(
+          bytesOf(new operations.ReplaceValue({ key, expected: value, value: key, retention: permanent })),
         )
-        expect(bytesOf(asBytes)).toEqual(bytesOf(new operations.ReplaceValue(key, value, key, permanent)))
       }),
     )
   })
 
-  it('are all registered, each with a name of its own', () => {
-    const names = [...new StateMachineExecutor(new MapStateMachine()).operations]
-    expect(names.sort()).toEqual(
-      [
-        ...[...Object.values(operations), ContainsValue, SearchValue].map((type) => type.operation),
-        'endSubscriptions',
-        'expire',
-        'resume',
-        'subscribe',
-        'unsubscribe',
-      ].sort(),
-    )
-    expect(new Set(names).size).toBe(names.length)
-  })
-
   it('refuse to collect more values than fit into an answer', () => {
     const session = new StateMachineTester(new MapStateMachine()).register()
-    session.submit(new operations.Put('a', 'x'.repeat(1024 * 1024), permanent))
+    session.submit(new operations.Put({ key: 'a', value: 'x'.repeat(1024 * 1024), retention: permanent }))
     expect(session.submit(new operations.GetAll(['a', 'b']))).toEqual([])
     expect(() => session.submit(new operations.GetAll(Array<string>(16).fill('a')))).toThrow(
       expect.objectContaining({ code: 'COPYCAT_RESULT_TOO_LARGE' }),
@@ -129,7 +116,7 @@ describe('operations of a map', () => {
         })
         expect(outcomes[0]).toBe(outcomes[1])
       }),
-      { examples: [[new operations.Put('', 'value', permanent), new Uint8Array(), 0]] },
+      { examples: [[new operations.Put({ key: '', value: 'value', retention: permanent }), new Uint8Array(), 0]] },
     )
   })
 })

@@ -1,21 +1,21 @@
 import { type CallOptions, EventType } from '@copycat/core'
 import {
-  bareCodec,
   booleanResult,
   callRules,
-  countCodec,
+  type CommandType,
   countField,
   countResult,
-  fieldsCodec,
+  defineCommand,
+  defineQuery,
   flagField,
+  noField,
   noResult,
+  notifyDeletion,
   optionalCountResult,
   plainResult,
-  notifyDeletion,
-  RequestCommand,
-  RequestQuery,
+  type QueryType,
 } from '@copycat/core/kit'
-import { Command, type OperationCodec, Query, type StateSummary } from '@copycat/protocol'
+import type { StateSummary } from '@copycat/protocol'
 import {
   type ClientSession,
   type Executor,
@@ -43,49 +43,25 @@ interface RoundEnd {
 
 const passed = new EventType<RoundEnd>('passed')
 
-/** Sets the number of parties. Returns the number that is stored afterwards. */
-export class SetParties extends Command<number> {
-  static readonly operation = 'setParties'
-  static readonly codec: OperationCodec<SetParties, number> = fieldsCodec(
-    { parties: countField, ifUnset: flagField },
-    ({ parties, ifUnset }) => new SetParties(parties, ifUnset),
-    countResult,
-  )
-  readonly parties: number
-  /** Whether to set the number only if no client has set it before. */
-  readonly ifUnset: boolean
+/** Sets the number of parties; with `ifUnset`, only if no client has set it before. Returns the number afterwards. */
+export const SetParties: CommandType<{ parties: number; ifUnset: boolean }, number> = defineCommand(
+  'setParties',
+  { parties: countField, ifUnset: flagField },
+  countResult,
+)
 
-  constructor(parties: number, ifUnset: boolean) {
-    super()
-    this.parties = parties
-    this.ifUnset = ifUnset
-  }
-}
+/** A party arrives with this request number. Returns the number of the round if this party completes it, or else undefined. */
+export const Arrive: CommandType<number, number | undefined> = defineCommand('arrive', countField, optionalCountResult)
 
-/** A party arrives at the barrier. Returns the number of the round if this party completes it, and otherwise undefined. */
-export class Arrive extends RequestCommand<number | undefined> {
-  static readonly operation = 'arrive'
-  static readonly codec: OperationCodec<Arrive, number | undefined> = countCodec(Arrive, 'request', optionalCountResult)
-}
+export const LeaveBarrier: CommandType<number> = defineCommand('leave', countField, noResult, { allowedOverQuota: true })
 
-export class LeaveBarrier extends RequestCommand {
-  static readonly operation = 'leave'
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<LeaveBarrier, void> = countCodec(LeaveBarrier, 'request', noResult)
-}
+export const HasArrived: QueryType<number, boolean> = defineQuery('hasArrived', countField, booleanResult)
 
-export class HasArrived extends RequestQuery<boolean> {
-  static readonly operation = 'hasArrived'
-  static readonly codec: OperationCodec<HasArrived, boolean> = countCodec(HasArrived, 'request', booleanResult)
-}
-
-export class BarrierState extends Query<readonly [parties: number, waiting: number]> {
-  static readonly operation = 'state'
-  static readonly codec: OperationCodec<BarrierState, readonly [parties: number, waiting: number]> = bareCodec(
-    () => new BarrierState(),
-    plainResult(),
-  )
-}
+export const BarrierState: QueryType<void, readonly [parties: number, waiting: number]> = defineQuery(
+  'state',
+  noField,
+  plainResult(),
+)
 
 /** The replicated state of a barrier: the number of parties, and those that have arrived. */
 export class BarrierStateMachine extends StateMachine implements Snapshottable {
@@ -110,17 +86,17 @@ export class BarrierStateMachine extends StateMachine implements Snapshottable {
   configure(executor: Executor): void {
     this.executor = executor
     this.arrived.configure(executor)
-    executor.register(SetParties, ({ operation }) => {
-      if (operation.parties < 1) throw new RangeError('a barrier needs at least one party')
-      if (this.parties === 0 || !operation.ifUnset) this.parties = operation.parties
+    executor.register(SetParties, ({ operation: { input } }) => {
+      if (input.parties < 1) throw new RangeError('a barrier needs at least one party')
+      if (this.parties === 0 || !input.ifUnset) this.parties = input.parties
       if (this.arrived.size >= this.parties) this.endRound(undefined)
       return this.parties
     })
-    executor.register(Arrive, ({ operation, session, index }) => this.arrive(session.id, operation.request, index))
+    executor.register(Arrive, ({ operation, session, index }) => this.arrive(session.id, operation.input, index))
     executor.register(LeaveBarrier, ({ operation, session }) => {
-      if (this.arrived.isWaiting(session.id, operation.request)) this.endRound(`a party of session ${session.id} stopped waiting`)
+      if (this.arrived.isWaiting(session.id, operation.input)) this.endRound(`a party of session ${session.id} stopped waiting`)
     })
-    executor.register(HasArrived, ({ operation, session }) => this.arrived.has(session.id, operation.request))
+    executor.register(HasArrived, ({ operation, session }) => this.arrived.has(session.id, operation.input))
     executor.register(BarrierState, () => [this.parties, this.arrived.size] as const)
   }
 
@@ -190,7 +166,7 @@ export class DistributedBarrier extends CoordinationResource {
   async initialize(parties: number, options?: CallOptions): Promise<number> {
     checkOptions(options, callRules)
     checkInteger('parties', parties, 1)
-    const stored = await this.submit(new SetParties(parties, true), options)
+    const stored = await this.submit(new SetParties({ parties, ifUnset: true }), options)
     this.warnIfDifferent('parties', { stored, given: parties }, 'setParties')
     return stored
   }
@@ -199,7 +175,7 @@ export class DistributedBarrier extends CoordinationResource {
   async setParties(parties: number, options?: CallOptions): Promise<void> {
     checkOptions(options, callRules)
     checkInteger('parties', parties, 1)
-    await this.submit(new SetParties(parties, false), options)
+    await this.submit(new SetParties({ parties, ifUnset: false }), options)
   }
 
   /**

@@ -1,19 +1,21 @@
 import { type CallOptions, EventType } from '@copycat/core'
 import {
-  bareCodec,
   booleanResult,
   callRules,
-  countCodec,
+  type CommandType,
+  type CommitOf,
+  countField,
   countResult,
+  defineCommand,
+  defineQuery,
+  noField,
   noResult,
   notifyDeletion,
-  RequestCommand,
-  RequestQuery,
+  type QueryType,
 } from '@copycat/core/kit'
-import { Command, type OperationCodec, Query, type StateSummary } from '@copycat/protocol'
+import type { StateSummary } from '@copycat/protocol'
 import {
   type ClientSession,
-  type Commit,
   type Executor,
   type SnapshotInstallation,
   runToEnd,
@@ -30,46 +32,21 @@ import { Waiters } from './waiters.ts'
 /** The event for each waiting request when the latch opens. */
 const opened = new EventType<{ readonly request: number }>('opened')
 
-export class TrySetCount extends Command<boolean> {
-  static readonly operation = 'trySetCount'
-  static readonly codec: OperationCodec<TrySetCount, boolean> = countCodec(TrySetCount, 'count', booleanResult)
-  readonly count: number
+export const TrySetCount: CommandType<number, boolean> = defineCommand('trySetCount', countField, booleanResult)
 
-  constructor(count: number) {
-    super()
-    this.count = count
-  }
-}
+export const CountDown: CommandType<void, number> = defineCommand('countDown', noField, countResult, { allowedOverQuota: true })
 
-export class CountDown extends Command<number> {
-  static readonly operation = 'countDown'
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<CountDown, number> = bareCodec(() => new CountDown(), countResult)
-}
+/** The request with this number waits until the count is 0. Returns whether it is 0 now. */
+export const AwaitOpen: CommandType<number, boolean> = defineCommand('await', countField, booleanResult, { needsOnlyRead: true })
 
-/** Waits until the count is 0. Returns whether it is 0 now. */
-export class AwaitOpen extends RequestCommand<boolean> {
-  static readonly operation = 'await'
-  static readonly needsOnlyRead = true
-  static readonly codec: OperationCodec<AwaitOpen, boolean> = countCodec(AwaitOpen, 'request', booleanResult)
-}
+export const LeaveLatch: CommandType<number> = defineCommand('leave', countField, noResult, {
+  needsOnlyRead: true,
+  allowedOverQuota: true,
+})
 
-export class LeaveLatch extends RequestCommand {
-  static readonly operation = 'leave'
-  static readonly needsOnlyRead = true
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<LeaveLatch, void> = countCodec(LeaveLatch, 'request', noResult)
-}
+export const IsWaiting: QueryType<number, boolean> = defineQuery('isWaiting', countField, booleanResult)
 
-export class IsWaiting extends RequestQuery<boolean> {
-  static readonly operation = 'isWaiting'
-  static readonly codec: OperationCodec<IsWaiting, boolean> = countCodec(IsWaiting, 'request', booleanResult)
-}
-
-export class GetCount extends Query<number> {
-  static readonly operation = 'getCount'
-  static readonly codec: OperationCodec<GetCount, number> = bareCodec(() => new GetCount(), countResult)
-}
+export const GetCount: QueryType<void, number> = defineQuery('getCount', noField, countResult)
 
 /** The replicated state of a latch: its count, and the waiting requests. */
 export class LatchStateMachine extends StateMachine implements Snapshottable {
@@ -91,20 +68,20 @@ export class LatchStateMachine extends StateMachine implements Snapshottable {
   configure(executor: Executor): void {
     this.executor = executor
     this.waiting.configure(executor)
-    executor.register(TrySetCount, ({ operation }) => {
-      if (operation.count < 1) throw new RangeError('the count of a latch is at least 1')
+    executor.register(TrySetCount, ({ operation: { input: count } }) => {
+      if (count < 1) throw new RangeError('the count of a latch is at least 1')
       if (this.count > 0) return false
-      this.count = operation.count
+      this.count = count
       return true
     })
     executor.register(CountDown, this.countDown)
     executor.register(AwaitOpen, ({ operation, session, index }) => {
       if (this.count === 0) return true
-      this.waiting.add(session.id, operation.request, index)
+      this.waiting.add(session.id, operation.input, index)
       return false
     })
-    executor.register(LeaveLatch, ({ operation, session }) => this.waiting.withdraw(session.id, operation.request))
-    executor.register(IsWaiting, ({ operation, session }) => this.waiting.has(session.id, operation.request))
+    executor.register(LeaveLatch, ({ operation, session }) => this.waiting.withdraw(session.id, operation.input))
+    executor.register(IsWaiting, ({ operation, session }) => this.waiting.has(session.id, operation.input))
     executor.register(GetCount, () => this.count)
   }
 
@@ -136,7 +113,7 @@ export class LatchStateMachine extends StateMachine implements Snapshottable {
     yield* this.parts.installInSlices(chunks)
   }
 
-  private countDown(_commit: Commit<CountDown>): number {
+  private countDown(_commit: CommitOf<typeof CountDown>): number {
     if (this.count === 0) return 0
     this.count -= 1
     if (this.count > 0) return this.count

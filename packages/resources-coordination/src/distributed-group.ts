@@ -7,31 +7,32 @@ import {
   type DecodeErrorOptions,
 } from '@copycat/core'
 import {
-  bareCodec,
   booleanResult,
   bytesField,
   callRules,
   checkListening,
+  type CommandType,
+  type CommitOf,
   CopySync,
-  countCodec,
   countField,
   countResult,
+  defineCommand,
+  defineQuery,
   deletion,
-  fieldsCodec,
+  IncrementalLoop,
+  noField,
   opaqueBytes,
   opaqueText,
   plainResult,
-  RequestCommand,
+  type QueryType,
   RequestTable,
-  IncrementalLoop,
   undecodable,
   usersOf,
   ValueDecoder,
 } from '@copycat/core/kit'
-import { Command, type OperationCodec, Query, type StateSummary } from '@copycat/protocol'
+import type { StateSummary } from '@copycat/protocol'
 import {
   type ClientSession,
-  type Commit,
   type Executor,
   type SnapshotInstallation,
   runToEnd,
@@ -60,36 +61,18 @@ import { limitedList } from './list-limit.ts'
 /** Milliseconds before a member that was rejected by a quota tries to rejoin again. */
 const quotaPause = 1_000
 
-export class Join extends Command<LogIndex> {
-  static readonly operation = 'join'
-  static readonly codec: OperationCodec<Join, LogIndex> = fieldsCodec(
-    { request: countField, metadata: bytesField },
-    ({ request, metadata }) => new Join(request, metadata),
-    countResult,
-  )
-  readonly metadata: Uint8Array
-  /** Number of the request, unique within the session. A repeated command with the same number creates no second member. */
-  readonly request: number
+/** Adds a member. `request` is unique within the session, and a repeated command with the same one creates no second member. */
+export const Join: CommandType<{ request: number; metadata: Uint8Array }, LogIndex> = defineCommand(
+  'join',
+  { request: countField, metadata: bytesField },
+  countResult,
+)
 
-  constructor(request: number, metadata: Uint8Array) {
-    super()
-    this.request = request
-    this.metadata = metadata
-  }
-}
-
-/** Removes a member. Returns whether it existed. */
-export class Leave extends RequestCommand<boolean> {
-  static readonly operation = 'leave'
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<Leave, boolean> = countCodec(Leave, 'request', booleanResult)
-}
+/** Removes the member that joined with this request number. Returns whether it existed. */
+export const Leave: CommandType<number, boolean> = defineCommand('leave', countField, booleanResult, { allowedOverQuota: true })
 
 /** Returns the members in the order in which they joined. */
-export class Members extends Query<readonly StoredMember[]> {
-  static readonly operation = 'members'
-  static readonly codec: OperationCodec<Members, readonly StoredMember[]> = bareCodec(() => new Members(), plainResult())
-}
+export const Members: QueryType<void, readonly StoredMember[]> = defineQuery('members', noField, plainResult())
 
 interface KeptMember {
   readonly id: LogIndex
@@ -114,7 +97,7 @@ export class GroupStateMachine extends StateMachine implements Snapshottable {
     this.subscribers.configure(executor)
     this.loop.configure(executor)
     executor.register(Join, this.join)
-    executor.register(Leave, ({ operation, session }) => this.remove(this.members.get(session.id, operation.request)))
+    executor.register(Leave, ({ operation, session }) => this.remove(this.members.get(session.id, operation.input)))
     executor.register(Members, () => limitedList(this.inOrder).map(storedMember))
   }
 
@@ -152,7 +135,8 @@ export class GroupStateMachine extends StateMachine implements Snapshottable {
     )
   }
 
-  private join({ operation: { request, metadata }, session, index }: Commit<Join>): LogIndex {
+  private join({ operation, session, index }: CommitOf<typeof Join>): LogIndex {
+    const { request, metadata } = operation.input
     const known = this.members.get(session.id, request)
     if (known !== undefined) return known.id
     const member: KeptMember = { id: index, session: session.id, request, data: opaqueText(metadata) }
@@ -245,7 +229,7 @@ export class DistributedGroup<T> extends CoordinationResource {
         if (isJoined) deleted()
       }),
     )
-    let id = await this.submit(new Join(request, bytes), options).catch((error: unknown) => {
+    let id = await this.submit(new Join({ request, metadata: bytes }), options).catch((error: unknown) => {
       end()
       // `Join` may have been applied despite the error. Remove the member, because the caller has no handle to leave with.
       this.submitRelease(new Leave(request)).catch(() => undefined)
@@ -255,7 +239,7 @@ export class DistributedGroup<T> extends CoordinationResource {
       pause?.cancel()
       // The request number stays the same: if the session has only missed events, its member still exists and keeps its id.
       // If the command fails because the new session has ended too, `onGap` fires again and calls `rejoin` once more.
-      this.submitWithRetry(new Join(request, bytes), () => isMember).then(
+      this.submitWithRetry(new Join({ request, metadata: bytes }), () => isMember).then(
         (again) => {
           id = again
         },

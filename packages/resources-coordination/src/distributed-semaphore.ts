@@ -30,7 +30,7 @@ export class DistributedSemaphore extends PermitResource {
   async initialize(permits: number, options?: CallOptions): Promise<number> {
     checkOptions(options, callRules)
     checkInteger('permits', permits, 1, maxPermits)
-    const stored = await this.submit(new SetPermits(permits, true), options)
+    const stored = await this.submit(new SetPermits({ permits, ifUnset: true }), options)
     this.warnIfDifferent('permits', { stored, given: permits }, 'setPermits')
     return stored
   }
@@ -42,7 +42,7 @@ export class DistributedSemaphore extends PermitResource {
   async setPermits(permits: number, options?: CallOptions): Promise<void> {
     checkOptions(options, callRules)
     checkInteger('permits', permits, 0, maxPermits)
-    await this.submit(new SetPermits(permits, false), options)
+    await this.submit(new SetPermits({ permits, ifUnset: false }), options)
   }
 
   /** Acquires this many permits, and resolves with their handle. */

@@ -2,14 +2,15 @@ import { type CallOptions, EventType, type ListenerOptions, Subscribers, type Tr
 import {
   callRules,
   checkListening,
+  type CommandType,
+  defineCommand,
   noResult,
   type Opaque,
   opaqueBytes,
-  OpaqueReader,
+  restField,
   ValueDecoder,
-  writeOpaque,
 } from '@copycat/core/kit'
-import { Command, type OperationCodec, type StateSummary } from '@copycat/protocol'
+import type { StateSummary } from '@copycat/protocol'
 import {
   cannotFail,
   type ClientSession,
@@ -25,20 +26,7 @@ import { CoordinationResource } from './coordination-resource.ts'
 const published = new EventType<Uint8Array>('published')
 
 /** Sends a message to all subscribed sessions. Servers do not decode it. */
-export class Publish extends Command {
-  static readonly operation = 'publish'
-  static readonly codec: OperationCodec<Publish, void> = {
-    ...noResult,
-    write: (operation, out) => writeOpaque(out, operation.message),
-    read: (bytes, start, end) => new Publish(new OpaqueReader(bytes, start, end).rest()),
-  }
-  readonly message: Opaque
-
-  constructor(message: Opaque) {
-    super()
-    this.message = message
-  }
-}
+export const Publish: CommandType<Opaque> = defineCommand('publish', restField, noResult)
 
 /** The replicated state of a topic: the subscribed sessions. */
 export class TopicStateMachine extends StateMachine implements Snapshottable {
@@ -50,7 +38,7 @@ export class TopicStateMachine extends StateMachine implements Snapshottable {
     this.subscribers.configure(executor)
     executor.register(
       Publish,
-      ({ operation: { message } }) => {
+      ({ operation: { input: message } }) => {
         if (this.subscribers.admits()) this.subscribers.publish(published.of(opaqueBytes(message)))
       },
       cannotFail,

@@ -33,12 +33,17 @@ describe('the state machine of permits', () => {
     create: () => new PermitStateMachine(2),
     operation: (random) =>
       random.pick([
-        new Acquire(random.integer(4), 1 + random.integer(2), random.pick([0, -1, -1, 300])),
-        new Acquire(random.integer(4), 1, -1),
+        new Acquire({
+          request: random.integer(4),
+          permits: 1 + random.integer(2),
+          wait: random.pick([0, -1, -1, 300]),
+          data: '',
+        }),
+        new Acquire({ request: random.integer(4), permits: 1, wait: -1, data: '' }),
         new Release(random.integer(4)),
         new Release(random.integer(4)),
         new AddPermits(random.integer(3) - 1),
-        new SetPermits(1 + random.integer(3), random.chance(0.5)),
+        new SetPermits({ permits: 1 + random.integer(3), ifUnset: random.chance(0.5) }),
       ]),
     probes: [new Permits(), new Holders(), new Waiting(), new IsPending(1)],
     logs: 12,
@@ -51,10 +56,10 @@ describe('the state machine of an election', () => {
     create: () => new ElectionStateMachine(),
     operation: (random) =>
       random.pick([
-        new Acquire(random.integer(4), 1, -1, random.pick(['', 'a', 'b'])),
+        new Acquire({ request: random.integer(4), permits: 1, wait: -1, data: random.pick(['', 'a', 'b']) }),
         new Release(random.integer(4)),
         new Release(random.integer(4)),
-        new Subscribe(random.integer(2), ''),
+        new Subscribe({ id: random.integer(2), topic: '' }),
         new Unsubscribe(random.integer(2)),
       ]),
     probes: [new Holders(), new IsPending(1)],
@@ -71,7 +76,7 @@ describe('the state machine of a topic', () => {
     operation: (random) =>
       random.pick([
         new Publish(random.pick(['a', 'b'])),
-        new Subscribe(random.integer(2), random.pick(['', 'x'])),
+        new Subscribe({ id: random.integer(2), topic: random.pick(['', 'x']) }),
         new Unsubscribe(random.integer(2)),
       ]),
   })
@@ -102,7 +107,7 @@ describe('the state machine of a barrier', () => {
     logs: 5,
     operation: (random) =>
       random.pick([
-        new SetParties(2 + random.integer(2), random.chance(0.7)),
+        new SetParties({ parties: 2 + random.integer(2), ifUnset: random.chance(0.7) }),
         new Arrive(random.integer(3)),
         new Arrive(random.integer(3)),
         new Arrive(random.integer(3)),
@@ -119,9 +124,9 @@ describe('the state machine of a group', () => {
     logs: 5,
     operation: (random) =>
       random.pick([
-        new Join(random.integer(3), Uint8Array.of(random.integer(3))),
+        new Join({ request: random.integer(3), metadata: Uint8Array.of(random.integer(3)) }),
         new Leave(random.integer(3)),
-        new Subscribe(random.integer(2), ''),
+        new Subscribe({ id: random.integer(2), topic: '' }),
         new Unsubscribe(random.integer(2)),
       ]),
   })
@@ -130,8 +135,8 @@ describe('the state machine of a group', () => {
 describe('a request that is repeated', () => {
   it('Z3: is the same request: its holder gets the same grant, and waits for nothing', () => {
     const session = new StateMachineTester(new PermitStateMachine(2)).register()
-    const first = session.submit(new Acquire(1, 1, -1))
-    expect(session.submit(new Acquire(1, 1, -1))).toBe(first)
+    const first = session.submit(new Acquire({ request: 1, permits: 1, wait: -1, data: '' }))
+    expect(session.submit(new Acquire({ request: 1, permits: 1, wait: -1, data: '' }))).toBe(first)
     expect(session.submit(new Holders())).toHaveLength(1)
   })
 })

@@ -33,9 +33,9 @@ import { TokenStateMachine } from '../src/rate/token-state-machine.ts'
 const takeTokens = new TakeTokens({ name: 'n', key: 'ké', max: 5, duration: 1_000, life: 100, least: 3, needed: 4, wanted: 300 })
 
 const operations: Readonly<Record<string, Operation<unknown>>> = {
-  acquire: new Acquire(300, 1, -1),
-  'acquire for a while': new Acquire(1, 2 ** 32, 300),
-  'acquire, with data': new Acquire(300, 1, -1, 'd\xff'),
+  acquire: new Acquire({ request: 300, permits: 1, wait: -1, data: '' }),
+  'acquire for a while': new Acquire({ request: 1, permits: 2 ** 32, wait: 300, data: '' }),
+  'acquire, with data': new Acquire({ request: 300, permits: 1, wait: -1, data: 'd\xff' }),
   release: new Release(300),
   waitOver: new WaitOver(300),
   isPending: new IsPending(300),
@@ -43,7 +43,7 @@ const operations: Readonly<Record<string, Operation<unknown>>> = {
   holders: new Holders(),
   waiting: new Waiting(),
   addPermits: new AddPermits(-2),
-  setPermits: new SetPermits(300, true),
+  setPermits: new SetPermits({ permits: 300, ifUnset: true }),
   publish: new Publish('m\xff'),
   trySetCount: new TrySetCount(300),
   countDown: new CountDown(),
@@ -51,21 +51,21 @@ const operations: Readonly<Record<string, Operation<unknown>>> = {
   'leave a latch': new LeaveLatch(300),
   isWaiting: new IsWaiting(300),
   getCount: new GetCount(),
-  setParties: new SetParties(3, true),
+  setParties: new SetParties({ parties: 3, ifUnset: true }),
   arrive: new Arrive(300),
   'leave a barrier': new LeaveBarrier(300),
   hasArrived: new HasArrived(300),
   state: new BarrierState(),
-  join: new Join(300, Uint8Array.of(1, 255)),
+  join: new Join({ request: 300, metadata: Uint8Array.of(1, 255) }),
   leave: new Leave(300),
   members: new Members(),
-  subscribe: new Subscribe(3, 'k'),
+  subscribe: new Subscribe({ id: 3, topic: 'k' }),
   resume: new Resume(300),
   endSubscriptions: new EndSubscriptions(300),
   unsubscribe: new Unsubscribe(3),
   takeTokens,
-  returnTokens: new ReturnTokens('n', 'k', { tokens: 2, index: 300, backAt: 1_100 }),
-  reset: new ResetKey('n', 'k'),
+  returnTokens: new ReturnTokens({ name: 'n', key: 'k', tokens: 2, index: 300, backAt: 1_100 }),
+  reset: new ResetKey({ name: 'n', key: 'k' }),
   expireKeys: new ExpireKeys('k'),
 }
 
@@ -91,18 +91,18 @@ const machines: Readonly<Record<string, FilledMachine>> = {
   holds: {
     create: () => new PermitStateMachine(2),
     fill: (_, [one, other]) => {
-      one.submit(new Acquire(1, 1, -1))
-      other.submit(new Acquire(2, 2, 300))
+      one.submit(new Acquire({ request: 1, permits: 1, wait: -1, data: '' }))
+      other.submit(new Acquire({ request: 2, permits: 2, wait: 300, data: '' }))
       one.submit(new AddPermits(-1))
-      one.submit(new Acquire(3, 1, -1))
+      one.submit(new Acquire({ request: 3, permits: 1, wait: -1, data: '' }))
     },
   },
   'an election': {
     create: () => new ElectionStateMachine(),
     fill: (_, [one, other]) => {
-      one.submit(new Acquire(1, 1, -1, 'd\xff'))
-      other.submit(new Subscribe(3, ''))
-      other.submit(new Acquire(2, 1, -1))
+      one.submit(new Acquire({ request: 1, permits: 1, wait: -1, data: 'd\xff' }))
+      other.submit(new Subscribe({ id: 3, topic: '' }))
+      other.submit(new Acquire({ request: 2, permits: 1, wait: -1, data: '' }))
     },
   },
   'a rate limiter': {
@@ -111,7 +111,7 @@ const machines: Readonly<Record<string, FilledMachine>> = {
       for (const session of sessions) session.submit(takeTokens)
     },
   },
-  'a topic': { create: () => new TopicStateMachine(), fill: (_, [one]) => one.submit(new Subscribe(3, '')) },
+  'a topic': { create: () => new TopicStateMachine(), fill: (_, [one]) => one.submit(new Subscribe({ id: 3, topic: '' })) },
   'a latch': {
     create: () => new LatchStateMachine(),
     fill: (_, [one, other]) => {
@@ -122,15 +122,15 @@ const machines: Readonly<Record<string, FilledMachine>> = {
   'a barrier': {
     create: () => new BarrierStateMachine(),
     fill: (_, [one, other]) => {
-      one.submit(new SetParties(3, true))
+      one.submit(new SetParties({ parties: 3, ifUnset: true }))
       other.submit(new Arrive(1))
     },
   },
   'a group': {
     create: () => new GroupStateMachine(),
     fill: (_, [one, other]) => {
-      one.submit(new Join(1, Uint8Array.of(1, 255)))
-      other.submit(new Subscribe(3, ''))
+      one.submit(new Join({ request: 1, metadata: Uint8Array.of(1, 255) }))
+      other.submit(new Subscribe({ id: 3, topic: '' }))
     },
   },
 }

@@ -34,23 +34,27 @@ const tooManyBytes = [0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f
 
 const permitOperations = (create: () => StateMachine, most: number, resizable: boolean): MalformedOperations => ({
   create,
-  before: [...(resizable ? [new SetPermits(2, true)] : []), new Acquire(1, resizable ? 2 : most, -1), new Acquire(2, 1, -1)],
+  before: [
+    ...(resizable ? [new SetPermits({ permits: 2, ifUnset: true })] : []),
+    new Acquire({ request: 1, permits: resizable ? 2 : most, wait: -1, data: '' }),
+    new Acquire({ request: 2, permits: 1, wait: -1, data: '' }),
+  ],
   refused: {
-    'no permits': new Acquire(9, 0, -1),
-    'more permits than there can be': new Acquire(9, most + 1, -1),
-    'an enormous number of permits': new Acquire(9, huge, -1),
-    'an enormous wait': new Acquire(9, 1, huge - 1),
-    'a number beyond 2^53': rawOperation(new Acquire(9, 1, 0), ...tooManyBytes),
-    'a request that is cut short': rawOperation(new Acquire(9, 1, 0), 1),
+    'no permits': new Acquire({ request: 9, permits: 0, wait: -1, data: '' }),
+    'more permits than there can be': new Acquire({ request: 9, permits: most + 1, wait: -1, data: '' }),
+    'an enormous number of permits': new Acquire({ request: 9, permits: huge, wait: -1, data: '' }),
+    'an enormous wait': new Acquire({ request: 9, permits: 1, wait: huge - 1, data: '' }),
+    'a number beyond 2^53': rawOperation(new Acquire({ request: 9, permits: 1, wait: 0, data: '' }), ...tooManyBytes),
+    'a request that is cut short': rawOperation(new Acquire({ request: 9, permits: 1, wait: 0, data: '' }), 1),
     "the end of another client's wait": new WaitOver(4),
     ...(resizable
       ? {
           'fewer permits than none': new AddPermits(-3),
           'an enormous change': new AddPermits(huge),
-          'an enormous total': new SetPermits(huge, false),
-          'a first number below one': new SetPermits(0, true),
+          'an enormous total': new SetPermits({ permits: huge, ifUnset: false }),
+          'a first number below one': new SetPermits({ permits: 0, ifUnset: true }),
         }
-      : { 'other permits': new AddPermits(1), 'first permits': new SetPermits(1, true) }),
+      : { 'other permits': new AddPermits(1), 'first permits': new SetPermits({ permits: 1, ifUnset: true }) }),
   },
   noOps: [new Release(77), new Release(huge)],
   probe: resizable ? new Permits() : new Holders(),
@@ -63,13 +67,13 @@ const cases: Readonly<Record<string, MalformedOperations>> = {
   'a semaphore': permitOperations(() => DistributedSemaphore.stateMachine(), 2 ** 31, true),
   'a barrier': {
     create: () => DistributedBarrier.stateMachine(),
-    before: [new SetParties(3, true), new Arrive(1)],
+    before: [new SetParties({ parties: 3, ifUnset: true }), new Arrive(1)],
     refused: {
-      'no parties': new SetParties(0, false),
+      'no parties': new SetParties({ parties: 0, ifUnset: false }),
       'left-over bytes': rawOperation(new Arrive(1), 1, 1),
       'no request': rawOperation(new Arrive(1)),
     },
-    noOps: [new LeaveBarrier(77), new HasArrived(huge), new SetParties(huge, true)],
+    noOps: [new LeaveBarrier(77), new HasArrived(huge), new SetParties({ parties: huge, ifUnset: true })],
     probe: new BarrierState(),
   },
   'a latch': {
@@ -81,8 +85,8 @@ const cases: Readonly<Record<string, MalformedOperations>> = {
   },
   'a group': {
     create: () => DistributedGroup.stateMachine(),
-    before: [new Join(1, new Uint8Array(1))],
-    refused: { 'metadata that is cut short': rawOperation(new Join(1, new Uint8Array()), 1, 200, 1) },
+    before: [new Join({ request: 1, metadata: new Uint8Array(1) })],
+    refused: { 'metadata that is cut short': rawOperation(new Join({ request: 1, metadata: new Uint8Array() }), 1, 200, 1) },
     noOps: [new Leave(77), new Unsubscribe(huge)],
     probe: new Members(),
   },
@@ -97,15 +101,18 @@ const cases: Readonly<Record<string, MalformedOperations>> = {
       'a block without end': new TakeTokens({ ...tokens, life: huge }),
       'a key that is too long': new TakeTokens({ ...tokens, key: 'k'.repeat(1_025) }),
       'the timer of a limit': new ExpireKeys('k'),
-      'a key that is cut short': rawOperation(new ResetKey('n', 'k'), 9, 1),
+      'a key that is cut short': rawOperation(new ResetKey({ name: 'n', key: 'k' }), 9, 1),
     },
-    noOps: [new ResetKey('n', 'other'), new ReturnTokens('n', 'k', { tokens: huge, index: 0, backAt: 0 })],
-    probe: new ResetKey('n', 'other'),
+    noOps: [
+      new ResetKey({ name: 'n', key: 'other' }),
+      new ReturnTokens({ name: 'n', key: 'k', tokens: huge, index: 0, backAt: 0 }),
+    ],
+    probe: new ResetKey({ name: 'n', key: 'other' }),
   },
   'a topic': {
     create: () => DistributedTopic.stateMachine(),
-    before: [new Subscribe(1, '')],
-    refused: { 'a subscription that is cut short': rawOperation(new Subscribe(1, ''), 1, 100) },
+    before: [new Subscribe({ id: 1, topic: '' })],
+    refused: { 'a subscription that is cut short': rawOperation(new Subscribe({ id: 1, topic: '' }), 1, 100) },
     noOps: [new Unsubscribe(77)],
     probe: new Publish(Uint8Array.of(1)),
   },
@@ -119,8 +126,8 @@ describe('Malformed operations of other software', () => {
   it('cannot end the wait of another client, which then gets its turn', () => {
     const tester = new StateMachineTester(DistributedLock.stateMachine())
     const [holder, waiting, hostile] = [tester.register(), tester.register(), tester.register()]
-    holder.submit(new Acquire(1, 1, -1))
-    const token = (waiting.submit(new Acquire(1, 1, 60_000))! - 0) / 2
+    holder.submit(new Acquire({ request: 1, permits: 1, wait: -1, data: '' }))
+    const token = (waiting.submit(new Acquire({ request: 1, permits: 1, wait: 60_000, data: '' }))! - 0) / 2
     expect(() => hostile.submit(new WaitOver(token))).toThrow('no client can send')
     holder.submit(new Release(1))
     expect(waiting.events).toMatchObject([['waitEnded', { request: 1, token }]])

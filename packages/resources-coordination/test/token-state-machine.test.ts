@@ -35,8 +35,8 @@ describe('the state machine of a rate limiter', () => {
         take,
         take,
         take,
-        new ReturnTokens(name, key, { tokens: 2, index, backAt: 0 }),
-        new ResetKey(name, key),
+        new ReturnTokens({ name, key, tokens: 2, index, backAt: 0 }),
+        new ResetKey({ name, key }),
       ])
     },
     probes: [],
@@ -126,7 +126,7 @@ describe('a rate limiter that is over quota', () => {
     expect(machine.problems()).toMatchObject([
       { code: 'COPYCAT_RATE_KEYS_EVICTED', message: expect.stringContaining(': 1 keys so far') as string },
     ])
-    for (let key = 100; key < 200; key++) session.submit(new ResetKey('api', `old ${key}`))
+    for (let key = 100; key < 200; key++) session.submit(new ResetKey({ name: 'api', key: `old ${key}` }))
     fill(100, 'new ')
     expect(keys()).toBe(1_500)
     tester.isOverQuota = false

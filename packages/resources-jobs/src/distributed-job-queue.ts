@@ -379,12 +379,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
     return call
   }
 
-  private changeAll(
-    state: JobState,
-    filter: JobFilter,
-    type: new (input: Cancel['input']) => Cancel,
-    options?: CallOptions,
-  ): Promise<number> {
+  private changeAll(state: JobState, filter: JobFilter, type: typeof Cancel, options?: CallOptions): Promise<number> {
     checkOptions(options, callRules)
     for (const [option, value] of Object.entries<unknown>({ ...filter }))
       if (value === undefined) throw new ConfigurationError(option, value, 'must have a value, or be left out to match all jobs')

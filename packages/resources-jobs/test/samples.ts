@@ -40,7 +40,7 @@ export function page(state: JobState): PageRequest {
   return { state, after: 0, limit: 10, reverse: false, isBrief: false }
 }
 
-export function startWorker(number: number, capacity: number = 1): StartWorker {
+export function startWorker(number: number, capacity: number = 1): InstanceType<typeof StartWorker> {
   return new StartWorker({ origin: 1, number, capacity, lockDuration: 200, abandoned: 0 })
 }
 

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { goldenAdvice, readGolden } from '@copycat-tooling/vitest-config/golden'
 import type { BufferInput, BufferOutput } from '@copycat/buffer'
 import fc from 'fast-check'
 import { Packr } from 'msgpackr'
@@ -96,16 +96,16 @@ const values: Readonly<Record<string, unknown>> = {
   'error class': new OrderError('m'),
 }
 
-const golden = JSON.parse(readFileSync(new URL('golden/values.json', import.meta.url), 'utf8')) as Record<string, string>
-
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
+const encodeAll = (): Record<string, string> => {
+  const serializer = create()
+  return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, hex(serializer.encode(value))]))
+}
+const golden = readGolden(new URL('golden/values.json', import.meta.url), encodeAll)
 
 describe('the format', () => {
   it('equals that of other versions, byte for byte', () => {
-    const serializer = create()
-    expect(Object.fromEntries(Object.entries(values).map(([name, value]) => [name, hex(serializer.encode(value))]))).toEqual(
-      golden,
-    )
+    expect(encodeAll(), goldenAdvice).toEqual(golden)
   })
 
   it('of other versions can be read', () => {

@@ -1,7 +1,7 @@
 import { MemoryFileSystem, Storage } from '@copycat/storage'
 import { silentLogger, SystemContext } from '@copycat/utils'
-import { readFileSync } from 'node:fs'
-import { expect, it } from 'vitest'
+import { expectGolden } from '@copycat-tooling/vitest-config/golden'
+import { it } from 'vitest'
 import { randomOf } from './random-of.ts'
 
 /** Draws the same incarnation each time. */
@@ -10,8 +10,6 @@ class RepeatableContext extends SystemContext {
     return randomOf(1)
   }
 }
-
-const golden = JSON.parse(readFileSync(new URL('./golden/formats.json', import.meta.url), 'utf8')) as Record<string, string[]>
 
 /** Lines of 16 bytes with their offsets. Lines of zeros are left out. */
 function linesOf(bytes: Uint8Array): string[] {
@@ -57,5 +55,5 @@ it('every byte of the files is as in the golden file', async () => {
       if (/identity|meta|seg|snap/.test(name)) files[path] = linesOf(fileSystem.contentOf(path)!)
     }
   }
-  expect(files).toEqual(golden)
+  expectGolden(new URL('golden/formats.json', import.meta.url), files)
 })

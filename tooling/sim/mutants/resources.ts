@@ -124,8 +124,8 @@ export const resources: readonly Mutant[] = [
     edits: [
       {
         file: 'resources-atomic/src/value-state-machine.ts',
-        replace: '(present?.version ?? 0) === commit.operation.version',
-        by: '(present === undefined) === (commit.operation.version === 0)',
+        replace: '(present?.version ?? 0) === commit.operation.input.version',
+        by: '(present === undefined) === (commit.operation.input.version === 0)',
       },
       {
         file: 'resources-collections/src/map/map-state-machine.ts',
@@ -159,7 +159,7 @@ export const resources: readonly Mutant[] = [
     edits: [
       {
         file: 'resources-collections/src/map/map-state-machine.ts',
-        replace: 'present === undefined || present.value !== opaqueText(commit.operation.expected)',
+        replace: 'present === undefined || present.value !== opaqueText(commit.operation.input.expected)',
         by: 'present === undefined',
       },
     ],

@@ -1,31 +1,20 @@
 import {
-  bareCodec,
   choiceField,
   countField,
+  defineScheduledCommand,
   type FieldCodec,
   type Fields,
   flagField,
   listField,
-  noResult,
+  noField,
   optionalField,
   rangeField,
   recordField,
+  type ScheduledCommandType,
   signedField,
   textField,
 } from '@copycat/core/kit'
-import { type OperationCodec, ScheduledCommand } from '@copycat/protocol'
-import {
-  always,
-  type CommandType,
-  command,
-  idField,
-  limitedText,
-  limits,
-  noField,
-  numberField,
-  reserve,
-  tokenField,
-} from './fields.ts'
+import { always, type CommandType, command, idField, limitedText, limits, numberField, reserve, tokenField } from './fields.ts'
 import {
   dataField,
   type JobState,
@@ -369,7 +358,4 @@ export const Restore: CommandType<Restoration> = command<Restoration, void>(
 )
 
 /** Timer command that keeps logged time advancing while a deduplication `ttl` or a rate limit window is running. */
-export class Tick extends ScheduledCommand {
-  static readonly operation: string = 'tick'
-  static readonly codec: OperationCodec<Tick, void> = bareCodec(() => new Tick(), noResult)
-}
+export const Tick: ScheduledCommandType = defineScheduledCommand('tick', noField)

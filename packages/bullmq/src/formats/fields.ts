@@ -1,6 +1,5 @@
-import { HeapBuffer } from '@copycat/buffer'
-import { decodeField, type FieldCodec, opaqueText, rangeField, recordField, type Fields } from '@copycat/core/kit'
-import { Command, type Operation, type OperationCodec, type OperationType, Query, TooLargeError } from '@copycat/protocol'
+import { defineCommand, defineQuery, type FieldCodec, type Fields, rangeField, recordField } from '@copycat/core/kit'
+import { type Command, type Operation, type OperationType, type Query, TooLargeError } from '@copycat/protocol'
 
 /** What one command or one job may hold. Lengths of texts are UTF-16 code units. */
 export const limits = {
@@ -61,7 +60,6 @@ export const queueField: FieldCodec<string> = keyPart('the name of a queue', lim
 export const idField: FieldCodec<string> = keyPart('an id', limits.id)
 export const jobIdField: FieldCodec<string> = keyPart('the id of a job', limits.jobId)
 export const tokenField: FieldCodec<string> = limitedText('a token', limits.token)
-export const noField: FieldCodec<void> = { write: () => {}, read: () => {} }
 
 /** Replaces lone surrogates, as Redis clients do. UTF-8 cannot encode them, and a truncated message may end with one. */
 function wellFormed(text: string): string {
@@ -97,61 +95,25 @@ export const reserve: CommandFlags = { allowedOverQuota: 'reserve' }
 /** The codecs of the fields of an operation's arguments. On a hot path, one hand-written codec may cover all of them. */
 type Arguments<Input> = Fields<Input> | FieldCodec<Input & Address>
 
-/** Defines a class of commands by the fields of its arguments and of its result. */
+/** The kit's `defineCommand`, for an input that begins with an {@link Address}. */
 export function command<Input, Result>(
   operation: string,
   fields: Arguments<Input>,
   result: FieldCodec<Result>,
   flags: CommandFlags = {},
 ): CommandType<Input, Result> {
-  return Object.assign(define(Command, operation, fields, result) as CommandType<Input, Result>, flags)
+  return defineCommand(operation, addressed(fields), result, flags) as CommandType<Input, Result>
 }
 
-/** Defines a class of queries by the fields of its arguments and of its result. */
+/** The kit's `defineQuery`, for an input that begins with an {@link Address}. */
 export function query<Input, Result>(
   operation: string,
   fields: Fields<Input>,
   result: FieldCodec<Result>,
 ): QueryType<Input, Result> {
-  return define(Query, operation, fields, result) as QueryType<Input, Result>
+  return defineQuery(operation, addressed(fields), result) as QueryType<Input, Result>
 }
 
-const scratchBytes = 4_096
-let scratch: HeapBuffer | undefined
-
-/** Encodes a short result as a string with one character per byte, which is much cheaper to allocate than an `ArrayBuffer`. */
-function encodeResult<Result>(field: FieldCodec<Result>, value: Result): string | Uint8Array {
-  const out = scratch?.clear() ?? HeapBuffer.allocate(scratchBytes)
-  scratch = undefined
-  field.write(out, value)
-  // A buffer that has grown is given away, so that a large result is neither copied nor kept.
-  if (out.capacity > scratchBytes) return out.bytes.subarray(0, out.position)
-  scratch = out
-  return opaqueText(out.bytes.subarray(0, out.position))
-}
-
-function define<Input, Result>(
-  base: abstract new () => object,
-  operation: string,
-  fields: Arguments<Input>,
-  result: FieldCodec<Result>,
-): unknown {
-  const field =
-    'read' in fields ? fields : recordField({ queue: queueField, now: numberField, ...fields } as Fields<Input & Address>)
-  class Defined extends base {
-    static readonly operation = operation
-    static readonly codec: OperationCodec<Defined, Result> = {
-      write: ({ input }, out) => field.write(out, input),
-      read: (bytes, start, end) => new Defined(decodeField(field, bytes, start, end)),
-      encodeResult: (value) => encodeResult(result, value),
-      decodeResult: (bytes) => decodeField(result, bytes ?? new Uint8Array(0)),
-    }
-    declare readonly input: Input & Address
-
-    constructor(input: Input & Address) {
-      super()
-      this.input = input
-    }
-  }
-  return Object.defineProperty(Defined, 'name', { value: operation })
+function addressed<Input>(fields: Arguments<Input>): FieldCodec<Input & Address> {
+  return 'read' in fields ? fields : recordField({ queue: queueField, now: numberField, ...fields } as Fields<Input & Address>)
 }

@@ -1,7 +1,9 @@
-import type { OperationCodec } from '@copycat/protocol'
-import { type FieldCodec, flagField, OpaqueReader } from '@copycat/protocol/internal'
-import { writeSizedOpaque } from './opaque.ts'
-import type { ResultCodec } from './result-codecs.ts'
+import { type FieldCodec, flagField, maxListLength } from '@copycat/protocol/internal'
+import { ConfigurationError } from '@copycat/utils'
+import { type Opaque, writeOpaque, writeSizedOpaque } from './opaque.ts'
+
+/** No bytes: the input of an operation that has none. */
+export const noField: FieldCodec<void> = { write: () => {}, read: () => {} }
 
 /** A safe integer: its sign, then its magnitude as a varint. */
 export const signedField: FieldCodec<number> = {
@@ -22,8 +24,8 @@ export const longField: FieldCodec<bigint> = {
   },
 }
 
-/** Bytes that servers compare, as a string with one character for each byte. */
-export const opaqueField: FieldCodec<string> = { write: writeSizedOpaque, read: (input) => input.sized() }
+/** An opaque value with its length. It is written from either form, and read as a string with one character for each byte. */
+export const opaqueField: FieldCodec<string> & FieldCodec<Opaque> = { write: writeSizedOpaque, read: (input) => input.sized() }
 
 /** Bytes that servers do not decode. */
 export const bytesField: FieldCodec<Uint8Array> = {
@@ -31,45 +33,24 @@ export const bytesField: FieldCodec<Uint8Array> = {
   read: (input) => new Uint8Array(input.sizedView()),
 }
 
-/**
- * Codec of operations whose fields have fixed types. It writes them in the given order.
- * @param make creates the operation from its fields.
- */
-export function fieldsCodec<Fields extends object, O extends Fields, Result>(
-  fields: { readonly [Name in keyof Fields]: FieldCodec<Fields[Name]> },
-  make: (values: Fields) => O,
-  result: ResultCodec<Result>,
-): OperationCodec<O, Result> {
-  const names = Object.keys(fields) as (keyof Fields)[]
-  return {
-    ...result,
-    write: (operation, out) => {
-      for (const name of names) fields[name].write(out, operation[name])
-    },
-    read: (bytes, start, end) => {
-      const input = new OpaqueReader(bytes, start, end)
-      const values = {} as Fields
-      for (const name of names) values[name] = fields[name].read(input)
-      input.finish()
-      return make(values)
-    },
-  }
-}
+/** An opaque value without a length. It takes all remaining bytes, so it must be the last field. */
+export const restField: FieldCodec<Opaque> = { write: writeOpaque, read: (input) => input.rest() }
 
-/** Codec of operations whose only field is a `countField`. */
-export function countCodec<Name extends string, O extends Readonly<Record<Name, number>>, Result>(
-  type: new (count: number) => O,
-  name: Name,
-  result: ResultCodec<Result>,
-): OperationCodec<O, Result> {
-  return {
-    ...result,
-    write: (operation, out) => void out.writeVarint(operation[name]),
-    read: (bytes, start, end) => {
-      const input = new OpaqueReader(bytes, start, end)
-      const count = input.varint()
-      input.finish()
-      return new type(count)
-    },
-  }
+/**
+ * At most 20,000 opaque values: a varint of the count, then each value with its length. It must be the last field. Writing a
+ * longer list throws a `ConfigurationError`.
+ */
+export const opaqueListField: FieldCodec<readonly Opaque[]> = {
+  write(out, list) {
+    if (list.length > maxListLength)
+      throw new ConfigurationError(
+        'keys and values',
+        list.length,
+        `must be at most ${maxListLength} in one call`,
+        `this call has ${list.length} keys and values, and the limit is ${maxListLength}: split it into several calls`,
+      )
+    out.writeVarint(list.length)
+    for (const opaque of list) writeSizedOpaque(out, opaque)
+  },
+  read: (input) => input.list(),
 }

@@ -1,9 +1,9 @@
-import { varintLength, writeVarint } from '@copycat/buffer'
-import { writeLatin1 } from '@copycat/buffer/internal'
+import { HeapBuffer, varintLength, writeVarint } from '@copycat/buffer'
+import { latin1FromBytes, writeLatin1 } from '@copycat/buffer/internal'
 import type { EncodedResult, OperationCodec } from '@copycat/protocol'
 import { Serializer } from '@copycat/serializer'
 import type { LogIndex } from '@copycat/utils'
-import { OpaqueReader } from '@copycat/protocol/internal'
+import { decodeField, type FieldCodec, OpaqueReader } from '@copycat/protocol/internal'
 import { type Opaque, opaqueText } from './opaque.ts'
 
 /** Encodes and decodes the results of an operation. */
@@ -79,6 +79,27 @@ export const opaqueResult: ResultCodec<Opaque | undefined> = Object.freeze({
   encodeResult: (result: Opaque | undefined): EncodedResult => result,
   decodeResult: (bytes: Uint8Array | undefined): Opaque | undefined => bytes?.slice(),
 })
+
+const scratchBytes = 4_096
+
+/** The buffer that {@link fieldResult} reuses, because allocating one takes longer than encoding a short result. */
+let scratch: HeapBuffer | undefined
+
+/** A result that a field encodes. A short one becomes a string, which is much cheaper to allocate than an `ArrayBuffer`. */
+export function fieldResult<Result>(field: FieldCodec<Result>): ResultCodec<Result> {
+  return {
+    encodeResult(result) {
+      const out = scratch?.clear() ?? HeapBuffer.allocate(scratchBytes)
+      scratch = undefined
+      field.write(out, result)
+      // A buffer that has grown is given away, so that a large result is neither copied nor kept.
+      if (out.capacity > scratchBytes) return out.bytes.subarray(0, out.position)
+      scratch = out
+      return latin1FromBytes(out.bytes, 0, out.position)
+    },
+    decodeResult: (bytes) => decodeField(field, bytes ?? new Uint8Array(0)),
+  }
+}
 
 /** Writes strings of one character per byte into an array of known size. */
 export class OpaqueWriter {

@@ -1,5 +1,5 @@
 import { latin1FromBytes } from '@copycat/buffer/internal'
-import type { Command, HealthProblem, OperationCodec, StateSummary } from '@copycat/protocol'
+import type { Command, HealthProblem, StateSummary } from '@copycat/protocol'
 import {
   type ClientSession,
   type Commit,
@@ -15,10 +15,8 @@ import {
 } from '@copycat/state-machine'
 import type { ValueCodec } from '@copycat/state-machine/internal'
 import { formatValue, type SessionId } from '@copycat/utils'
-import { countCodec } from '../codecs/field-codecs.ts'
 import { opaqueBytes } from '../codecs/opaque.ts'
-import { noResult } from '../codecs/result-codecs.ts'
-import { IncrementalLoop, Resume } from '../kit/incremental-loop.ts'
+import { defineResume, IncrementalLoop } from '../kit/incremental-loop.ts'
 import { Subscribers } from '../kit/subscribers.ts'
 import type { StateView } from './layer.ts'
 import type { Changes } from './outcome.ts'
@@ -42,10 +40,7 @@ const storedValues: ValueCodec<string> = { encode: opaqueBytes, decode: (bytes) 
 const atOnce: TimerSetting = { isByDate: false, millis: 1, owner: 0, attempts: 0, failedSince: 0 }
 
 /** Continues firing the timers of a session that has ended. */
-class EndTimers extends Resume {
-  static override readonly operation = 'defined.resume'
-  static override readonly codec: OperationCodec<EndTimers, void> = /* @__PURE__ */ countCodec(EndTimers, 'session', noResult)
-}
+const EndTimers = /* @__PURE__ */ defineResume('defined.resume')
 
 /** An encoded number has at most this many bytes. */
 const maxNumberBytes = 9

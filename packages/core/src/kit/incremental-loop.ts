@@ -1,24 +1,18 @@
-import { type OperationCodec, type OperationType, ScheduledCommand } from '@copycat/protocol'
+import { countField } from '@copycat/protocol/internal'
 import type { Executor, Position } from '@copycat/state-machine'
 import type { SessionId } from '@copycat/utils'
-import { countCodec } from '../codecs/field-codecs.ts'
-import { noResult } from '../codecs/result-codecs.ts'
+import { defineScheduledCommand, type ScheduledCommandType } from '../codecs/define-operation.ts'
 
-/** Continues a loop that has yielded. Only the state machine itself may schedule it. */
-export class Resume extends ScheduledCommand {
-  static readonly operation: string = 'resume'
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<Resume, void> = countCodec(Resume, 'session', noResult)
-  /** The ended session whose data the loop is removing. 0: the loop's work belongs to no session. */
-  readonly session: SessionId
-
-  constructor(session: SessionId) {
-    super()
-    this.session = session
-  }
+/**
+ * Defines the command that continues a loop after it has yielded. Its input is the ended session whose data the loop is removing,
+ * or 0 if the work belongs to no session.
+ */
+export function defineResume(name: string): ScheduledCommandType<SessionId> {
+  return defineScheduledCommand(name, countField, { allowedOverQuota: true })
 }
 
-type ResumeType = OperationType<Resume> & (new (session: SessionId) => Resume)
+/** Continues a loop that has yielded. Only the state machine itself may schedule it. */
+export const Resume: ScheduledCommandType<SessionId> = defineResume('resume')
 
 /**
  * Cuts a loop of a state machine into slices, between which other entries are applied. The loop asks {@link shouldYield} before
@@ -26,21 +20,21 @@ type ResumeType = OperationType<Resume> & (new (session: SessionId) => Resume)
  */
 export class IncrementalLoop {
   private readonly resume: (session: SessionId, position: Position) => void
-  private readonly type: ResumeType
+  private readonly type: ScheduledCommandType<SessionId>
   private executor: Executor | undefined
 
   /**
    * @param resume runs the loop again.
-   * @param type a subclass with a name of its own, if the state machine has several such loops.
+   * @param type a scheduled command with a name of its own and a `countField`, if the state machine has several such loops.
    */
-  constructor(resume: (session: SessionId, position: Position) => void, type: ResumeType = Resume) {
+  constructor(resume: (session: SessionId, position: Position) => void, type: ScheduledCommandType<SessionId> = Resume) {
     this.resume = resume
     this.type = type
   }
 
   configure(executor: Executor): void {
     this.executor = executor
-    executor.register(this.type, (commit) => this.resume(commit.operation.session, commit))
+    executor.register(this.type, (commit) => this.resume(commit.operation.input, commit))
   }
 
   /** Whether the loop must stop because its budget of steps is used up. If so, a timer resumes the loop with `session`. */

@@ -3,17 +3,15 @@
  * resource needs none of them. The manual's page "The kit for resources" says which one solves which problem.
  *
  * @example
- * class Take extends Command<number> {
- *   static readonly operation = 'take'
- *   static readonly codec = countCodec(Take, 'count', countResult)
- *   readonly count: number
- *   constructor(count: number) { super(); this.count = count }
- * }
+ * const Take = defineCommand('take', { item: textField, count: countField }, booleanResult)
+ * executor.register(Take, ({ operation: { input } }) => this.take(input.item, input.count))
  *
  * @packageDocumentation
  */
 
-// Codecs of operations and results.
+// Operations, and the codecs of their inputs and results.
+export { defineCommand, defineQuery, defineScheduledCommand } from '../codecs/define-operation.ts'
+export type { CommandType, CommitOf, QueryType, ScheduledCommandType } from '../codecs/define-operation.ts'
 export {
   choiceField,
   countField,
@@ -28,8 +26,7 @@ export {
   OpaqueReader,
 } from '@copycat/protocol/internal'
 export type { FieldCodec, Fields } from '@copycat/protocol/internal'
-export { bytesField, countCodec, fieldsCodec, longField, opaqueField, signedField } from '../codecs/field-codecs.ts'
-export { bareCodec, writeList } from '../codecs/operation-codecs.ts'
+export { bytesField, longField, noField, opaqueField, opaqueListField, restField, signedField } from '../codecs/field-codecs.ts'
 export {
   booleanResult,
   countResult,
@@ -44,7 +41,7 @@ export {
 export type { ResultCodec, Versioned } from '../codecs/result-codecs.ts'
 
 // Values that only clients decode.
-export { opaqueBytes, opaqueText, writeOpaque, writeSizedOpaque } from '../codecs/opaque.ts'
+export { opaqueBytes, opaqueText } from '../codecs/opaque.ts'
 export type { Opaque } from '../codecs/opaque.ts'
 export { undecodable, ValueDecoder } from '../codecs/value-decoder.ts'
 export type { Decoded } from '../codecs/value-decoder.ts'
@@ -52,7 +49,6 @@ export type { Decoded } from '../codecs/value-decoder.ts'
 // Tracking of what client sessions hold or wait for, such as locks and lock requests.
 export { deletion, notifyDeletion } from '../events/deletion.ts'
 export { redacted } from '../events/notifications.ts'
-export { RequestCommand, RequestQuery } from './request-operations.ts'
 export { RequestTable } from './request-table.ts'
 export type { SessionRequest } from './request-table.ts'
 export { usersOf } from './resource-users.ts'

@@ -1,5 +1,4 @@
 import { varintLength } from '@copycat/buffer'
-import { type OperationCodec, ScheduledCommand } from '@copycat/protocol'
 import {
   type ClientSession,
   type Commit,
@@ -22,8 +21,10 @@ import { KeyTable } from '@copycat/state-machine/internal'
 import type { LogIndex, SessionId } from '@copycat/utils'
 import { OpaqueReader } from '@copycat/protocol/internal'
 import { KeySequence } from './key-sequence.ts'
-import { type Opaque, opaqueText, writeOpaque } from '../codecs/opaque.ts'
-import { noResult, OpaqueWriter } from '../codecs/result-codecs.ts'
+import { defineScheduledCommand, type ScheduledCommandType } from '../codecs/define-operation.ts'
+import { restField } from '../codecs/field-codecs.ts'
+import { type Opaque, opaqueText } from '../codecs/opaque.ts'
+import { OpaqueWriter } from '../codecs/result-codecs.ts'
 import type { Retention } from './retention.ts'
 import { IncrementalLoop } from './incremental-loop.ts'
 
@@ -46,22 +47,8 @@ export interface StoredValue {
   readonly owner: SessionId
 }
 
-/** Removes a value whose time to live is over. */
-export class Expire extends ScheduledCommand {
-  static readonly operation = 'expire'
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<Expire, void> = {
-    ...noResult,
-    write: (operation, out) => writeOpaque(out, operation.key),
-    read: (bytes, start, end) => new Expire(new OpaqueReader(bytes, start, end).rest()),
-  }
-  readonly key: Opaque
-
-  constructor(key: Opaque) {
-    super()
-    this.key = key
-  }
-}
+/** Removes the key whose time to live is over. */
+export const Expire: ScheduledCommandType<Opaque> = defineScheduledCommand('expire', restField, { allowedOverQuota: true })
 
 /** Called for each value that was not removed by an operation: its time to live is over, or its session has ended. */
 export type ValueEnded = (key: string, stored: StoredValue, position: Position) => void
@@ -108,7 +95,7 @@ export class StoredValues implements Snapshottable {
   configure(executor: Executor): void {
     this.executor = executor
     this.loop.configure(executor)
-    executor.register(Expire, (commit: Commit<Expire>) => this.expire(opaqueText(commit.operation.key), commit))
+    executor.register(Expire, (commit) => this.expire(opaqueText(commit.operation.input), commit))
   }
 
   get size(): number {
@@ -276,7 +263,7 @@ export class StoredValues implements Snapshottable {
     })
     for (const owner of this.owned.keys()) if (this.hasEnded(owner)) this.endedOwners.add(owner)
     yield* forEachInSlices(this.executor!.eachScheduled(), (timer) => {
-      if (timer.operation instanceof Expire) this.expiries.set(opaqueText(timer.operation.key), timer)
+      if (timer.operation instanceof Expire) this.expiries.set(opaqueText(timer.operation.input), timer)
     })
   }
 

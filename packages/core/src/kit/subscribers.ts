@@ -1,8 +1,6 @@
-import type { OperationCodec } from '@copycat/protocol'
 import { QuotaError, type StateSummary } from '@copycat/protocol'
 import {
   type ClientSession,
-  type Commit,
   type Executor,
   forEachInSlices,
   type SnapshotInstallation,
@@ -14,19 +12,15 @@ import { KeyTable } from '@copycat/state-machine/internal'
 import { type InstanceTest, type LogIndex, type SessionId, shareClass } from '@copycat/utils'
 import { notifyDeletion } from '../events/deletion.ts'
 import type { PublishedEvent } from '../events/event-type.ts'
-import { countCodec } from '../codecs/field-codecs.ts'
+import type { ScheduledCommandType } from '../codecs/define-operation.ts'
 import { skipped } from '../events/notifications.ts'
 import { RequestTable, type SessionRequest } from './request-table.ts'
 import { usersOf } from './resource-users.ts'
-import { noResult } from '../codecs/result-codecs.ts'
-import { Resume, IncrementalLoop } from './incremental-loop.ts'
+import { defineResume, IncrementalLoop } from './incremental-loop.ts'
 import { Subscribe, subscribed, Unsubscribe } from '../events/subscription-operations.ts'
 
 /** Continues removing the subscriptions of a session that has ended. */
-export class EndSubscriptions extends Resume {
-  static override readonly operation = 'endSubscriptions'
-  static override readonly codec: OperationCodec<EndSubscriptions, void> = countCodec(EndSubscriptions, 'session', noResult)
-}
+export const EndSubscriptions: ScheduledCommandType<SessionId> = defineResume('endSubscriptions')
 
 interface Subscription extends SessionRequest {
   readonly topic: string
@@ -68,13 +62,14 @@ export class Subscribers implements Snapshottable {
   configure(executor: Executor, added: (index: LogIndex) => void = () => undefined): void {
     this.executor = executor
     this.loop.configure(executor)
-    executor.register(Subscribe, ({ operation, session, index }: Commit<Subscribe>) => {
-      this.checkLimit(session.id, operation.topic)
-      this.add(session.id, operation.id, operation.topic)
-      session.publish(subscribed.of(operation.id))
+    executor.register(Subscribe, ({ operation, session, index }) => {
+      const { id, topic } = operation.input
+      this.checkLimit(session.id, topic)
+      this.add(session.id, id, topic)
+      session.publish(subscribed.of(id))
       added(index)
     })
-    executor.register(Unsubscribe, ({ operation, session }: Commit<Unsubscribe>) => this.remove(session.id, operation.id))
+    executor.register(Unsubscribe, ({ operation, session }) => this.remove(session.id, operation.input))
   }
 
   /** Removes the subscriptions of a session that has ended. */

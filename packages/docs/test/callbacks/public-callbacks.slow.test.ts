@@ -38,7 +38,7 @@ const unlisted = [
   // Messages of a diagnostics channel, by which tracers set the context themselves.
   /^(JobsAddEvent|JobProcessEvent)\./,
   // Parts of a state machine, which run where its handlers run.
-  /^(new IncrementalLoop|new StoredValues|bareCodec|fieldsCodec|KeyTable\.some|RequestTable\.forEachInOrder)\(/,
+  /^(new IncrementalLoop|new StoredValues|KeyTable\.some|RequestTable\.forEachInOrder)\(/,
   /^NumberMapOptions\./,
   /^ResourceDefinition\./,
 ]

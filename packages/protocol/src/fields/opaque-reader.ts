@@ -52,8 +52,8 @@ export class OpaqueReader {
   }
 
   /**
-   * Reads what `writeList` wrote, which must be the last field. @throws {RangeError} when it is cut short, or bytes are left
-   * over.
+   * Reads a count and that many sized values, which must be the last field.
+   * @throws {RangeError} when it is cut short, or bytes are left over.
    */
   list(): string[] {
     const count = this.varint()
@@ -71,7 +71,7 @@ export class OpaqueReader {
     return this.bytes.subarray(start, this.at)
   }
 
-  /** Reads all remaining bytes into a Latin-1 string: a last field that `writeOpaque` wrote without a length. */
+  /** Reads all remaining bytes into a Latin-1 string: a last field that was written without a length. */
   rest(): string {
     const start = this.at
     this.at = this.end

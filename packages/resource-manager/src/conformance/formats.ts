@@ -87,7 +87,10 @@ export function testFormats({ test, formats: { operations, results, machines }, 
     test.it('is checked for every operation', async () => {
       const registered = Object.values(machines).flatMap(({ create }) => new StateMachineExecutor(create()).operations)
       const sampled = Object.values(operations).map((operation) => operationTypeOf(operation).operation)
-      assert.deepEqual(new Set(sampled), new Set(registered))
+      const missing = new Set(registered.filter((name) => !sampled.includes(name)))
+      assert.ok(missing.size === 0, `Add a sample of '${[...missing].join("', '")}' to the \`operations\` of this test.`)
+      const unknown = sampled.filter((name) => !registered.includes(name))
+      assert.ok(unknown.length === 0, `No state machine registers '${unknown.join("', '")}'. Register it, or remove its sample.`)
     })
   })
 }

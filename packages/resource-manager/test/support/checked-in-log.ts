@@ -24,7 +24,7 @@ export const loggedType = 'logged'
 const advice =
   'Members stop if they cannot reproduce a logged hash. If a published release wrote such logs, undo the change, put it '
   + 'behind a new revision (for new behaviour), or raise `hashFormat` (if the same state only hashes differently). Then, or if '
-  + 'nothing was published, record the logs again with `pnpm record-logs` at the root.'
+  + 'nothing was published, record the log again with `pnpm update-golden` at the root.'
 
 /** The file with the log of a state machine, in the `golden` folder next to the running test. */
 export function logFileOf(create: () => StateMachine): string {
@@ -50,9 +50,9 @@ export function applyEntry(state: ReplicatedState, entry: StoredEntry): void {
  */
 export function replayCheckedInLog(create: () => StateMachine, restartEvery: number = Infinity): void {
   const file = logFileOf(create)
-  if (!existsSync(file)) throw new Error(`${file} is missing. Record it with \`pnpm record-logs\` at the root.`)
+  if (!existsSync(file)) throw new Error(`${file} is missing. Record it with \`pnpm update-golden\` at the root.`)
   const log = JSON.parse(readFileSync(file, 'utf8')) as StoredLog
-  if (log.hashFormat !== hashFormat) throw new Error(`${file} has an old hash format. Run \`pnpm record-logs\` at the root.`)
+  if (log.hashFormat !== hashFormat) throw new Error(`${file} has an old hash format. Run \`pnpm update-golden\` at the root.`)
   let state = memberOf(create)
   for (const entry of log.entries) {
     try {

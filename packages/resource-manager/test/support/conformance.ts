@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
+import { updatesGolden } from '@copycat-tooling/vitest-config/golden'
 import { HeapBuffer } from '@copycat/buffer'
 import { ManagerTag, writeOperationHeader } from '@copycat/core/internal'
 import { type StateMachineSuiteOptions, testStateMachine as testContract } from '@copycat/executor/conformance'
@@ -12,23 +13,41 @@ import type { SessionId } from '@copycat/utils'
 import type { BlockKind } from '@copycat/utils/internal'
 import { SeededRandom } from '@copycat/utils/testing'
 import { it } from 'vitest'
-import { applyEntry, loggedType, logFileOf, memberOf, type StoredEntry, type StoredLog } from './checked-in-log.ts'
+import {
+  applyEntry,
+  loggedType,
+  logFileOf,
+  memberOf,
+  replayCheckedInLog,
+  type StoredEntry,
+  type StoredLog,
+} from './checked-in-log.ts'
 
 /** The length of a recorded log, and the distance between its hashes. */
 const [entryCount, hashEvery] = [300, 6]
 
 /**
- * The conformance suite, for a built-in resource. Under `pnpm record-logs`, it also records a log of its random operations, which
- * `describeFormats` replays.
+ * The conformance suite, for a built-in resource. `describeFormats` replays a log of its random operations, which this function
+ * records under `UPDATE_GOLDEN=1` if the present one fails.
  */
 export function testStateMachine(options: StateMachineSuiteOptions): void {
   testContract(options)
-  if (process.env['RECORD_LOGS'] !== '1') return
-  it('records its log', () => {
+  if (!updatesGolden) return
+  it('updates its golden log', () => {
+    if (replays(options.create)) return
     const file = logFileOf(options.create)
     mkdirSync(path.dirname(file), { recursive: true })
     writeFileSync(file, `${JSON.stringify(recordLog(options), undefined, 2)}\n`)
   })
+}
+
+function replays(create: StateMachineSuiteOptions['create']): boolean {
+  try {
+    replayCheckedInLog(create)
+    return true
+  } catch {
+    return false
+  }
 }
 
 /** Acts as a leader whose clients come and go, and send random commands to one resource. The result is the same in every run. */

@@ -1,18 +1,50 @@
-import { readFileSync } from 'node:fs'
-import { type Formats, testFormats } from '../../src/conformance/index.ts'
-import type { GoldenFormats } from '../../src/conformance/formats.ts'
+import { expectGolden, goldenAdvice, readGolden, updatesGolden } from '@copycat-tooling/vitest-config/golden'
+import { StateMachineExecutor } from '@copycat/executor'
+import type { StateMachine } from '@copycat/state-machine'
 import { describe, it } from 'vitest'
+import { encodeFormats, type Formats, testFormats } from '../../src/conformance/index.ts'
 import { replayCheckedInLog } from './checked-in-log.ts'
 
 /**
- * Compares formats with `golden/formats.json` beside the test, and state hashes with the logs in `golden/logs`.
+ * Compares formats with the files in `golden` beside the test: bytes with `formats.json`, the commands that work over quota with
+ * `over-quota.json`, and state hashes with the logs in `logs`.
  * @param test `import.meta.url` of the test.
  */
 export function describeFormats(test: string, formats: Formats): void {
-  const golden = JSON.parse(readFileSync(new URL('golden/formats.json', test), 'utf8')) as GoldenFormats
-  testFormats({ test: { describe, it }, formats, golden })
-  describe.each(Object.entries(formats.machines))('the checked-in log of %s', (_, { create }) => {
+  const machines = Object.entries(formats.machines)
+  const golden = readGolden(new URL('golden/formats.json', test), () => encodeFormats(formats))
+  testFormats({ test: { describe, it: itWithAdvice }, formats, golden })
+
+  // Members must agree on these, so changing the flag of an existing command needs a new revision.
+  it('accepts the same commands over quota as earlier versions', () => {
+    const allowed = machines.map(([name, { create }]) => [name, allowedOverQuota(create())])
+    expectGolden(new URL('golden/over-quota.json', test), Object.fromEntries(allowed))
+  })
+
+  // During an update, `testStateMachine` replays the logs, because it has the random operations to record them again.
+  describe.skipIf(updatesGolden).each(machines)('the checked-in log of %s', (_, { create }) => {
     it('leads to the hashes that it holds', () => replayCheckedInLog(create))
     it('leads to them also on a member that keeps restarting from snapshots', () => replayCheckedInLog(create, 5))
   })
+}
+
+/** `testFormats` is public, so its messages cannot say how this repository updates golden files. */
+function itWithAdvice(name: string, run: () => Promise<void>): void {
+  it(name, () =>
+    run().catch((error: unknown) => {
+      if (error instanceof Error) error.message = `${error.message.trimEnd()}\n${goldenAdvice}`
+      throw error
+    }),
+  )
+}
+
+/** The names of the commands that are always accepted over quota, and of those that may use the reserve. */
+function allowedOverQuota(machine: StateMachine): { always: string[]; reserve: string[] } {
+  const executor = new StateMachineExecutor(machine)
+  const namesWhere = (test: (bytes: Uint8Array) => boolean): string[] =>
+    executor.operations.filter((name) => test(Uint8Array.of(name.length, ...Buffer.from(name)))).sort()
+  return {
+    always: namesWhere((bytes) => executor.allowedOverQuota(bytes, 0, bytes.length) === true),
+    reserve: namesWhere((bytes) => executor.growthOf(bytes, 0, bytes.length)[0]?.mayUseReserve === true),
+  }
 }

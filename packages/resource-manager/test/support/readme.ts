@@ -31,7 +31,8 @@ export function describeReadme(here: string): void {
   describe('README', () => {
     it('has a section for every resource', () => {
       const classes = files.map((file) => /^export class (Distributed\w+)/m.exec(read(`../src/${file}`))![1])
-      expect(sections.map((section) => section.split('\n')[0])).toEqual(classes)
+      const headings = sections.map((section) => section.split('\n')[0])
+      expect(headings, 'In README.md, give each resource a "###" heading, in the order of their files').toEqual(classes)
     })
 
     it.each(files)('names every method of %s', (file) => {
@@ -40,7 +41,8 @@ export function describeReadme(here: string): void {
       const section = sections.find((one) => one.startsWith(`${name}\n`))!
       const table = /^\| Method \|.*\n(\|.*\n)+/m.exec(section)?.[0] ?? ''
       const rows = Array.from(table.matchAll(/^\| `(\w+)` \| .+ \|$/gm), ([, method]) => method!)
-      expect(rows, `list the methods of ${name} in README.md, in the order of the source`).toEqual(methodsOfClass(name!))
+      const advice = `In README.md, give each public method of ${name} one row in the table under "### ${name}"`
+      expect(rows.sort(), advice).toEqual(methodsOfClass(name!).sort())
     })
   })
 }

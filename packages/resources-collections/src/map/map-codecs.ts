@@ -1,65 +1,6 @@
 import { varintLength } from '@copycat/buffer'
-import {
-  type Opaque,
-  OpaqueReader,
-  OpaqueWriter,
-  type ResultCodec,
-  type Retention,
-  retentionField,
-  writeOpaque,
-  writeSizedOpaque,
-} from '@copycat/core/kit'
-import { type EncodedResult, type OperationCodec, ResultTooLargeError } from '@copycat/protocol'
-
-/** Codec of operations with one field, a key or a value. */
-export function keyCodec<O extends { readonly key: Opaque }, Result>(
-  make: (key: Opaque) => O,
-  result: ResultCodec<Result>,
-): OperationCodec<O, Result> {
-  return {
-    ...result,
-    write: (operation, out) => writeOpaque(out, operation.key),
-    read: (bytes, start, end) => make(new OpaqueReader(bytes, start, end).rest()),
-  }
-}
-
-/** Codec of operations with a key and a value: the length-prefixed key, then the value. */
-export function keyValueCodec<O extends { readonly key: Opaque; readonly value: Opaque }, Result>(
-  make: (key: Opaque, value: Opaque) => O,
-  result: ResultCodec<Result>,
-): OperationCodec<O, Result> {
-  return {
-    ...result,
-    write: (operation, out) => {
-      writeSizedOpaque(out, operation.key)
-      writeOpaque(out, operation.value)
-    },
-    read: (bytes, start, end) => {
-      const input = new OpaqueReader(bytes, start, end)
-      return make(input.sized(), input.rest())
-    },
-  }
-}
-
-/** Codec of operations that store a value under a key: the retention, the length-prefixed key, then the value. */
-export function storeCodec<O extends { readonly key: Opaque; readonly value: Opaque; readonly retention: Retention }, Result>(
-  make: (key: Opaque, value: Opaque, retention: Retention) => O,
-  result: ResultCodec<Result>,
-): OperationCodec<O, Result> {
-  return {
-    ...result,
-    write: (operation, out) => {
-      retentionField.write(out, operation.retention)
-      writeSizedOpaque(out, operation.key)
-      writeOpaque(out, operation.value)
-    },
-    read: (bytes, start, end) => {
-      const input = new OpaqueReader(bytes, start, end)
-      const retention = retentionField.read(input)
-      return make(input.sized(), input.rest(), retention)
-    },
-  }
-}
+import { OpaqueReader, OpaqueWriter } from '@copycat/core/kit'
+import { type EncodedResult, ResultTooLargeError } from '@copycat/protocol'
 
 /**
  * Largest encoded list of values that fits into an answer. It must be the same on all members, because it decides whether

@@ -1,11 +1,21 @@
 import { varintLength } from '@copycat/buffer'
-import { OpaqueReader, OpaqueWriter, sizedLength, type StoredValue, type StoredValues } from '@copycat/core/kit'
+import {
+  choiceField,
+  type FieldCodec,
+  OpaqueReader,
+  opaqueText,
+  OpaqueWriter,
+  type ResultCodec,
+  sizedLength,
+  type StoredValue,
+  type StoredValues,
+} from '@copycat/core/kit'
 import type { EncodedResult } from '@copycat/protocol'
 
 /** What a page contains of each entry. `versions`: the version in decimal digits, the key and the value. */
 export type PageContent = 'entries' | 'keys' | 'values' | 'versions'
 
-const contents: readonly PageContent[] = ['entries', 'keys', 'values', 'versions']
+export const contentField: FieldCodec<PageContent> = choiceField(['entries', 'keys', 'values', 'versions'])
 
 /** A page ends when it has this many bytes, so that a turn of the event loop stays short. */
 const maxPageBytes = 256 * 1024
@@ -30,17 +40,6 @@ export interface Page {
   readonly next: number
   /** The fields of all entries, one after the other. */
   readonly fields: readonly string[]
-}
-
-export function contentByte(content: PageContent): number {
-  return contents.indexOf(content)
-}
-
-/** @throws {RangeError} if `byte` encodes no {@link PageContent}. */
-export function contentOf(byte: number): PageContent {
-  const content = contents[byte]
-  if (content === undefined) throw new RangeError(`no content ${byte}`)
-  return content
 }
 
 /** Returns the requested page of these entries. */
@@ -69,7 +68,7 @@ export function addFields(fields: string[], content: PageContent, key: string, {
 }
 
 /** Format: varint through, varint next, varint number of fields, sized fields. */
-export function encodePage({ through, next, fields }: Page): EncodedResult {
+function encodePage({ through, next, fields }: Page): EncodedResult {
   let length = varintLength(through) + varintLength(next) + varintLength(fields.length)
   for (const field of fields) length += sizedLength(field)
   const out = new OpaqueWriter(length).varint(through).varint(next).varint(fields.length)
@@ -87,4 +86,9 @@ export function decodePage<T>(
   const next = input.varint()
   const fields = Array.from({ length: input.varint() }, () => decode(input.sizedView()))
   return { through, next, fields }
+}
+
+export const pageResult: ResultCodec<Page> = {
+  encodeResult: encodePage,
+  decodeResult: (bytes) => decodePage(bytes ?? new Uint8Array(0), opaqueText),
 }

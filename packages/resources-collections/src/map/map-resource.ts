@@ -48,14 +48,18 @@ export abstract class MapResource<K, V> extends Resource {
 
   /** Sets the value of a key and returns the previous value, if any. */
   set(key: K, value: V, options?: WriteOptions): Promise<V | undefined> {
-    return this.write(options, (retention) => new Put(this.encodeKey(key), this.bytesOf(value), retention), this.decodeValue)
+    return this.write(
+      options,
+      (retention) => new Put({ key: this.encodeKey(key), value: this.bytesOf(value), retention }),
+      this.decodeValue,
+    )
   }
 
   /** Sets the value of a key if it has none. Returns the existing value, or `undefined` if this call has set it. */
   setIfAbsent(key: K, value: V, options?: WriteOptions): Promise<V | undefined> {
     return this.write(
       options,
-      (retention) => new PutIfAbsent(this.encodeKey(key), this.bytesOf(value), retention),
+      (retention) => new PutIfAbsent({ key: this.encodeKey(key), value: this.bytesOf(value), retention }),
       this.decodeValue,
     )
   }
@@ -70,7 +74,7 @@ export abstract class MapResource<K, V> extends Resource {
       (retention) => {
         const fields: Uint8Array[] = []
         for (const [key, value] of entries) fields.push(this.encodeKey(key), this.bytesOf(value))
-        return new PutAll(fields, retention)
+        return new PutAll({ fields, retention })
       },
       () => undefined,
     )
@@ -121,7 +125,8 @@ export abstract class MapResource<K, V> extends Resource {
     return this.withinLimit({ ...options, operation: 'hasValue' }, async (limits) => {
       const each = { ...options, ...limits }
       let search = await this.submit(new ContainsValue(text), each)
-      while (search.next !== 0) search = await this.submit(new SearchValue(search.next, search.through, text), each)
+      while (search.next !== 0)
+        search = await this.submit(new SearchValue({ after: search.next, through: search.through, value: text }), each)
       return search.isFound
     })
   }
@@ -136,21 +141,26 @@ export abstract class MapResource<K, V> extends Resource {
     return this.send(
       callRules,
       options,
-      () => new RemoveValue(this.encodeKey(key), this.bytesOf(value)),
+      () => new RemoveValue({ key: this.encodeKey(key), value: this.bytesOf(value) }),
       booleanResult.decodeResult,
     )
   }
 
   /** Sets the value of a key if it has one. Returns the previous value. */
   replace(key: K, value: V, options?: WriteOptions): Promise<V | undefined> {
-    return this.write(options, (retention) => new Replace(this.encodeKey(key), this.bytesOf(value), retention), this.decodeValue)
+    return this.write(
+      options,
+      (retention) => new Replace({ key: this.encodeKey(key), value: this.bytesOf(value), retention }),
+      this.decodeValue,
+    )
   }
 
   /** Sets the value of a key if its current value is `expected`. Returns whether it did. */
   replaceIf(key: K, expected: V, value: V, options?: WriteOptions): Promise<boolean> {
     return this.write(
       options,
-      (retention) => new ReplaceValue(this.encodeKey(key), this.bytesOf(expected), this.bytesOf(value), retention),
+      (retention) =>
+        new ReplaceValue({ key: this.encodeKey(key), expected: this.bytesOf(expected), value: this.bytesOf(value), retention }),
       booleanResult.decodeResult,
     )
   }
@@ -177,7 +187,8 @@ export abstract class MapResource<K, V> extends Resource {
   replaceIfVersion(key: K, version: LogIndex, value: V, options?: WriteOptions): Promise<boolean> {
     return this.write(
       options,
-      (retention) => new PutIfVersion(this.encodeKey(key), checkedVersion(version), this.bytesOf(value), retention),
+      (retention) =>
+        new PutIfVersion({ key: this.encodeKey(key), version: checkedVersion(version), value: this.bytesOf(value), retention }),
       booleanResult.decodeResult,
     )
   }
@@ -187,7 +198,7 @@ export abstract class MapResource<K, V> extends Resource {
     return this.send(
       callRules,
       options,
-      () => new RemoveIfVersion(this.encodeKey(key), checkedVersion(version)),
+      () => new RemoveIfVersion({ key: this.encodeKey(key), version: checkedVersion(version) }),
       booleanResult.decodeResult,
     )
   }
@@ -224,7 +235,10 @@ export abstract class MapResource<K, V> extends Resource {
         const isDone =
           value === undefined
             ? await this.deleteIfVersion(key, version, limits)
-            : await this.submit(new PutIfVersion(this.encodeKey(key), version, this.bytesOf(value), retention), limits)
+            : await this.submit(
+                new PutIfVersion({ key: this.encodeKey(key), version, value: this.bytesOf(value), retention }),
+                limits,
+              )
         if (isDone) return value
       }
     })

@@ -1,7 +1,7 @@
 import { Subscribers } from '@copycat/core'
 import {
   changed,
-  type Opaque,
+  type CommitOf,
   opaqueText,
   publishedChange,
   type Retention,
@@ -11,7 +11,7 @@ import {
   type Versioned,
   writtenChange,
 } from '@copycat/core/kit'
-import { ApplicationError, type StateSummary } from '@copycat/protocol'
+import { ApplicationError, type Command, type StateSummary } from '@copycat/protocol'
 import {
   cannotFail,
   type ClientSession,
@@ -46,12 +46,13 @@ import {
   Replace,
   ReplaceValue,
   Size,
+  type Write,
 } from './map-operations.ts'
 import { type Page, pageOf } from './map-page.ts'
 import { ContainsValue, search, SearchValue } from './value-search.ts'
 
 /** A command that stores a value. */
-type Store = Commit<{ readonly key: Opaque; readonly value: Opaque; readonly retention: Retention }>
+type Store = Commit<{ readonly input: Write }>
 
 /** `clear` publishes one event per key for up to this many keys, the same limit as `putAll`. Above that, listeners get a gap. */
 const maxCleared = 10_000
@@ -71,36 +72,38 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
     this.values.configure(executor)
     // The first subscriber starts the change history. If the map has never had a key, the history is complete from index 1.
     this.subscribers.configure(executor, (index) => this.history.start(this.values.lastOrdinal === 0 ? 1 : index))
-    const check = ({ operation }: Store): void => this.checkKey(opaqueText(operation.key))
-    executor.register(Put, (commit) => this.put(opaqueText(commit.operation.key), commit), { check })
+    const check = ({ operation }: Store): void => this.checkKey(opaqueText(operation.input.key))
+    executor.register(Put, (commit) => this.put(opaqueText(commit.operation.input.key), commit), { check })
     executor.register(PutIfAbsent, this.putIfAbsent, { check })
     executor.register(PutAll, this.putAll)
     executor.register(Replace, this.replace)
     executor.register(ReplaceValue, this.replaceValue)
     executor.register(PutIfVersion, this.putIfVersion)
-    executor.register(Remove, ({ operation, index }) => this.remove(opaqueText(operation.key), index))
+    executor.register(Remove, ({ operation, index }) => this.remove(opaqueText(operation.input), index))
     executor.register(
       RemoveKey,
-      ({ operation, index }) => this.remove(opaqueText(operation.key), index) !== undefined,
+      ({ operation, index }) => this.remove(opaqueText(operation.input), index) !== undefined,
       cannotFail,
     )
     executor.register(RemoveValue, this.removeValue)
     executor.register(RemoveIfVersion, this.removeIfVersion)
     executor.register(Clear, this.clear)
-    executor.register(Get, ({ operation }) => this.values.get(opaqueText(operation.key))?.value)
+    executor.register(Get, ({ operation }) => this.values.get(opaqueText(operation.input))?.value)
     executor.register(
       GetVersioned,
-      ({ operation }): Versioned | undefined => this.values.get(opaqueText(operation.key)),
+      ({ operation }): Versioned | undefined => this.values.get(opaqueText(operation.input)),
       cannotFail,
     )
-    executor.register(GetAll, ({ operation }) => operation.keys.map((key) => this.values.get(opaqueText(key))?.value))
-    executor.register(ContainsKey, ({ operation }) => this.values.has(opaqueText(operation.key)), cannotFail)
+    executor.register(GetAll, ({ operation }) => operation.input.map((key) => this.values.get(opaqueText(key))?.value))
+    executor.register(ContainsKey, ({ operation }) => this.values.has(opaqueText(operation.input)), cannotFail)
     executor.register(ContainsValue, ({ operation }) =>
-      search(this.values, opaqueText(operation.key), 0, this.values.lastOrdinal),
+      search(this.values, opaqueText(operation.input), 0, this.values.lastOrdinal),
     )
-    executor.register(SearchValue, ({ operation: { value, after, through } }) => search(this.values, value, after, through))
+    executor.register(SearchValue, ({ operation: { input } }) =>
+      search(this.values, opaqueText(input.value), input.after, input.through),
+    )
     executor.register(Size, () => this.values.size, cannotFail)
-    executor.register(ReadPage, ({ operation }): Page => pageOf(this.values, operation.request))
+    executor.register(ReadPage, ({ operation }): Page => pageOf(this.values, operation.input))
     executor.register(ReadChanges, (commit) => this.changesFrom(commit, executor.restoredAtIndex))
   }
 
@@ -119,8 +122,8 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
     return this.subscribers.summarize({ counts: { entries: this.values.size } })
   }
 
-  override *recreate(time: number): Iterable<PutIfAbsent> {
-    for (const [key, value, retention] of this.values.lasting(time)) yield new PutIfAbsent(key, value, retention)
+  override *recreate(time: number): Iterable<Command<unknown>> {
+    for (const [key, value, retention] of this.values.lasting(time)) yield new PutIfAbsent({ key, value, retention })
   }
 
   override onDelete(): void {
@@ -139,54 +142,54 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
     yield* this.parts.installInSlices(chunks)
   }
 
-  private putIfAbsent(commit: Commit<PutIfAbsent>): string | undefined {
-    const key = opaqueText(commit.operation.key)
+  private putIfAbsent(commit: CommitOf<typeof PutIfAbsent>): string | undefined {
+    const key = opaqueText(commit.operation.input.key)
     return this.values.get(key)?.value ?? this.put(key, commit)
   }
 
-  private putAll(commit: Commit<PutAll>): void {
-    const { fields, retention } = commit.operation
+  private putAll(commit: CommitOf<typeof PutAll>): void {
+    const { fields, retention } = commit.operation.input
     // Check all keys first, so that a malformed one changes nothing.
     for (let at = 0; at < fields.length; at += 2) this.checkKey(opaqueText(fields[at]!))
     for (let at = 0; at < fields.length; at += 2)
       this.write(opaqueText(fields[at]!), opaqueText(fields[at + 1]!), retention, commit)
   }
 
-  private replace(commit: Commit<Replace>): string | undefined {
-    const key = opaqueText(commit.operation.key)
+  private replace(commit: CommitOf<typeof Replace>): string | undefined {
+    const key = opaqueText(commit.operation.input.key)
     return this.values.has(key) ? this.put(key, commit) : undefined
   }
 
-  private replaceValue(commit: Commit<ReplaceValue>): boolean {
-    const key = opaqueText(commit.operation.key)
+  private replaceValue(commit: CommitOf<typeof ReplaceValue>): boolean {
+    const key = opaqueText(commit.operation.input.key)
     const present = this.values.get(key)
-    if (present === undefined || present.value !== opaqueText(commit.operation.expected)) return false
+    if (present === undefined || present.value !== opaqueText(commit.operation.input.expected)) return false
     this.put(key, commit)
     return true
   }
 
-  private putIfVersion(commit: Commit<PutIfVersion>): boolean {
-    const key = opaqueText(commit.operation.key)
-    if (!isOfVersion(this.values.get(key), commit.operation.version)) return false
+  private putIfVersion(commit: CommitOf<typeof PutIfVersion>): boolean {
+    const key = opaqueText(commit.operation.input.key)
+    if (!isOfVersion(this.values.get(key), commit.operation.input.version)) return false
     this.put(key, commit)
     return true
   }
 
-  private removeValue({ operation, index }: Commit<RemoveValue>): boolean {
-    const key = opaqueText(operation.key)
-    if (this.values.get(key)?.value !== opaqueText(operation.value)) return false
+  private removeValue({ operation, index }: CommitOf<typeof RemoveValue>): boolean {
+    const key = opaqueText(operation.input.key)
+    if (this.values.get(key)?.value !== opaqueText(operation.input.value)) return false
     this.remove(key, index)
     return true
   }
 
-  private removeIfVersion({ operation, index }: Commit<RemoveIfVersion>): boolean {
-    const key = opaqueText(operation.key)
-    if (operation.version === 0 || !isOfVersion(this.values.get(key), operation.version)) return false
+  private removeIfVersion({ operation, index }: CommitOf<typeof RemoveIfVersion>): boolean {
+    const key = opaqueText(operation.input.key)
+    if (operation.input.version === 0 || !isOfVersion(this.values.get(key), operation.input.version)) return false
     this.remove(key, index)
     return true
   }
 
-  private clear({ index }: Commit<Clear>): void {
+  private clear({ index }: CommitOf<typeof Clear>): void {
     if (this.values.size + this.values.orphanCount > maxCleared) this.notifyGap(index)
     else if (this.history.isKept) {
       for (const [key, { value }] of this.values.between(0, this.values.lastOrdinal)) {
@@ -198,14 +201,16 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
   }
 
   /** A watch that resumes from before a backup restore may have seen changes that the backup lacks, so it gets a gap. */
-  private changesFrom({ operation: { topic, from }, index }: Commit<ReadChanges>, restoredAtIndex: LogIndex): Changes {
+  private changesFrom({ operation, index }: CommitOf<typeof ReadChanges>, restoredAtIndex: LogIndex): Changes {
+    const { topic, from } = operation.input
     const changes = from === 0 ? [] : from < restoredAtIndex ? undefined : this.history.from(from, topic)
     return { through: index, isComplete: changes !== undefined, changes: changes?.map(publishedChange) ?? [] }
   }
 
   private put(key: string, commit: Store): string | undefined {
     this.checkKey(key)
-    return this.write(key, opaqueText(commit.operation.value), commit.operation.retention, commit)
+    const { value, retention } = commit.operation.input
+    return this.write(key, opaqueText(value), retention, commit)
   }
 
   /** @returns the previous value. */

@@ -76,7 +76,7 @@ export abstract class ObservableMap<K, V> extends MapResource<K, V> {
           ),
         changes: (from, received) =>
           retryInNewSession(() =>
-            this.submit(new ReadChanges(key, from), reading).then((all) =>
+            this.submit(new ReadChanges({ topic: key, from }), reading).then((all) =>
               received({ ...all, changes: all.changes.filter(includes) }),
             ),
           ),

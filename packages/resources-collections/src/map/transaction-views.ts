@@ -54,10 +54,10 @@ export function setView<T>(parts: TransactionParts, encode: (value: T) => Uint8A
       const key = opaqueText(encode(value))
       const retention = checkedRetention(defaults, options)
       const own = parts.written.get(key)
-      if (own === undefined) parts.write(new PutIfAbsent(key, '', retention), key)
+      if (own === undefined) parts.write(new PutIfAbsent({ key, value: '', retention }), key)
       // This write replaces the transaction's earlier removal of the value, so that removal is never sent. Use `Put` instead of
       // `PutIfAbsent`, so that an existing value gets the new retention.
-      else if (own instanceof RemoveKey) parts.write(new Put(key, '', retention), key)
+      else if (own instanceof RemoveKey) parts.write(new Put({ key, value: '', retention }), key)
     },
     delete: (value) => {
       const key = opaqueText(encode(value))
@@ -77,7 +77,7 @@ export function mapView<K, V>(
     const text = opaqueText(encodeKey(key))
     const own = parts.written.get(text)
     if (own instanceof RemoveKey) return []
-    const stored = own instanceof Put ? own : await parts.readVersioned(new GetVersioned(text))
+    const stored = own instanceof Put ? own.input : await parts.readVersioned(new GetVersioned(text))
     return stored === undefined ? [] : [[key, serializer.readObject<V>(opaqueBytes(stored.value))]]
   }
   return {
@@ -87,7 +87,7 @@ export function mapView<K, V>(
     size: keys.size,
     set: (key, value, options) => {
       const text = opaqueText(encodeKey(key))
-      parts.write(new Put(text, serializer.encode(value), checkedRetention(defaults, options)), text)
+      parts.write(new Put({ key: text, value: serializer.encode(value), retention: checkedRetention(defaults, options) }), text)
     },
     delete: keys.delete,
   }

@@ -1,17 +1,17 @@
 import { varintLength } from '@copycat/buffer'
-import { keyCodec } from './map-codecs.ts'
 import {
   booleanResult,
   countField,
-  fieldsCodec,
+  defineQuery,
   type Opaque,
   opaqueField,
   OpaqueReader,
   OpaqueWriter,
+  type QueryType,
+  restField,
   type ResultCodec,
   type StoredValues,
 } from '@copycat/core/kit'
-import { type OperationCodec, Query } from '@copycat/protocol'
 
 /** One step of a search scans at most this many entries, or this many bytes of keys and values. */
 const maxStepEntries = 10_000
@@ -39,37 +39,15 @@ const searchResult: ResultCodec<Search> = {
   },
 }
 
-/** Starts a search for a key with a given value. The value is in the field `key`, because `keyCodec` expects that name. */
-export class ContainsValue extends Query<Search> {
-  static readonly operation = 'containsValue'
-  static readonly codec: OperationCodec<ContainsValue, Search> = keyCodec((value) => new ContainsValue(value), searchResult)
-  readonly key: Opaque
-
-  constructor(key: Opaque) {
-    super()
-    this.key = key
-  }
-}
+/** Starts a search for a key with a given value. */
+export const ContainsValue: QueryType<Opaque, Search> = defineQuery('containsValue', restField, searchResult)
 
 /** Continues with a search that was too long for one step. */
-export class SearchValue extends Query<Search> {
-  static readonly operation = 'searchValue'
-  static readonly codec: OperationCodec<SearchValue, Search> = fieldsCodec(
-    { after: countField, through: countField, value: opaqueField },
-    ({ after, through, value }) => new SearchValue(after, through, value),
-    searchResult,
-  )
-  readonly after: number
-  readonly through: number
-  readonly value: string
-
-  constructor(after: number, through: number, value: string) {
-    super()
-    this.after = after
-    this.through = through
-    this.value = value
-  }
-}
+export const SearchValue: QueryType<{ after: number; through: number; value: Opaque }, Search> = defineQuery(
+  'searchValue',
+  { after: countField, through: countField, value: opaqueField },
+  searchResult,
+)
 
 /** Runs one step of the search for `value`, over the entries with `after` < ordinal <= `through`. A small map takes one step. */
 export function search(entries: StoredValues, value: string, after: number, through: number): Search {

@@ -1,16 +1,19 @@
-import { decodeOptionals, encodeOptionals, keyCodec } from '../map/map-codecs.ts'
+import { decodeOptionals, encodeOptionals } from '../map/map-codecs.ts'
 import {
+  type CommandType,
   countResult,
+  defineCommand,
+  defineQuery,
   type Opaque,
-  OpaqueReader,
+  opaqueField,
+  opaqueListField,
   opaqueText,
+  type QueryType,
+  restField,
   type ResultCodec,
   type Retention,
   retentionField,
-  writeList,
-  writeSizedOpaque,
 } from '@copycat/core/kit'
-import { Command, type OperationCodec, Query } from '@copycat/protocol'
 
 /** A list of pairs, in the format of `encodeOptionals`. */
 const pairsResult: ResultCodec<readonly string[]> = Object.freeze({
@@ -24,66 +27,25 @@ export function decodePairs<T>(bytes: Uint8Array | undefined, decode: (pair: Uin
 }
 
 /** Returns the pairs of a key. */
-export class PairsOf extends Query<readonly string[]> {
-  static readonly operation = 'pairsOf'
-  static readonly codec: OperationCodec<PairsOf, readonly string[]> = keyCodec((key) => new PairsOf(key), pairsResult)
-  readonly key: Opaque
-
-  constructor(key: Opaque) {
-    super()
-    this.key = key
-  }
-}
+export const PairsOf: QueryType<Opaque, readonly string[]> = defineQuery('pairsOf', restField, pairsResult)
 
 /** Returns the number of pairs of a key. */
-export class CountOf extends Query<number> {
-  static readonly operation = 'countOf'
-  static readonly codec: OperationCodec<CountOf, number> = keyCodec((key) => new CountOf(key), countResult)
-  readonly key: Opaque
+export const CountOf: QueryType<Opaque, number> = defineQuery('countOf', restField, countResult)
 
-  constructor(key: Opaque) {
-    super()
-    this.key = key
-  }
-}
-
-/** Replaces all pairs of a key. Returns the previous ones. Fields: retention, sized key, a list of pairs. */
-export class ReplaceAllOf extends Command<readonly string[]> {
-  static readonly operation = 'replaceAllOf'
-  static readonly codec: OperationCodec<ReplaceAllOf, readonly string[]> = {
-    ...pairsResult,
-    write: (operation, out) => {
-      retentionField.write(out, operation.retention)
-      writeSizedOpaque(out, operation.key)
-      writeList(out, operation.pairs)
-    },
-    read: (bytes, start, end) => {
-      const input = new OpaqueReader(bytes, start, end)
-      const retention = retentionField.read(input)
-      return new ReplaceAllOf(input.sized(), input.list(), retention)
-    },
-  }
+interface Pairs {
   readonly key: Opaque
   readonly pairs: readonly Opaque[]
   readonly retention: Retention
-
-  constructor(key: Opaque, pairs: readonly Opaque[], retention: Retention) {
-    super()
-    this.key = key
-    this.pairs = pairs
-    this.retention = retention
-  }
 }
+
+/** Replaces all pairs of a key. Returns the previous ones. */
+export const ReplaceAllOf: CommandType<Pairs, readonly string[]> = defineCommand(
+  'replaceAllOf',
+  { retention: retentionField, key: opaqueField, pairs: opaqueListField },
+  pairsResult,
+)
 
 /** Removes a key. Returns its pairs. */
-export class RemoveAllOf extends Command<readonly string[]> {
-  static readonly operation = 'removeAllOf'
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<RemoveAllOf, readonly string[]> = keyCodec((key) => new RemoveAllOf(key), pairsResult)
-  readonly key: Opaque
-
-  constructor(key: Opaque) {
-    super()
-    this.key = key
-  }
-}
+export const RemoveAllOf: CommandType<Opaque, readonly string[]> = defineCommand('removeAllOf', restField, pairsResult, {
+  allowedOverQuota: true,
+})

@@ -19,10 +19,10 @@ export class MultiMapStateMachine extends MapStateMachine {
 
   override configure(executor: Executor): void {
     super.configure(executor)
-    executor.register(PairsOf, ({ operation }) => this.pairsOf(opaqueText(operation.key)))
-    executor.register(CountOf, ({ operation }) => this.countOf(opaqueText(operation.key)))
+    executor.register(PairsOf, ({ operation }) => this.pairsOf(opaqueText(operation.input)))
+    executor.register(CountOf, ({ operation }) => this.countOf(opaqueText(operation.input)))
     executor.register(ReplaceAllOf, (commit) => {
-      const { key, pairs, retention } = commit.operation
+      const { key, pairs, retention } = commit.operation.input
       const kept = new KeyTable<true>()
       const after: string[] = []
       for (const pair of pairs.map(opaqueText)) {
@@ -36,7 +36,7 @@ export class MultiMapStateMachine extends MapStateMachine {
       for (const pair of after) this.write(pair, '', retention, commit)
       return before
     })
-    executor.register(RemoveAllOf, (commit) => this.removeAllOf(opaqueText(commit.operation.key), commit))
+    executor.register(RemoveAllOf, (commit) => this.removeAllOf(opaqueText(commit.operation.input), commit))
   }
 
   protected override topicOf(pair: string): string {

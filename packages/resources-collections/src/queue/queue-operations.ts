@@ -1,86 +1,48 @@
 import {
-  bareCodec,
   booleanResult,
-  countCodec,
+  type CommandType,
+  countField,
   countResult,
+  defineCommand,
+  defineQuery,
+  noField,
   noResult,
   type Opaque,
-  OpaqueReader,
   opaqueResult,
-  RequestCommand,
-  RequestQuery,
-  writeOpaque,
+  type QueryType,
+  restField,
 } from '@copycat/core/kit'
-import { Command, type OperationCodec, Query } from '@copycat/protocol'
+
+/** The flag of commands that only remove something, so that they also work while the resource is over quota. */
+const frees = { allowedOverQuota: true }
 
 /** Adds an item at the end. */
-export class Offer extends Command {
-  static readonly operation = 'offer'
-  static readonly codec: OperationCodec<Offer, void> = {
-    ...noResult,
-    write: (operation, out) => writeOpaque(out, operation.item),
-    read: (bytes, start, end) => new Offer(new OpaqueReader(bytes, start, end).rest()),
-  }
-  readonly item: Opaque
-
-  constructor(item: Opaque) {
-    super()
-    this.item = item
-  }
-}
+export const Offer: CommandType<Opaque> = defineCommand('offer', restField, noResult)
 
 /** Removes the first item permanently, and returns it. */
-export class Poll extends Command<Opaque | undefined> {
-  static readonly operation = 'poll'
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<Poll, Opaque | undefined> = bareCodec(() => new Poll(), opaqueResult)
-}
+export const Poll: CommandType<void, Opaque | undefined> = defineCommand('poll', noField, opaqueResult, frees)
 
 /**
  * Registers a request that waits for an item, without removing one. Returns true if an item is available for it now; otherwise an
- * `itemAvailable` event follows later. The request stays until {@link Take} or {@link StopWaiting} ends it.
+ * `itemAvailable` event follows later. The request stays until {@link Take} or {@link StopWaiting} ends it. The input of these
+ * commands is the number of the request, which the client chooses.
  */
-export class AwaitItem extends RequestCommand<boolean> {
-  static readonly operation = 'awaitItem'
-  static readonly codec: OperationCodec<AwaitItem, boolean> = countCodec(AwaitItem, 'request', booleanResult)
-}
+export const AwaitItem: CommandType<number, boolean> = defineCommand('awaitItem', countField, booleanResult)
 
 /** Ends an {@link AwaitItem} request, and does what {@link Poll} does. */
-export class Take extends RequestCommand<Opaque | undefined> {
-  static readonly operation = 'take'
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<Take, Opaque | undefined> = countCodec(Take, 'request', opaqueResult)
-}
+export const Take: CommandType<number, Opaque | undefined> = defineCommand('take', countField, opaqueResult, frees)
 
 /** Ends an {@link AwaitItem} request without an item. */
-export class StopWaiting extends RequestCommand {
-  static readonly operation = 'stopWaiting'
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<StopWaiting, void> = countCodec(StopWaiting, 'request', noResult)
-}
+export const StopWaiting: CommandType<number> = defineCommand('stopWaiting', countField, noResult, frees)
 
 /** Whether the queue has this {@link AwaitItem} request of the session. */
-export class IsWaiting extends RequestQuery<boolean> {
-  static readonly operation = 'isWaiting'
-  static readonly codec: OperationCodec<IsWaiting, boolean> = countCodec(IsWaiting, 'request', booleanResult)
-}
+export const IsWaiting: QueryType<number, boolean> = defineQuery('isWaiting', countField, booleanResult)
 
 /** Returns the first item. */
-export class Peek extends Query<Opaque | undefined> {
-  static readonly operation = 'peek'
-  static readonly codec: OperationCodec<Peek, Opaque | undefined> = bareCodec(() => new Peek(), opaqueResult)
-}
+export const Peek: QueryType<void, Opaque | undefined> = defineQuery('peek', noField, opaqueResult)
 
 /** Returns the number of items. */
-export class QueueSize extends Query<number> {
-  static readonly operation = 'size'
-  static readonly codec: OperationCodec<QueueSize, number> = bareCodec(() => new QueueSize(), countResult)
-}
+export const QueueSize: QueryType<void, number> = defineQuery('size', noField, countResult)
 
 /** Removes all items. */
-export class ClearQueue extends Command {
-  static readonly operation = 'clear'
-  static readonly audited = true
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<ClearQueue, void> = bareCodec(() => new ClearQueue(), noResult)
-}
+export const ClearQueue: CommandType = defineCommand('clear', noField, noResult, { ...frees, audited: true })

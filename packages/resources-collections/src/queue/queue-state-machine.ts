@@ -1,10 +1,9 @@
 import { EventType } from '@copycat/core'
-import { opaqueBytes, opaqueText, RequestTable, IncrementalLoop, notifyDeletion, usersOf } from '@copycat/core/kit'
-import type { StateSummary } from '@copycat/protocol'
+import { type CommitOf, IncrementalLoop, notifyDeletion, opaqueBytes, opaqueText, RequestTable, usersOf } from '@copycat/core/kit'
+import type { Command, StateSummary } from '@copycat/protocol'
 import {
   cannotFail,
   type ClientSession,
-  type Commit,
   type Executor,
   hashText,
   type SnapshotInstallation,
@@ -73,11 +72,11 @@ export class QueueStateMachine extends StateMachine implements Snapshottable {
     executor.register(AwaitItem, this.awaitItem)
     executor.register(Take, ({ operation, session }) => {
       const item = this.removeFirst()
-      this.stopWaiting(session.id, operation.request)
+      this.stopWaiting(session.id, operation.input)
       return item
     })
-    executor.register(StopWaiting, ({ operation, session }) => this.stopWaiting(session.id, operation.request))
-    executor.register(IsWaiting, ({ operation, session }) => this.waiters.has(session.id, operation.request))
+    executor.register(StopWaiting, ({ operation, session }) => this.stopWaiting(session.id, operation.input))
+    executor.register(IsWaiting, ({ operation, session }) => this.waiters.has(session.id, operation.input))
     executor.register(Peek, () => this.items.first()?.[1])
     executor.register(QueueSize, () => this.items.size, cannotFail)
     executor.register(ClearQueue, () => this.items.clear())
@@ -95,7 +94,7 @@ export class QueueStateMachine extends StateMachine implements Snapshottable {
     return { counts: { ready: this.items.size, waiting: this.waitQueue.size }, users: usersOf('waiter', this.waitQueue) }
   }
 
-  override *recreate(): Iterable<Offer> {
+  override *recreate(): Iterable<Command<unknown>> {
     for (const [, item] of this.items.entries()) yield new Offer(item)
   }
 
@@ -122,13 +121,13 @@ export class QueueStateMachine extends StateMachine implements Snapshottable {
     )
   }
 
-  private offer({ operation }: Commit<Offer>): void {
+  private offer({ operation }: CommitOf<typeof Offer>): void {
     this.lastPosition += 1
-    this.items.set(this.lastPosition.toString(36).padStart(digits, '0'), opaqueText(operation.item))
+    this.items.set(this.lastPosition.toString(36).padStart(digits, '0'), opaqueText(operation.input))
     this.notifyWaiters()
   }
 
-  private awaitItem({ operation: { request }, session, index, timeOfDay }: Commit<AwaitItem>): boolean {
+  private awaitItem({ operation: { input: request }, session, index, timeOfDay }: CommitOf<typeof AwaitItem>): boolean {
     const known = this.waiters.get(session.id, request)
     if (known !== undefined) return known.isNotified
     const isNotified = this.waitQueue.size === 0 && this.hasSpareItem

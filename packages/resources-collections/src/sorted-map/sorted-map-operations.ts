@@ -1,17 +1,17 @@
 import {
   booleanResult,
+  type CommandType,
   countField,
   countResult,
-  fieldsCodec,
+  defineCommand,
+  defineQuery,
   flagField,
   type Opaque,
   opaqueField,
-  OpaqueReader,
-  writeList,
+  opaqueListField,
+  type QueryType,
 } from '@copycat/core/kit'
-import { Command, type OperationCodec, Query } from '@copycat/protocol'
-import { ReadPage } from '../map/map-operations.ts'
-import { contentByte, contentOf, type Page, type PageContent } from '../map/map-page.ts'
+import { contentField, type Page, type PageContent, pageResult } from '../map/map-page.ts'
 
 /** The key range `from` <= key < `to`. The bounds are UTF-8 bytes, held in strings with one character per byte. */
 export interface KeyBounds {
@@ -34,72 +34,22 @@ export interface RangeRequest extends KeyBounds {
 export const endsWithKey = 2
 
 /** Returns the first page of a key range. If more may follow, its `next` is 1 or {@link endsWithKey}. `through` is unused. */
-export class ReadRange extends Query<Page> implements RangeRequest {
-  static readonly operation = 'range'
-  static readonly codec: OperationCodec<ReadRange, Page> = fieldsCodec<RangeRequest, ReadRange, Page>(
-    {
-      content: {
-        write: (out, content) => void out.writeVarint(contentByte(content)),
-        read: (input) => contentOf(input.varint()),
-      },
-      from: opaqueField,
-      to: opaqueField,
-      reverse: flagField,
-      maxCount: countField,
-    },
-    (request) => new ReadRange(request),
-    ReadPage.codec,
-  )
-  readonly content: PageContent
-  readonly from: string
-  readonly to: string
-  readonly reverse: boolean
-  readonly maxCount: number
-
-  constructor({ content, from, to, reverse, maxCount }: RangeRequest) {
-    super()
-    this.content = content
-    this.from = from
-    this.to = to
-    this.reverse = reverse
-    this.maxCount = maxCount
-  }
-}
+export const ReadRange: QueryType<RangeRequest, Page> = defineQuery<RangeRequest, Page>(
+  'range',
+  { content: contentField, from: opaqueField, to: opaqueField, reverse: flagField, maxCount: countField },
+  pageResult,
+)
 
 /** Removes the first keys of a range, as many as fit into one short step. Returns whether the range has more. */
-export class RemoveRange extends Command<boolean> implements KeyBounds {
-  static readonly operation = 'removeRange'
-  static readonly audited = true
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<RemoveRange, boolean> = fieldsCodec(
-    { from: opaqueField, to: opaqueField },
-    (bounds) => new RemoveRange(bounds),
-    booleanResult,
-  )
-  readonly from: string
-  readonly to: string
-
-  constructor({ from, to }: KeyBounds) {
-    super()
-    this.from = from
-    this.to = to
-  }
-}
+export const RemoveRange: CommandType<KeyBounds, boolean> = defineCommand<KeyBounds, boolean>(
+  'removeRange',
+  { from: opaqueField, to: opaqueField },
+  booleanResult,
+  { allowedOverQuota: true, audited: true },
+)
 
 /** Removes several keys. Returns how many of them existed. */
-export class RemoveKeys extends Command<number> {
-  static readonly operation = 'removeKeys'
-  static readonly audited = true
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<RemoveKeys, number> = {
-    ...countResult,
-    write: (operation, out) => writeList(out, operation.keys),
-    read: (bytes, start, end) => new RemoveKeys(new OpaqueReader(bytes, start, end).list()),
-  }
-  readonly keys: readonly Opaque[]
-
-  constructor(keys: readonly Opaque[]) {
-    super()
-    this.keys = keys
-  }
-}
+export const RemoveKeys: CommandType<readonly Opaque[], number> = defineCommand('removeKeys', opaqueListField, countResult, {
+  allowedOverQuota: true,
+  audited: true,
+})

@@ -1,6 +1,6 @@
-import { opaqueText, type StoredValue } from '@copycat/core/kit'
+import { type CommitOf, opaqueText, type StoredValue } from '@copycat/core/kit'
 import { ApplicationError } from '@copycat/protocol'
-import type { Commit, Executor } from '@copycat/state-machine'
+import type { Executor } from '@copycat/state-machine'
 import { addFields, type Page } from '../map/map-page.ts'
 import { MapStateMachine } from '../map/map-state-machine.ts'
 import { prefixEnd, endsWithKey, type KeyBounds, ReadRange, RemoveKeys, RemoveRange } from './sorted-map-operations.ts'
@@ -45,18 +45,18 @@ export class SortedMapStateMachine extends MapStateMachine {
     return [...levelsOf(key), key]
   }
 
-  private readRange({ operation }: Commit<ReadRange>): Page {
-    const { entries, hasMore } = this.step(operation, operation.reverse, operation.maxCount)
+  private readRange({ operation: { input } }: CommitOf<typeof ReadRange>): Page {
+    const { entries, hasMore } = this.step(input, input.reverse, input.maxCount)
     const fields: string[] = []
-    for (const [key, stored] of entries) if (!this.values.isOrphan(stored)) addFields(fields, operation.content, key, stored)
+    for (const [key, stored] of entries) if (!this.values.isOrphan(stored)) addFields(fields, input.content, key, stored)
     const last = entries.at(-1)
     if (hasMore && last !== undefined && this.values.isOrphan(last[1]))
       return { through: 0, next: endsWithKey, fields: [...fields, last[0]] }
     return { through: 0, next: Number(hasMore), fields }
   }
 
-  private removeRange(commit: Commit<RemoveRange>): boolean {
-    const { entries, hasMore } = this.step(commit.operation, false, maxStepEntries)
+  private removeRange(commit: CommitOf<typeof RemoveRange>): boolean {
+    const { entries, hasMore } = this.step(commit.operation.input, false, maxStepEntries)
     for (const [key, stored] of entries) {
       if (this.values.isOrphan(stored)) this.values.expire(key, commit)
       else this.remove(key, commit.index)
@@ -64,9 +64,9 @@ export class SortedMapStateMachine extends MapStateMachine {
     return hasMore
   }
 
-  private removeKeys({ operation, index }: Commit<RemoveKeys>): number {
+  private removeKeys({ operation, index }: CommitOf<typeof RemoveKeys>): number {
     let count = 0
-    for (const key of operation.keys) if (this.remove(opaqueText(key), index) !== undefined) count += 1
+    for (const key of operation.input) if (this.remove(opaqueText(key), index) !== undefined) count += 1
     return count
   }
 

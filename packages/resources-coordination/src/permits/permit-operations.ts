@@ -1,44 +1,26 @@
 import {
-  bareCodec,
   booleanResult,
-  countCodec,
+  type CommandType,
   countField,
   countResult,
-  fieldsCodec,
+  defineCommand,
+  defineQuery,
+  defineScheduledCommand,
+  type FieldCodec,
   flagField,
-  noResult,
+  noField,
   type Opaque,
-  OpaqueReader,
   optionalCountResult,
   plainResult,
-  RequestCommand,
-  RequestQuery,
+  type QueryType,
+  restField,
+  type ScheduledCommandType,
   signedField,
-  writeOpaque,
 } from '@copycat/core/kit'
-import { Command, type OperationCodec, Query, ScheduledCommand } from '@copycat/protocol'
 import type { LogIndex, SessionId } from '@copycat/utils'
 
-/**
- * Requests permits, and waits for them if necessary. Encoding: the varints `request`, `permits` and `wait + 1` (so 0 means no
- * limit), then `data`.
- */
-export class Acquire extends Command<number | undefined> {
-  static readonly operation = 'acquire'
-  static readonly codec: OperationCodec<Acquire, number | undefined> = {
-    ...optionalCountResult,
-    write: ({ request, permits, wait, data }, out) => {
-      out
-        .writeVarint(request)
-        .writeVarint(permits)
-        .writeVarint(wait + 1)
-      writeOpaque(out, data)
-    },
-    read: (bytes, start, end) => {
-      const input = new OpaqueReader(bytes, start, end)
-      return new Acquire(input.varint(), input.varint(), input.varint() - 1, input.rest())
-    },
-  }
+/** A request for permits. */
+export interface Acquisition {
   /** Number that the client gives to the request. It is unique within the session. */
   readonly request: number
   readonly permits: number
@@ -46,104 +28,69 @@ export class Acquire extends Command<number | undefined> {
   readonly wait: number
   /** The data of an election candidate. Servers do not decode it. Empty: none. */
   readonly data: Opaque
+}
 
-  /** The command's result is encoded by {@link heldAnswer}. It is undefined if the permits are unavailable and `wait` is 0. */
-  constructor(request: number, permits: number, wait: number, data: Opaque = '') {
-    super()
-    this.request = request
-    this.permits = permits
-    this.wait = wait
-    this.data = data
-  }
+/** Written out, because every lock needs it. `wait` is stored plus one, so 0 means no limit. */
+const acquisitionField: FieldCodec<Acquisition> = {
+  write(out, { request, permits, wait, data }) {
+    out
+      .writeVarint(request)
+      .writeVarint(permits)
+      .writeVarint(wait + 1)
+    restField.write(out, data)
+  },
+  read: (input) => ({ request: input.varint(), permits: input.varint(), wait: input.varint() - 1, data: input.rest() }),
 }
 
 /**
- * Ends an {@link Acquire} request: withdraws it if it waits, and releases its permits if it holds them. Returns whether it held
- * permits.
+ * Requests permits, and waits for them if necessary. The result is encoded by {@link heldAnswer}. It is undefined if the permits
+ * are unavailable and `wait` is 0.
  */
-export class Release extends RequestCommand<boolean> {
-  static readonly operation = 'release'
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<Release, boolean> = countCodec(Release, 'request', booleanResult)
-}
+export const Acquire: CommandType<Acquisition, number | undefined> = defineCommand(
+  'acquire',
+  acquisitionField,
+  optionalCountResult,
+)
 
-/** Times out a waiting request. The state machine schedules this command itself. */
-export class WaitOver extends ScheduledCommand {
-  static readonly operation = 'waitOver'
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<WaitOver, void> = countCodec(WaitOver, 'token', noResult)
-  readonly token: LogIndex
+/**
+ * Ends the {@link Acquire} request with this number: withdraws it if it waits, and releases its permits if it holds them. Returns
+ * whether it held permits.
+ */
+export const Release: CommandType<number, boolean> = defineCommand('release', countField, booleanResult, {
+  allowedOverQuota: true,
+})
 
-  constructor(token: LogIndex) {
-    super()
-    this.token = token
-  }
-}
+/** Times out the waiting request with this token. The state machine schedules this command itself. */
+export const WaitOver: ScheduledCommandType<LogIndex> = defineScheduledCommand('waitOver', countField, { allowedOverQuota: true })
 
 /** Whether a request of this session is still waiting or holds its permits. */
-export class IsPending extends RequestQuery<boolean> {
-  static readonly operation = 'isPending'
-  static readonly codec: OperationCodec<IsPending, boolean> = countCodec(IsPending, 'request', booleanResult)
-}
+export const IsPending: QueryType<number, boolean> = defineQuery('isPending', countField, booleanResult)
 
 /** Returns the total number of permits, and the number of available ones. */
-export class Permits extends Query<readonly [total: number, available: number]> {
-  static readonly operation = 'permits'
-  static readonly codec: OperationCodec<Permits, readonly [total: number, available: number]> = bareCodec(
-    () => new Permits(),
-    plainResult(),
-  )
-}
+export const Permits: QueryType<void, readonly [total: number, available: number]> = defineQuery(
+  'permits',
+  noField,
+  plainResult(),
+)
 
 /** Returns the current holders, in the order of their requests. */
-export class Holders extends Query<readonly Holder[]> {
-  static readonly operation = 'holders'
-  static readonly codec: OperationCodec<Holders, readonly Holder[]> = bareCodec(() => new Holders(), plainResult())
-}
+export const Holders: QueryType<void, readonly Holder[]> = defineQuery('holders', noField, plainResult())
 
 /** Returns how many requests wait for permits. */
-export class Waiting extends Query<number> {
-  static readonly operation = 'waiting'
-  static readonly codec: OperationCodec<Waiting, number> = bareCodec(() => new Waiting(), countResult)
-}
+export const Waiting: QueryType<void, number> = defineQuery('waiting', noField, countResult)
 
-/** A holder of permits, as sent in events and results. `data` is {@link Acquire.data}. */
+/** A holder of permits, as sent in events and results. `data` is {@link Acquisition.data}. */
 export type Holder = readonly [token: LogIndex, session: SessionId, data: Uint8Array]
 
-/** Changes the total number of permits, and returns it. Fails if the total would be negative. */
-export class AddPermits extends Command<number> {
-  static readonly operation = 'addPermits'
-  static readonly codec: OperationCodec<AddPermits, number> = fieldsCodec(
-    { count: signedField },
-    ({ count }) => new AddPermits(count),
-    countResult,
-  )
-  readonly count: number
+/** Adds to the total number of permits, and returns it. Fails if the total would be negative. */
+export const AddPermits: CommandType<number, number> = defineCommand('addPermits', signedField, countResult)
 
-  constructor(count: number) {
-    super()
-    this.count = count
-  }
-}
-
-/** Sets the total number of permits. Returns the total that is stored afterwards. */
-export class SetPermits extends Command<number> {
-  static readonly operation = 'setPermits'
-  static readonly codec: OperationCodec<SetPermits, number> = fieldsCodec(
-    { permits: countField, ifUnset: flagField },
-    ({ permits, ifUnset }) => new SetPermits(permits, ifUnset),
-    countResult,
-  )
-  readonly permits: number
-  /** Whether to set the number only if no client has set it before. */
-  readonly ifUnset: boolean
-
-  constructor(permits: number, ifUnset: boolean) {
-    super()
-    this.permits = permits
-    this.ifUnset = ifUnset
-  }
-}
+/** Sets the total number of permits; with `ifUnset`, only if no client has set it before. Returns the total afterwards. */
+export const SetPermits: CommandType<{ permits: number; ifUnset: boolean }, number> = defineCommand(
+  'setPermits',
+  { permits: countField, ifUnset: flagField },
+  countResult,
+)
 
 /** Longest wait of an {@link Acquire}, in milliseconds. */
 export const maxWait: number = 2 ** 50

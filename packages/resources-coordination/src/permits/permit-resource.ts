@@ -71,7 +71,7 @@ export abstract class PermitResource extends CoordinationResource {
         },
         ask: async (limits) => {
           asked += 1
-          const acquire = new Acquire(request, permits, wait === 'forever' ? -1 : wait, options.data)
+          const acquire = new Acquire({ request, permits, wait: wait === 'forever' ? -1 : wait, data: options.data ?? '' })
           const answer = await (options.retries === true
             ? this.submitWithRetry(acquire, () => !isJudged && options.signal?.aborted !== true)
             : this.submit(acquire, limits))

@@ -1,10 +1,9 @@
 import { EventType } from '@copycat/core'
-import { opaqueBytes, opaqueText, RequestTable, IncrementalLoop, notifyDeletion, usersOf } from '@copycat/core/kit'
+import { type CommitOf, IncrementalLoop, notifyDeletion, opaqueBytes, opaqueText, RequestTable, usersOf } from '@copycat/core/kit'
 import type { StateSummary } from '@copycat/protocol'
 import {
   cannotFail,
   type ClientSession,
-  type Commit,
   type Executor,
   forEachInSlices,
   type SnapshotInstallation,
@@ -101,9 +100,9 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
     this.executor = executor
     this.loop.configure(executor)
     executor.register(Acquire, this.acquire)
-    executor.register(Release, ({ operation, session }) => this.release(session.id, operation.request))
+    executor.register(Release, ({ operation, session }) => this.release(session.id, operation.input))
     executor.register(WaitOver, this.waitOver)
-    executor.register(IsPending, ({ operation, session }) => this.requests.has(session.id, operation.request), cannotFail)
+    executor.register(IsPending, ({ operation, session }) => this.requests.has(session.id, operation.input), cannotFail)
     executor.register(Permits, () => [this.total, Math.max(0, this.available)] as const)
     executor.register(Holders, () => this.holders())
     executor.register(Waiting, () => this.waiting.size)
@@ -166,7 +165,7 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
       },
     )
     yield* forEachInSlices(this.executor!.eachScheduled(), (timer) => {
-      if (timer.operation instanceof WaitOver) this.timers.set(timer.operation.token, timer)
+      if (timer.operation instanceof WaitOver) this.timers.set(timer.operation.input, timer)
     })
   }
 
@@ -179,12 +178,8 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
     this.holdersChanged()
   }
 
-  private acquire({
-    operation: { request, permits, wait, data },
-    session,
-    index,
-    timeOfDay,
-  }: Commit<Acquire>): number | undefined {
+  private acquire({ operation, session, index, timeOfDay }: CommitOf<typeof Acquire>): number | undefined {
+    const { request, permits, wait, data } = operation.input
     const most = this.size === 'fixed' ? this.total : maxPermits
     // A request for 0 permits would always succeed, and one for too many would block all later ones.
     if (permits < 1 || permits > most) throw new RangeError(`a request must be for 1 to ${most} permits, not ${permits}`)
@@ -222,7 +217,7 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
     return isHeld
   }
 
-  private waitOver({ operation: { token } }: Commit<WaitOver>): void {
+  private waitOver({ operation: { input: token } }: CommitOf<typeof WaitOver>): void {
     const request = this.waiting.get(token)
     if (request === undefined) return
     this.remove(request)
@@ -232,7 +227,7 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
     this.holdersChanged()
   }
 
-  private addPermits({ operation: { count } }: Commit<AddPermits>): number {
+  private addPermits({ operation: { input: count } }: CommitOf<typeof AddPermits>): number {
     this.checkResize(count)
     if (!Number.isSafeInteger(this.total + count) || this.total + count < 0)
       throw new RangeError(`cannot change the number of permits by ${count}: it is ${this.total}`)
@@ -240,7 +235,8 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
     return count === 0 ? this.total : this.resize(this.total + count)
   }
 
-  private setPermits({ operation: { permits, ifUnset } }: Commit<SetPermits>): number {
+  private setPermits({ operation }: CommitOf<typeof SetPermits>): number {
+    const { permits, ifUnset } = operation.input
     this.checkResize(permits)
     if (ifUnset && permits < 1) throw new RangeError('the first number of permits is at least 1')
     return ifUnset && this.isSized ? this.total : this.resize(permits)

@@ -1,6 +1,15 @@
 import { EventType } from '@copycat/core'
-import { countField, fieldsCodec, noResult, plainResult, textField } from '@copycat/core/kit'
-import { Command, type OperationCodec, ScheduledCommand } from '@copycat/protocol'
+import {
+  type CommandType,
+  countField,
+  defineCommand,
+  defineScheduledCommand,
+  type Fields,
+  noResult,
+  plainResult,
+  type ScheduledCommandType,
+  textField,
+} from '@copycat/core/kit'
 import type { LogIndex } from '@copycat/utils'
 import type { RateRule } from './slots.ts'
 
@@ -55,104 +64,36 @@ export interface Refusal {
   readonly retryAfter: number
 }
 
-/** Takes a block of tokens. Over quota, the state machine drops old keys to make room for it. */
-export class TakeTokens extends Command<Grant | Refusal> implements TokenRequest {
-  static readonly operation = 'takeTokens'
-  static readonly allowedOverQuota = 'reserve'
-  static readonly codec: OperationCodec<TakeTokens, Grant | Refusal> = fieldsCodec(
-    {
-      name: textField,
-      key: textField,
-      max: countField,
-      duration: countField,
-      life: countField,
-      least: countField,
-      needed: countField,
-      wanted: countField,
-    },
-    (request) => new TakeTokens(request),
-    plainResult<Grant | Refusal>(),
-  )
-  readonly name: string
-  readonly key: string
-  readonly max: number
-  readonly duration: number
-  readonly life: number
-  readonly least: number
-  readonly needed: number
-  readonly wanted: number
+type Account = Pick<TokenRequest, 'name' | 'key'>
 
-  constructor({ name, key, max, duration, life, least, needed, wanted }: TokenRequest) {
-    super()
-    this.name = name
-    this.key = key
-    this.max = max
-    this.duration = duration
-    this.life = life
-    this.least = least
-    this.needed = needed
-    this.wanted = wanted
-  }
-}
+const accountFields: Fields<Account> = { name: textField, key: textField }
+
+/** Takes a block of tokens. Over quota, the state machine drops old keys to make room for it. */
+export const TakeTokens: CommandType<TokenRequest, Grant | Refusal> = defineCommand(
+  'takeTokens',
+  {
+    ...accountFields,
+    max: countField,
+    duration: countField,
+    life: countField,
+    least: countField,
+    needed: countField,
+    wanted: countField,
+  },
+  plainResult(),
+  { allowedOverQuota: 'reserve' },
+)
 
 /** Returns the unused tokens of a block. A client must never send it twice for one block. */
-export class ReturnTokens extends Command {
-  static readonly operation = 'returnTokens'
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<ReturnTokens, void> = fieldsCodec(
-    { name: textField, key: textField, tokens: countField, index: countField, backAt: countField },
-    ({ name, key, ...block }) => new ReturnTokens(name, key, block),
-    noResult,
-  )
-  readonly name: string
-  readonly key: string
-  readonly tokens: number
-  readonly index: LogIndex
-  readonly backAt: number
-
-  constructor(name: string, key: string, { tokens, index, backAt }: Block) {
-    super()
-    this.name = name
-    this.key = key
-    this.tokens = tokens
-    this.index = index
-    this.backAt = backAt
-  }
-}
+export const ReturnTokens: CommandType<Account & Block> = defineCommand(
+  'returnTokens',
+  { ...accountFields, tokens: countField, index: countField, backAt: countField },
+  noResult,
+  { allowedOverQuota: true },
+)
 
 /** Makes all tokens of a key available again at once. */
-export class ResetKey extends Command {
-  static readonly operation = 'reset'
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<ResetKey, void> = fieldsCodec(
-    { name: textField, key: textField },
-    ({ name, key }) => new ResetKey(name, key),
-    noResult,
-  )
-  readonly name: string
-  readonly key: string
+export const ResetKey: CommandType<Account> = defineCommand('reset', accountFields, noResult, { allowedOverQuota: true })
 
-  constructor(name: string, key: string) {
-    super()
-    this.name = name
-    this.key = key
-  }
-}
-
-/** Removes the keys of a limit that have no tokens in use any more. Only the state machine itself may schedule this command. */
-export class ExpireKeys extends ScheduledCommand {
-  static readonly operation = 'expire'
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<ExpireKeys, void> = fieldsCodec(
-    { limit: textField },
-    ({ limit }) => new ExpireKeys(limit),
-    noResult,
-  )
-  /** The id of the limit in the table of accounts. */
-  readonly limit: string
-
-  constructor(limit: string) {
-    super()
-    this.limit = limit
-  }
-}
+/** Removes the keys of a limit that have no tokens in use any more. The input is the limit's id in the table of accounts. */
+export const ExpireKeys: ScheduledCommandType<string> = defineScheduledCommand('expire', textField, { allowedOverQuota: true })

@@ -100,12 +100,12 @@ export class TokenRequests {
 
   /** If the command fails, the tokens count as used. It is not retried, because that could return them twice. */
   returnTokens(key: string, unused: Block): void {
-    this.submit(new ReturnTokens(this.name, key, unused), requestOptions).catch(() => undefined)
+    this.submit(new ReturnTokens({ name: this.name, key, ...unused }), requestOptions).catch(() => undefined)
   }
 
   reset(key: string, options: OperationOptions | undefined): Promise<void> {
     this.localCounter.reset(key)
-    return this.submit(new ResetKey(this.name, key), options)
+    return this.submit(new ResetKey({ name: this.name, key }), options)
   }
 
   /**

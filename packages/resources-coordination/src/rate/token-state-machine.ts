@@ -1,7 +1,6 @@
-import { notifyDeletion } from '@copycat/core/kit'
+import { type CommitOf, notifyDeletion } from '@copycat/core/kit'
 import type { HealthProblem, StateSummary } from '@copycat/protocol'
 import {
-  type Commit,
   type Executor,
   type SnapshotInstallation,
   runToEnd,
@@ -101,16 +100,16 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
     return new SnapshotParts(...this.table.parts, this.eviction)
   }
 
-  private take(commit: Commit<TakeTokens>): Grant | Refusal {
-    checkRequest(commit.operation)
+  private take(commit: CommitOf<typeof TakeTokens>): Grant | Refusal {
+    checkRequest(commit.operation.input)
     this.followAlarm()
     const response = this.grantOrRefuse(commit)
     this.evict(commit.timeOfDay)
     return response
   }
 
-  private grantOrRefuse({ operation, session, index, time }: Commit<TakeTokens>): Grant | Refusal {
-    const { name, key, max, duration, life, least, needed, wanted } = operation
+  private grantOrRefuse({ operation, session, index, time }: CommitOf<typeof TakeTokens>): Grant | Refusal {
+    const { name, key, max, duration, life, least, needed, wanted } = operation.input
     const id = accountId(name, key)
     const known = this.table.get(id)
     const slots = slotsInUse(known?.slots ?? [], time)
@@ -120,7 +119,7 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
       return { remaining: Math.max(remaining, 0), retryAfter: timeOfReturn(slots, least - remaining) - time }
     }
     const tokens = Math.max(Math.min(needed, remaining), Math.min(wanted, Math.floor(remaining / 10)))
-    const backAt = backAtOf(time + life, operation)
+    const backAt = backAtOf(time + life, operation.input)
     const limit = limitId(name, duration)
     // If the key still has tokens in use under a longer `duration`, keep its position in that limit's expiry order. In this
     // limit's order it would delay the expiry of the keys after it.
@@ -143,7 +142,8 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
     return this.table.nextPosition(limit)
   }
 
-  private returnTokens({ operation: { name, key, tokens, index, backAt } }: Commit<ReturnTokens>): void {
+  private returnTokens({ operation }: CommitOf<typeof ReturnTokens>): void {
+    const { name, key, tokens, index, backAt } = operation.input
     const id = accountId(name, key)
     const account = this.table.get(id)
     if (account === undefined || index < account.since) return
@@ -152,7 +152,8 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
     this.notifyRefused(id, account)
   }
 
-  private reset({ operation: { name, key } }: Commit<ResetKey>): void {
+  private reset({ operation }: CommitOf<typeof ResetKey>): void {
+    const { name, key } = operation.input
     const id = accountId(name, key)
     const account = this.table.get(id)
     if (account === undefined) return
@@ -160,10 +161,10 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
     this.notifyRefused(id, account)
   }
 
-  private expire({ operation, time }: Commit<ExpireKeys>): void {
+  private expire({ operation, time }: CommitOf<typeof ExpireKeys>): void {
     const { table, executor } = this
     this.followAlarm()
-    for (let id = table.oldestOf(operation.limit); id !== undefined; id = table.oldestOf(operation.limit)) {
+    for (let id = table.oldestOf(operation.input); id !== undefined; id = table.oldestOf(operation.input)) {
       const expiresIn = expiryOf(table.get(id)!.slots) - time
       if (expiresIn > 0 || !executor!.consumeStep()) {
         executor!.schedule(expiresIn > 0 ? Math.max(expiresIn, minExpiryInterval) : 0, operation)
@@ -171,7 +172,7 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
       }
       table.delete(id)
     }
-    table.deleteLimit(operation.limit)
+    table.deleteLimit(operation.input)
   }
 
   /** Records the table's current size as its maximum when a quota alarm has begun, and lifts that maximum when it has ended. */

@@ -148,7 +148,7 @@ export class Attempt implements JobControls, StepOwner {
   // The following members are called by a transaction that completes the job.
 
   /** The command that completes the job. @throws {TooLargeError} {SerializationError} */
-  completion(result: unknown): Finish | FinishWithResult {
+  completion(result: unknown): InstanceType<typeof Finish> {
     const report = this.completedWith(result)
     this.isCompleting = true
     return report.result === '' ? new Finish(report) : new FinishWithResult(report)

@@ -1,5 +1,5 @@
 import type { DecodeFailure, ResourceContext } from '@copycat/core'
-import { type FieldCodec, opaqueBytes, opaqueText, writeOpaque } from '@copycat/core/kit'
+import { type FieldCodec, opaqueBytes, opaqueText, restField } from '@copycat/core/kit'
 import { TooLargeError } from '@copycat/protocol'
 import { encodeBorrowed } from '../formats/fields.ts'
 import { isPostponed, type JobSpec, type StoredJob } from '../formats/job-records.ts'
@@ -10,7 +10,7 @@ import { publicLimit } from './job-options.ts'
 /** Values of up to this many bytes are decoded through the reusable buffer of `encodeBorrowed`, to avoid an allocation. */
 const maxBorrowedBytes = 4_096
 
-const rawField: FieldCodec<string> = { write: writeOpaque, read: (input) => input.rest() }
+const rawField: FieldCodec<string> = { write: restField.write, read: (input) => input.rest() }
 
 /**
  * Encodes data, a progress, a step or a result. `undefined` takes no bytes. Objects of classes that are not registered become

@@ -1,6 +1,6 @@
 import type { OperationClient, Resource } from '@copycat/core'
+import type { Command } from '@copycat/protocol'
 import { checkCallback, checkOptions, ClosedError, ConfigurationError, withoutAsyncContext } from '@copycat/utils'
-import type { StartWorker } from '../formats/worker-operations.ts'
 import type { JobHandler, JobWorker, WorkOptions } from '../job-types.ts'
 import { workRules } from './job-options.ts'
 import { QueueConnection } from './queue-connection.ts'
@@ -21,7 +21,7 @@ export async function startWorker<T, R>(
   resource: Resource,
   handler: JobHandler<T, R>,
   options: WorkOptions<T, R>,
-  submit: (command: StartWorker) => Promise<void>,
+  submit: (command: Command) => Promise<void>,
 ): Promise<JobWorker> {
   checkCallback('handler', handler)
   checkOptions(options, workRules)

@@ -109,7 +109,7 @@ export class Worker<T, R> implements JobWorker {
   }
 
   /** The command that registers the worker with its current capacity and number of abandoned handlers. */
-  registration(): StartWorker {
+  registration(): InstanceType<typeof StartWorker> {
     const { name, abandoned, settings } = this
     return new StartWorker({ ...name, capacity: this.isOpen ? this.places : 0, lockDuration: settings.lockDuration, abandoned })
   }

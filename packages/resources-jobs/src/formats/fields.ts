@@ -1,13 +1,5 @@
 import { HeapBuffer, utf8FromBytes } from '@copycat/buffer'
-import {
-  decodeField,
-  encodeField,
-  type FieldCodec,
-  type OpaqueReader,
-  type ResultCodec,
-  writeSizedOpaque,
-} from '@copycat/core/kit'
-import { Command, type OperationCodec, Query } from '@copycat/protocol'
+import { type FieldCodec, opaqueField, type OpaqueReader } from '@copycat/core/kit'
 
 /** Limits of a job queue. They decide whether commands succeed, so they must be the same on all members. */
 export const limits = {
@@ -59,7 +51,7 @@ export function shortText(maxBytes: number): FieldCodec<string> {
 /** Codec of at most `maxBytes` opaque bytes, which servers store without decoding. */
 export function shortOpaque(maxBytes: number): FieldCodec<string> {
   return {
-    write: writeSizedOpaque,
+    write: opaqueField.write,
     read: (input) => {
       const value = input.sized()
       if (value.length > maxBytes) throw new RangeError(`${value.length} bytes are more than ${maxBytes}`)
@@ -69,7 +61,6 @@ export function shortOpaque(maxBytes: number): FieldCodec<string> {
 }
 
 export const nameField: FieldCodec<string> = shortText(limits.nameBytes)
-export const noField: FieldCodec<void> = { write: () => {}, read: () => {} }
 
 /** Buffer that `encodeBorrowed` reuses, because allocating one would take longer than encoding a small job. */
 let scratch: HeapBuffer | undefined
@@ -79,44 +70,4 @@ export function encodeBorrowed<T>(field: FieldCodec<T>, value: T): Uint8Array {
   const out = (scratch ??= HeapBuffer.allocate(4_096)).clear()
   field.write(out, value)
   return out.bytes.subarray(0, out.position)
-}
-
-export function resultOf<T>(field: FieldCodec<T>): ResultCodec<T> {
-  return {
-    encodeResult: (result) => encodeField(field, result),
-    decodeResult: (bytes) => decodeField(field, bytes ?? new Uint8Array(0)),
-  }
-}
-
-/** A command with one argument. */
-export abstract class CommandOf<Input, Result = void> extends Command<Result> {
-  readonly input: Input
-
-  constructor(input: Input) {
-    super()
-    this.input = input
-  }
-}
-
-/** A query with one argument. */
-export abstract class QueryOf<Input, Result> extends Query<Result> {
-  readonly input: Input
-
-  constructor(input: Input) {
-    super()
-    this.input = input
-  }
-}
-
-/** The codec of a {@link CommandOf} or {@link QueryOf}. */
-export function codecOf<Input, O extends { readonly input: Input }, Result>(
-  type: new (input: Input) => O,
-  field: FieldCodec<Input>,
-  result: ResultCodec<Result>,
-): OperationCodec<O, Result> {
-  return {
-    ...result,
-    write: (operation, out) => field.write(out, operation.input),
-    read: (bytes, start, end) => new type(decodeField(field, bytes, start, end)),
-  }
 }

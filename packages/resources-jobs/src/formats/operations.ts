@@ -1,20 +1,25 @@
 import { EventType } from '@copycat/core'
 import {
-  bareCodec,
   booleanResult,
+  type CommandType,
   countField,
   countResult,
+  defineCommand,
+  defineQuery,
+  defineScheduledCommand,
   type FieldCodec,
   flagField,
   listField,
+  noField,
   noResult,
   optionalField,
+  type QueryType,
   rangeField,
   recordField,
+  type ScheduledCommandType,
 } from '@copycat/core/kit'
-import { type OperationCodec, ScheduledCommand } from '@copycat/protocol'
 import type { AddedJob, JobCounts, JobState } from '../job-types.ts'
-import { codecOf, CommandOf, limits, nameField, noField, QueryOf, readAtMost, resultOf, unlimited } from './fields.ts'
+import { limits, nameField, readAtMost, unlimited } from './fields.ts'
 import { inputField, type JobEnd, jobEndField, type JobInput, stateField, type StoredJob, storedJobField } from './job-records.ts'
 import { type Settings, type SettingsChange, settingsChangeField, settingsField } from './settings.ts'
 
@@ -38,14 +43,11 @@ const addedField: FieldCodec<AddedJob> = {
   read: (input) => ({ id: input.varint(), isNew: flagField.read(input) }),
 }
 
-export class Add extends CommandOf<readonly JobInput[], readonly AddedJob[]> {
-  static readonly operation = 'add'
-  static readonly codec: OperationCodec<Add, readonly AddedJob[]> = codecOf(
-    Add,
-    jobsField(inputField),
-    resultOf(jobsField(addedField)),
-  )
-}
+export const Add: CommandType<readonly JobInput[], readonly AddedJob[]> = defineCommand(
+  'add',
+  jobsField(inputField),
+  jobsField(addedField),
+)
 
 /** Selects a job by its id or, if that is 0, by its key. */
 export interface JobSelector {
@@ -58,94 +60,70 @@ export interface JobSelector {
 const selectorField = recordField<JobSelector>({ id: countField, key: nameField, position: countField })
 
 /** Cancels a job. Returns false if the job is unknown or had already ended. */
-export class Cancel extends CommandOf<JobSelector, boolean> {
-  static readonly operation = 'cancel'
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<Cancel, boolean> = codecOf(Cancel, selectorField, booleanResult)
-}
+export const Cancel: CommandType<JobSelector, boolean> = defineCommand('cancel', selectorField, booleanResult, {
+  allowedOverQuota: true,
+})
 
 /** Stops the active attempt of a job, and puts the job back at its old waiting position. Returns false if it cannot. */
-export class Requeue extends CommandOf<JobSelector, boolean> {
-  static readonly operation = 'requeue'
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<Requeue, boolean> = codecOf(Requeue, selectorField, booleanResult)
-}
+export const Requeue: CommandType<JobSelector, boolean> = defineCommand('requeue', selectorField, booleanResult, {
+  allowedOverQuota: true,
+})
 
-/** Moves a failed job back to `waiting`. Returns whether the job was moved. */
-export class Retry extends CommandOf<JobSelector, boolean> {
-  static readonly operation = 'retry'
-  /** If failed jobs fill the queue, running them again frees it. Otherwise only removing them would. */
-  static readonly allowedOverQuota = 'reserve'
-  static readonly codec: OperationCodec<Retry, boolean> = codecOf(Retry, selectorField, booleanResult)
-}
+/**
+ * Moves a failed job back to `waiting`. Returns whether the job was moved. It may use the quota's reserve, because if failed
+ * jobs fill the queue, running them again frees it.
+ */
+export const Retry: CommandType<JobSelector, boolean> = defineCommand('retry', selectorField, booleanResult, {
+  allowedOverQuota: 'reserve',
+})
 
 /** Removes a job that has ended. Returns whether there was one. */
-export class Remove extends CommandOf<JobSelector, boolean> {
-  static readonly operation = 'remove'
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<Remove, boolean> = codecOf(Remove, selectorField, booleanResult)
-}
+export const Remove: CommandType<JobSelector, boolean> = defineCommand('remove', selectorField, booleanResult, {
+  allowedOverQuota: true,
+})
 
-export class Configure extends CommandOf<SettingsChange> {
-  static readonly operation = 'configure'
-  /** Written to the audit log, because shortening the retention deletes jobs. */
-  static readonly audited = true
-  /** Allowed over quota, because resuming a queue or shortening its retention frees memory. */
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<Configure, void> = codecOf(Configure, settingsChangeField, noResult)
-}
+/**
+ * Written to the audit log, because shortening the retention deletes jobs. Allowed over quota, because resuming a queue or
+ * shortening its retention frees memory.
+ */
+export const Configure: CommandType<SettingsChange> = defineCommand('configure', settingsChangeField, noResult, {
+  audited: true,
+  allowedOverQuota: true,
+})
 
-/** Returns how a job has ended. If it has not ended, the event {@link ended} answers later. */
-export class AwaitEnd extends CommandOf<{ request: number; id: number }, JobEnd | undefined> {
-  static readonly operation = 'awaitEnd'
-  static readonly needsOnlyRead = true
-  /** A client whose job was accepted must be able to wait for it, also if that job has filled the queue. */
-  static readonly allowedOverQuota = 'reserve'
-  static readonly codec: OperationCodec<AwaitEnd, JobEnd | undefined> = codecOf(
-    AwaitEnd,
-    recordField<AwaitEnd['input']>({ request: countField, id: countField }),
-    resultOf(optionalField(jobEndField)),
-  )
-}
+/**
+ * Returns how a job has ended. If it has not ended, the event {@link ended} answers later. It may use the quota's reserve,
+ * because a client whose job was accepted must be able to wait for it, also if that job has filled the queue.
+ */
+export const AwaitEnd: CommandType<{ request: number; id: number }, JobEnd | undefined> = defineCommand(
+  'awaitEnd',
+  { request: countField, id: countField },
+  optionalField(jobEndField),
+  { needsOnlyRead: true, allowedOverQuota: 'reserve' },
+)
 
 /** Cancels the pending {@link AwaitEnd} with this request number. */
-export class Withdraw extends CommandOf<number> {
-  static readonly operation = 'withdraw'
-  static readonly needsOnlyRead = true
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<Withdraw, void> = codecOf(Withdraw, countField, noResult)
-}
+export const Withdraw: CommandType<number> = defineCommand('withdraw', countField, noResult, {
+  needsOnlyRead: true,
+  allowedOverQuota: true,
+})
 
 /**
  * Timer command on logged time. Handles attempt timeouts, worker locks, `keyTtl` and rate limits, and resumes unfinished work.
  */
-export class Wake extends ScheduledCommand {
-  static readonly operation = 'wake'
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<Wake, void> = bareCodec(() => new Wake(), noResult)
-}
+export const Wake: ScheduledCommandType = defineScheduledCommand('wake', noField, { allowedOverQuota: true })
 
 /** Timer command on the time of day. Promotes delayed jobs that are due, and removes jobs whose retention is over. */
-export class WakeAtDate extends ScheduledCommand {
-  static readonly operation = 'wakeAtDate'
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<WakeAtDate, void> = bareCodec(() => new WakeAtDate(), noResult)
-}
+export const WakeAtDate: ScheduledCommandType = defineScheduledCommand('wakeAtDate', noField, { allowedOverQuota: true })
 
-export class GetJob extends QueryOf<JobSelector, StoredJob | undefined> {
-  static readonly operation = 'get'
-  static readonly codec: OperationCodec<GetJob, StoredJob | undefined> = codecOf(
-    GetJob,
-    selectorField,
-    resultOf(optionalField(storedJobField)),
-  )
-}
+export const GetJob: QueryType<JobSelector, StoredJob | undefined> = defineQuery(
+  'get',
+  selectorField,
+  optionalField(storedJobField),
+)
 
 /** Returns the id of the job that has a key, or 0. */
-export class FindKey extends QueryOf<string, number> {
-  static readonly operation = 'findKey'
-  static readonly codec: OperationCodec<FindKey, number> = codecOf(FindKey, nameField, countResult)
-}
+export const FindKey: QueryType<string, number> = defineQuery('findKey', nameField, countResult)
 
 /** Selects a page of the jobs in one state. */
 export interface PageRequest {
@@ -165,46 +143,35 @@ export interface StoredPage {
   readonly timeOfDay: number
 }
 
-export class ListJobs extends QueryOf<PageRequest, StoredPage> {
-  static readonly operation = 'list'
-  static readonly codec: OperationCodec<ListJobs, StoredPage> = codecOf(
-    ListJobs,
-    recordField<PageRequest>({
-      state: stateField,
-      after: rangeField(0, unlimited - 1),
-      limit: rangeField(1, limits.jobs),
-      reverse: flagField,
-      isBrief: flagField,
-    }),
-    resultOf(recordField<StoredPage>({ jobs: jobsField(storedJobField), hasMore: flagField, timeOfDay: countField })),
-  )
-}
+export const ListJobs: QueryType<PageRequest, StoredPage> = defineQuery(
+  'list',
+  {
+    state: stateField,
+    after: rangeField(0, unlimited - 1),
+    limit: rangeField(1, limits.jobs),
+    reverse: flagField,
+    isBrief: flagField,
+  },
+  recordField<StoredPage>({ jobs: jobsField(storedJobField), hasMore: flagField, timeOfDay: countField }),
+)
 
-export class CountJobs extends QueryOf<void, JobCounts> {
-  static readonly operation = 'counts'
-  static readonly codec: OperationCodec<CountJobs, JobCounts> = codecOf(
-    CountJobs,
-    noField,
-    resultOf(
-      recordField<JobCounts>({
-        waiting: countField,
-        delayed: countField,
-        retrying: countField,
-        active: countField,
-        completed: countField,
-        failed: countField,
-        cancelled: countField,
-        dropped: countField,
-        workers: countField,
-        abandoned: countField,
-        oldestWaitingAge: countField,
-        isPaused: flagField,
-      }),
-    ),
-  )
-}
+export const CountJobs: QueryType<void, JobCounts> = defineQuery(
+  'counts',
+  noField,
+  recordField<JobCounts>({
+    waiting: countField,
+    delayed: countField,
+    retrying: countField,
+    active: countField,
+    completed: countField,
+    failed: countField,
+    cancelled: countField,
+    dropped: countField,
+    workers: countField,
+    abandoned: countField,
+    oldestWaitingAge: countField,
+    isPaused: flagField,
+  }),
+)
 
-export class ReadSettings extends QueryOf<void, Settings> {
-  static readonly operation = 'settings'
-  static readonly codec: OperationCodec<ReadSettings, Settings> = codecOf(ReadSettings, noField, resultOf(settingsField))
-}
+export const ReadSettings: QueryType<void, Settings> = defineQuery('settings', noField, settingsField)

@@ -1,17 +1,22 @@
 import {
-  bareCodec,
   booleanResult,
+  type CommandType,
   countField,
+  defineCommand,
+  defineQuery,
+  defineScheduledCommand,
   type FieldCodec,
   flagField,
   listField,
+  noField,
   noResult,
   optionalField,
+  type QueryType,
   recordField,
+  type ScheduledCommandType,
 } from '@copycat/core/kit'
-import { type OperationCodec, ScheduledCommand } from '@copycat/protocol'
 import { type Calendar, calendarField } from '../calendar/calendar.ts'
-import { codecOf, CommandOf, limits, nameField, QueryOf, resultOf } from './fields.ts'
+import { limits, nameField } from './fields.ts'
 import { type JobSpec, specField } from './job-records.ts'
 
 /** A schedule as a client sets it. */
@@ -60,26 +65,21 @@ export const scheduleStateField: FieldCodec<ScheduleState> = recordField<Schedul
   skippingSince: countField,
 })
 
-/** Adds or replaces a schedule. */
-export class SetSchedule extends CommandOf<ScheduleSpec> {
-  static readonly operation = 'schedule'
-  /** Instances call `schedule` at startup, which must work over quota too. Only a new or larger schedule is refused then. */
-  static readonly allowedOverQuota = 'reserve'
-  static readonly codec: OperationCodec<SetSchedule, void> = codecOf(SetSchedule, scheduleSpecField, noResult)
-}
+/**
+ * Adds or replaces a schedule. Instances call `schedule` at startup, which must work over quota too. Only a new or larger
+ * schedule is refused then.
+ */
+export const SetSchedule: CommandType<ScheduleSpec> = defineCommand('schedule', scheduleSpecField, noResult, {
+  allowedOverQuota: 'reserve',
+})
 
 /** Returns whether the schedule existed. */
-export class Unschedule extends CommandOf<string, boolean> {
-  static readonly operation = 'unschedule'
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<Unschedule, boolean> = codecOf(Unschedule, nameField, booleanResult)
-}
+export const Unschedule: CommandType<string, boolean> = defineCommand('unschedule', nameField, booleanResult, {
+  allowedOverQuota: true,
+})
 
 /** Timer command that adds the jobs of the schedules that are due. */
-export class RunSchedules extends ScheduledCommand {
-  static readonly operation = 'runSchedules'
-  static readonly codec: OperationCodec<RunSchedules, void> = bareCodec(() => new RunSchedules(), noResult)
-}
+export const RunSchedules: ScheduledCommandType = defineScheduledCommand('runSchedules', noField)
 
 /** The stored schedule with the requested name, if there is one, and the cluster's time of day. */
 export interface CurrentSchedule {
@@ -87,14 +87,11 @@ export interface CurrentSchedule {
   readonly timeOfDay: number
 }
 
-export class ReadSchedule extends QueryOf<string, CurrentSchedule> {
-  static readonly operation = 'getSchedule'
-  static readonly codec: OperationCodec<ReadSchedule, CurrentSchedule> = codecOf(
-    ReadSchedule,
-    nameField,
-    resultOf(recordField<CurrentSchedule>({ spec: optionalField(scheduleSpecField), timeOfDay: countField })),
-  )
-}
+export const ReadSchedule: QueryType<string, CurrentSchedule> = defineQuery(
+  'getSchedule',
+  nameField,
+  recordField<CurrentSchedule>({ spec: optionalField(scheduleSpecField), timeOfDay: countField }),
+)
 
 /** A schedule as queries return it. */
 export interface StoredSchedule {
@@ -103,11 +100,8 @@ export interface StoredSchedule {
 }
 
 /** Returns a page of the schedules whose names sort after the given name. An empty page means that there are no more. */
-export class ListSchedules extends QueryOf<string, readonly StoredSchedule[]> {
-  static readonly operation = 'schedules'
-  static readonly codec: OperationCodec<ListSchedules, readonly StoredSchedule[]> = codecOf(
-    ListSchedules,
-    nameField,
-    resultOf(listField(recordField<StoredSchedule>({ spec: scheduleSpecField, state: scheduleStateField }), limits.jobs)),
-  )
-}
+export const ListSchedules: QueryType<string, readonly StoredSchedule[]> = defineQuery(
+  'schedules',
+  nameField,
+  listField(recordField<StoredSchedule>({ spec: scheduleSpecField, state: scheduleStateField }), limits.jobs),
+)

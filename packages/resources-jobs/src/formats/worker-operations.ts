@@ -2,19 +2,22 @@ import { EventType } from '@copycat/core'
 import {
   booleanResult,
   choiceField,
+  type CommandType,
   countField,
+  defineCommand,
+  defineQuery,
   type FieldCodec,
   type Fields,
   listField,
   noResult,
   optionalField,
+  type QueryType,
   rangeField,
   recordField,
 } from '@copycat/core/kit'
-import type { OperationCodec } from '@copycat/protocol'
 import type { SessionId } from '@copycat/utils'
 import type { JobState } from '../job-types.ts'
-import { codecOf, CommandOf, limits, QueryOf, readAtMost, readText, resultOf, shortOpaque } from './fields.ts'
+import { limits, readAtMost, readText, shortOpaque } from './fields.ts'
 import { type Assignment, assignmentField, jobStates, type Step, stepField, stopField, type StopReason } from './job-records.ts'
 
 /** Identifies an attempt. */
@@ -51,22 +54,21 @@ export interface WorkerRegistration extends WorkerName {
   readonly abandoned: number
 }
 
-/** Registers a worker or updates its registration, and binds it to the session that sends this command. */
-export class StartWorker extends CommandOf<WorkerRegistration> {
-  static readonly operation = 'work'
-  /** Allowed over quota although it adds a few bytes. Otherwise no new worker could start and empty the queue. */
-  static readonly allowedOverQuota = 'reserve'
-  static readonly codec: OperationCodec<StartWorker, void> = codecOf(
-    StartWorker,
-    recordField<WorkerRegistration>({
-      ...nameFields,
-      capacity: rangeField(0, limits.concurrency),
-      lockDuration: rangeField(1, limits.duration),
-      abandoned: rangeField(0, 2 * limits.concurrency),
-    }),
-    noResult,
-  )
-}
+/**
+ * Registers a worker or updates its registration, and binds it to the session that sends this command. Allowed over quota
+ * although it adds a few bytes. Otherwise no new worker could start and empty the queue.
+ */
+export const StartWorker: CommandType<WorkerRegistration> = defineCommand(
+  'work',
+  {
+    ...nameFields,
+    capacity: rangeField(0, limits.concurrency),
+    lockDuration: rangeField(1, limits.duration),
+    abandoned: rangeField(0, 2 * limits.concurrency),
+  },
+  noResult,
+  { allowedOverQuota: 'reserve' },
+)
 
 /**
  * The stages of closing a worker, in their order.
@@ -76,15 +78,16 @@ export class StartWorker extends CommandOf<WorkerRegistration> {
  */
 export type StopStage = 'draining' | 'interrupted' | 'closed'
 
-export class StopWorker extends CommandOf<WorkerName & { stage: StopStage }> {
-  static readonly operation = 'stopWorker'
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<StopWorker, void> = codecOf(
-    StopWorker,
-    recordField<StopWorker['input']>({ ...nameFields, stage: choiceField<StopStage>(['draining', 'interrupted', 'closed']) }),
-    noResult,
-  )
+export interface WorkerStop extends WorkerName {
+  readonly stage: StopStage
 }
+
+export const StopWorker: CommandType<WorkerStop> = defineCommand(
+  'stopWorker',
+  { ...nameFields, stage: choiceField<StopStage>(['draining', 'interrupted', 'closed']) },
+  noResult,
+  { allowedOverQuota: true },
+)
 
 /**
  * How an attempt has ended.
@@ -137,62 +140,51 @@ function reportField(resultBytes: number): FieldCodec<Report> {
 /** The state that a job has after a report. `stale`: the attempt had ended without a report, or a later one has begun. */
 export type ReportAnswer = JobState | 'stale'
 
-const answerResult = resultOf(choiceField<ReportAnswer>([...jobStates, 'stale']))
+const answerField = choiceField<ReportAnswer>([...jobStates, 'stale'])
 
 /** Ends an attempt. Any session may send it, and a repetition changes nothing. */
-export class Finish extends CommandOf<Report, ReportAnswer> {
-  static readonly operation = 'finish'
-  static readonly allowedOverQuota = true
-  static readonly codec: OperationCodec<Finish, ReportAnswer> = codecOf(Finish, reportField(0), answerResult)
-}
+export const Finish: CommandType<Report, ReportAnswer> = defineCommand('finish', reportField(0), answerField, {
+  allowedOverQuota: true,
+})
 
 /** Like {@link Finish}, with a result. */
-export class FinishWithResult extends CommandOf<Report, ReportAnswer> {
-  static readonly operation = 'finishWithResult'
-  static readonly allowedOverQuota = 'reserve'
-  static readonly codec: OperationCodec<FinishWithResult, ReportAnswer> = codecOf(
-    FinishWithResult,
-    reportField(limits.resultBytes),
-    answerResult,
-  )
+export const FinishWithResult: CommandType<Report, ReportAnswer> = defineCommand(
+  'finishWithResult',
+  reportField(limits.resultBytes),
+  answerField,
+  { allowedOverQuota: 'reserve' },
+)
+
+export const UpdateProgress: CommandType<AttemptId & { progress: string }> = defineCommand(
+  'progress',
+  { ...attemptFields, progress: shortOpaque(limits.progressBytes) },
+  noResult,
+)
+
+export interface SavedStep extends AttemptId {
+  readonly step: Step
 }
 
-export class UpdateProgress extends CommandOf<AttemptId & { progress: string }> {
-  static readonly operation = 'progress'
-  static readonly codec: OperationCodec<UpdateProgress, void> = codecOf(
-    UpdateProgress,
-    recordField<UpdateProgress['input']>({ ...attemptFields, progress: shortOpaque(limits.progressBytes) }),
-    noResult,
-  )
-}
-
-/** Stores a step, unless the job has one with this name. Returns false if the attempt has ended. */
-export class SaveStep extends CommandOf<AttemptId & { step: Step }, boolean> {
-  static readonly operation = 'step'
-  /** A job waits until its step is stored, so without the reserve a queue that is over quota could never be worked off. */
-  static readonly allowedOverQuota = 'reserve'
-  static readonly codec: OperationCodec<SaveStep, boolean> = codecOf(
-    SaveStep,
-    recordField<SaveStep['input']>({ ...attemptFields, step: stepField }),
-    booleanResult,
-  )
-}
+/**
+ * Stores a step, unless the job has one with this name. Returns false if the attempt has ended. A job waits until its step is
+ * stored, so without the reserve a queue that is over quota could never be worked off.
+ */
+export const SaveStep: CommandType<SavedStep, boolean> = defineCommand(
+  'step',
+  { ...attemptFields, step: stepField },
+  booleanResult,
+  { allowedOverQuota: 'reserve' },
+)
 
 /** Whether an attempt is the active one of its job, and the queue has not told it to stop. */
-export class IsActive extends QueryOf<AttemptId, boolean> {
-  static readonly operation = 'isActive'
-  static readonly codec: OperationCodec<IsActive, boolean> = codecOf(IsActive, recordField(attemptFields), booleanResult)
-}
+export const IsActive: QueryType<AttemptId, boolean> = defineQuery('isActive', attemptFields, booleanResult)
 
 /** Returns what a worker needs to run an attempt, or undefined if {@link IsActive} is false for the attempt. */
-export class ReadAssignment extends QueryOf<AttemptId, Assignment | undefined> {
-  static readonly operation = 'assignment'
-  static readonly codec: OperationCodec<ReadAssignment, Assignment | undefined> = codecOf(
-    ReadAssignment,
-    recordField(attemptFields),
-    resultOf(optionalField(assignmentField)),
-  )
-}
+export const ReadAssignment: QueryType<AttemptId, Assignment | undefined> = defineQuery(
+  'assignment',
+  attemptFields,
+  optionalField(assignmentField),
+)
 
 /** An attempt that the cluster has assigned to a worker. */
 export interface HeldAttempt extends AttemptId {
@@ -200,11 +192,8 @@ export interface HeldAttempt extends AttemptId {
 }
 
 /** Returns the attempts assigned to a worker, or undefined if the worker is not registered in the calling session. */
-export class ReadAttempts extends QueryOf<WorkerName, readonly HeldAttempt[] | undefined> {
-  static readonly operation = 'attempts'
-  static readonly codec: OperationCodec<ReadAttempts, readonly HeldAttempt[] | undefined> = codecOf(
-    ReadAttempts,
-    recordField(nameFields),
-    resultOf(optionalField(listField(recordField<HeldAttempt>({ ...attemptFields, stop: stopField }), limits.concurrency))),
-  )
-}
+export const ReadAttempts: QueryType<WorkerName, readonly HeldAttempt[] | undefined> = defineQuery(
+  'attempts',
+  nameFields,
+  optionalField(listField(recordField<HeldAttempt>({ ...attemptFields, stop: stopField }), limits.concurrency)),
+)

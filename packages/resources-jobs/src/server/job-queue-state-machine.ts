@@ -1,4 +1,4 @@
-import { notifyDeletion } from '@copycat/core/kit'
+import { type CommitOf, notifyDeletion } from '@copycat/core/kit'
 import { ApplicationError, type Command, type HealthProblem, type StateSummary } from '@copycat/protocol'
 import {
   type ClientSession,
@@ -75,12 +75,12 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
       }
     executor.register(
       Add,
-      proceeding<Add>((commit) => commit.operation.input.map((input) => transitions.add(input, commit))),
+      proceeding<typeof Add.prototype>((commit) => commit.operation.input.map((input) => transitions.add(input, commit))),
       { check: checking(checkSingleJob) },
     )
     for (const type of [Finish, FinishWithResult]) {
-      const finish = proceeding<Finish>((commit) => attempts.finish(commit.operation.input, commit))
-      executor.register(type, finish, { check: checking<Finish>(({ operation }) => operation.input.id) })
+      const finish = proceeding<typeof Finish.prototype>((commit) => attempts.finish(commit.operation.input, commit))
+      executor.register(type, finish, { check: checking<typeof Finish.prototype>(({ operation }) => operation.input.id) })
     }
     const changes = [
       [Cancel, 'cancel'],
@@ -89,15 +89,17 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
       [Remove, 'remove'],
     ] as const
     for (const [type, method] of changes) {
-      const change = proceeding<Cancel>((commit) => transitions[method](commit.operation.input, commit))
-      executor.register<Cancel>(type, change, { check: checking(({ operation }) => state.select(operation.input)?.id) })
+      const change = proceeding<typeof Cancel.prototype>((commit) => transitions[method](commit.operation.input, commit))
+      executor.register(type, change, { check: checking(({ operation }) => state.select(operation.input)?.id) })
     }
-    executor.register(StartWorker, proceeding<StartWorker>(this.startWorker))
+    executor.register(StartWorker, proceeding<typeof StartWorker.prototype>(this.startWorker))
     executor.register(
       StopWorker,
-      proceeding<StopWorker>((commit) => this.changeWorkers(commit, () => attempts.stopWorker(commit.operation.input, commit))),
+      proceeding<typeof StopWorker.prototype>((commit) =>
+        this.changeWorkers(commit, () => attempts.stopWorker(commit.operation.input, commit)),
+      ),
     )
-    executor.register(Configure, proceeding<Configure>(this.changeSettings))
+    executor.register(Configure, proceeding<typeof Configure.prototype>(this.changeSettings))
     executor.register(SaveStep, ({ operation }) => attempts.saveStep(operation.input))
     executor.register(UpdateProgress, this.updateProgress)
     executor.register(AwaitEnd, this.awaitEnd)
@@ -171,7 +173,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
     this.schedules.installed()
   }
 
-  private startWorker({ operation, session, timeOfDay }: Commit<StartWorker>): void {
+  private startWorker({ operation, session, timeOfDay }: CommitOf<typeof StartWorker>): void {
     if (!session.isOpen) return
     this.state.workers.claim(operation.input, session.id, timeOfDay)
   }
@@ -184,7 +186,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
     if (hadRunning && !workers.hasRunning) counters.workerlessSince = timeOfDay
   }
 
-  private changeSettings({ operation }: Commit<Configure>): void {
+  private changeSettings({ operation }: CommitOf<typeof Configure>): void {
     const { state } = this
     const groupLimitsOf = ({ groupConcurrency, orderedGroups, groupRateLimit }: Settings): string =>
       `${groupConcurrency} ${orderedGroups} ${groupRateLimit.max}`
@@ -193,12 +195,12 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
     if (groupLimitsOf(state.settings) !== before) state.ready.limitsChanged()
   }
 
-  private updateProgress({ operation: { input } }: Commit<UpdateProgress>): void {
+  private updateProgress({ operation: { input } }: CommitOf<typeof UpdateProgress>): void {
     const job = this.state.activeJob(input)
     if (job !== undefined) this.state.jobs.set({ ...job, output: input.progress })
   }
 
-  private awaitEnd({ operation: { input }, session }: Commit<AwaitEnd>): JobEnd | undefined {
+  private awaitEnd({ operation: { input }, session }: CommitOf<typeof AwaitEnd>): JobEnd | undefined {
     const job = this.state.jobs.get(input.id)
     if (job === undefined) return { state: 'unknown', error: '', output: '' }
     if (hasEnded(job)) return job
@@ -206,7 +208,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
     return undefined
   }
 
-  private wake(commit: Commit<Wake | WakeAtDate>): void {
+  private wake(commit: Commit<unknown>): void {
     if (commit.operation instanceof Wake) this.timer = undefined
     else this.dateTimer = undefined
     this.proceedByTimer(commit)
@@ -274,6 +276,6 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
 }
 
 /** Limits an `Add` in a transaction to one job, because each operation of a transaction must take little CPU time. */
-function checkSingleJob({ operation }: Commit<Add>): void {
+function checkSingleJob({ operation }: CommitOf<typeof Add>): void {
   if (operation.input.length > 1) throw new ApplicationError('a part of a transaction adds at most one job')
 }

@@ -1,6 +1,6 @@
-import { encodeField, numberKey, textField, versionedMapOf } from '@copycat/core/kit'
-import { ApplicationError, type HealthProblem, QuotaError } from '@copycat/protocol'
-import { type Commit, type DatedPosition, type Scheduled, SnapshotList, type Snapshottable } from '@copycat/state-machine'
+import { type CommitOf, encodeField, numberKey, textField, versionedMapOf } from '@copycat/core/kit'
+import { ApplicationError, type Command, type HealthProblem, QuotaError } from '@copycat/protocol'
+import { type DatedPosition, type Scheduled, SnapshotList, type Snapshottable } from '@copycat/state-machine'
 import { type Calendar, firstOccurrence, isValidCalendar, lastOccurrence, never } from '../calendar/calendar.ts'
 import { limits } from '../formats/fields.ts'
 import { noSteps } from '../formats/job-records.ts'
@@ -120,7 +120,7 @@ export class Schedules {
     }
   }
 
-  *recreate(): Iterable<SetSchedule> {
+  *recreate(): Iterable<Command<unknown>> {
     for (const [, spec] of this.specs) yield new SetSchedule(spec)
   }
 
@@ -149,7 +149,7 @@ export class Schedules {
     return true
   }
 
-  private runDue(commit: Commit<RunSchedules>): void {
+  private runDue(commit: CommitOf<typeof RunSchedules>): void {
     const { executor } = this.queue
     if (executor.isOverQuota) {
       // Over quota, add no jobs and check again later. The due occurrences are then treated as missed, as after an outage.

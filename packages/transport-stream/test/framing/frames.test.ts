@@ -5,7 +5,7 @@ import { FrameDecoder } from '../../src/framing/frame-decoder.ts'
 import { encodeFailure } from '../../src/framing/failure.ts'
 import { maxBatchBytes, batchHeaderBytes, FailureReason, FrameKind, frameHeaderBytes } from '../../src/framing/frame.ts'
 import { OutgoingFrames } from '../../src/framing/outgoing-frames.ts'
-import { golden } from '../golden/golden.ts'
+import { expectGoldenBytes, golden } from '../golden/golden.ts'
 import { joined } from '../pipe.ts'
 
 interface Frame {
@@ -46,7 +46,7 @@ describe('frames', () => {
   ]
 
   it('have the bytes of the golden file', () => {
-    expect(Buffer.from(encode(goldenFrames, [1], Infinity)).toString('hex')).toBe(Buffer.from(golden('frames')).toString('hex'))
+    expectGoldenBytes('frames', encode(goldenFrames, [1], Infinity))
   })
 
   it('are read from the golden file', () => {

@@ -5,7 +5,7 @@ import type { Authentication, ConnectionRole } from '../../src/handshake/authent
 import { Handshake } from '../../src/handshake/handshake.ts'
 import { resolveSecrets } from '../../src/handshake/secrets.ts'
 import { mac } from '../node-mac.ts'
-import { golden } from '../golden/golden.ts'
+import { expectGoldenBytes } from '../golden/golden.ts'
 
 const secret = 'a secret of many bytes'
 
@@ -32,7 +32,7 @@ describe('Handshake', () => {
       create('accepting', [secret], counting(0x80), 'tcp/1'),
     )
     const bytes = Buffer.concat(said.filter(({ by }) => by === role).map((one) => one.bytes))
-    expect(bytes.toString('hex')).toBe(Buffer.from(golden(`authentication-${role}`)).toString('hex'))
+    expectGoldenBytes(`authentication-${role}`, bytes)
   })
 
   it('leads to the tags that the description of the protocol gives', () => {

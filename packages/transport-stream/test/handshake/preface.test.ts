@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { encodePreface, negotiateVersion, PrefaceReader, prefaceBytes } from '../../src/handshake/preface.ts'
 import type { Preface } from '../../src/handshake/preface.ts'
-import { golden } from '../golden/golden.ts'
+import { expectGoldenBytes } from '../golden/golden.ts'
 
 const preface: Preface = {
   minVersion: 1,
@@ -17,7 +17,7 @@ const encoded = encodePreface(preface, checksumTable)
 
 describe('preface', () => {
   it('has the bytes of the golden file, which must never change', () => {
-    expect(Buffer.from(encoded).toString('hex')).toBe(Buffer.from(golden('preface')).toString('hex'))
+    expectGoldenBytes('preface', encoded)
   })
 
   it('is read correctly in chunks of any size', () => {

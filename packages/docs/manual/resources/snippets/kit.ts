@@ -1,27 +1,20 @@
 // #region resource
 import { Resource } from '@copycat/core'
 import {
-  bareCodec,
-  countCodec,
-  countResult,
+  countField,
+  defineCommand,
+  defineQuery,
+  IncrementalLoop,
+  noField,
   noResult,
-  RequestCommand,
   RequestTable,
   type SessionRequest,
-  IncrementalLoop,
 } from '@copycat/core/kit'
-import { type OperationCodec, Query } from '@copycat/protocol'
 import { type ClientSession, type Executor, StateMachine } from '@copycat/state-machine'
 
-class Enter extends RequestCommand {
-  static readonly operation = 'enter'
-  static readonly codec: OperationCodec<Enter, void> = countCodec(Enter, 'request', noResult)
-}
-
-class Count extends Query<number> {
-  static readonly operation = 'count'
-  static readonly codec: OperationCodec<Count, number> = bareCodec(() => new Count(), countResult)
-}
+// The name of the operation, the codec of its input, and the codec of its result.
+const Enter = defineCommand('enter', countField, noResult)
+const Count = defineQuery('count', noField, countField)
 
 class VisitorsStateMachine extends StateMachine {
   private readonly visits = new RequestTable<SessionRequest>()
@@ -29,7 +22,7 @@ class VisitorsStateMachine extends StateMachine {
 
   configure(executor: Executor): void {
     this.loop.configure(executor)
-    executor.register(Enter, ({ session, operation }) => this.visits.set({ session: session.id, request: operation.request }))
+    executor.register(Enter, ({ session, operation }) => this.visits.set({ session: session.id, request: operation.input }))
     executor.register(Count, () => this.visits.size)
   }
 

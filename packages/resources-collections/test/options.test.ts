@@ -1,0 +1,7 @@
+import { describeOptions } from '@copycat/resource-manager/test/options'
+import * as exported from '../src/index.ts'
+
+describeOptions(import.meta.url, exported, {
+  argumentsOf: { getAll: [['k']] },
+  canExpire: ['map', 'sorted-map', 'multi-map', 'set'],
+})

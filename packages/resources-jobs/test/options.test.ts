@@ -1,0 +1,13 @@
+import { describeOptions } from '@copycat/resource-manager/test/options'
+import * as exported from '../src/index.ts'
+
+describeOptions(import.meta.url, exported, {
+  argumentsOf: {
+    list: ['failed'],
+    jobs: ['failed'],
+    retryAll: [{}],
+    clean: [{ state: 'failed' }],
+    schedule: ['name', { every: 1000 }, 1],
+    unschedule: ['name'],
+  },
+})
