@@ -90,7 +90,6 @@ export {
 export type {
   CopycatReplicaOptions,
   ReplicaServer,
-  RestoreResourceOptions,
   SignalDrainOptions,
   ThreadOptions,
   WorkerReplicaOptions,
@@ -135,7 +134,6 @@ export type {
   LockOwner,
   GroupMember,
   LockHandle,
-  JoinOptions,
   Leader,
   Leadership,
   LocalGroup,
@@ -153,7 +151,6 @@ export type {
   JobHandler,
   JobInfo,
   JobOptions,
-  JobPage,
   JobQueueSettings,
   JobState,
   JobWorker,

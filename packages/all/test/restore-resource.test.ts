@@ -17,10 +17,10 @@ import {
   DistributedSortedMap,
   LocalTransport,
   restoreResource,
-  type RestoreResourceOptions,
   Storage,
   table,
 } from '../src/index.ts'
+import type { RestoreResourceOptions } from '@copycat/replica/internal'
 
 const hour = 3_600_000
 

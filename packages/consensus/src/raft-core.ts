@@ -36,8 +36,8 @@ import { settleTransfer } from './replication/transfer.ts'
  * The Raft algorithm of one server, as a pure state machine: it takes inputs and returns effects. It knows indexes and terms,
  * never bytes, and gets time and randomness from its caller. The same options and inputs give the same effects.
  *
- * Steps must not overlap. The caller carries out effects in the order that {@link Effect} documents. If a step throws an {@link
- * @copycat/utils!InvariantError}, the state is wrong and the server must stop.
+ * Steps must not overlap. The caller carries out effects in the order that {@link Effect} documents. If a step throws an
+ * `InvariantError`, the state is wrong and the server must stop.
  */
 export class RaftCore {
   readonly #state: RaftState

@@ -14,7 +14,7 @@ import {
   type Tracer,
 } from '@opentelemetry/api'
 
-/** Options of {@link collectTraces}. */
+/** Options of {@link collectTraces}. @inline */
 export interface CollectTracesOptions {
   /** Creates the spans. @default the tracer `@copycat/metrics` of the global provider */
   readonly tracer?: Tracer

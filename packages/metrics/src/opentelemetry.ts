@@ -14,7 +14,6 @@ import { bucketBounds, durations, gauges, type Instrument, leaderChanges, refusa
 import { type Attributes, ServerMetrics } from './server-metrics.ts'
 
 export { collectTraces } from './job-spans.ts'
-export type { CollectTracesOptions } from './job-spans.ts'
 
 /** Options of {@link collectMetrics}. */
 export interface CollectMetricsOptions {

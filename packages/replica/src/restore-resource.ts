@@ -6,7 +6,7 @@ import type { ResourceManagerOptions } from '@copycat/resource-manager'
 import { SingleResource } from '@copycat/resource-manager/internal'
 import { checkOptions, ConfigurationError, type Context, SystemContext } from '@copycat/utils'
 
-/** Options of {@link restoreResource}. */
+/** Options of {@link restoreResource}. @inline */
 export interface RestoreResourceOptions {
   /** Path of the backup file. */
   readonly file: string

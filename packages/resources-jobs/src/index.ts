@@ -18,7 +18,6 @@ export type {
   JobHandler,
   JobInfo,
   JobOptions,
-  JobPage,
   JobQueueSettings,
   JobState,
   JobWorker,

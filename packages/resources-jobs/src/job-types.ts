@@ -245,7 +245,7 @@ export interface JobListOptions extends ReadOptions {
   readonly reverse?: boolean | undefined
 }
 
-/** A page of jobs. */
+/** A page of jobs. @inline */
 export interface JobPage<T, R> {
   readonly jobs: JobInfo<T, R>[]
   /** The option `after` for the next page. Undefined: this page is the last one. */

@@ -17,7 +17,7 @@ export { TestCluster } from './test-cluster.ts'
 
 // Tools that need no cluster. They live in lower packages, whose own tests use them too.
 export { StateMachineTester } from '@copycat/executor/testing'
-export type { StateMachineTesterOptions, TestSession } from '@copycat/executor/testing'
+export type { TestSession } from '@copycat/executor/testing'
 export {
   checkMalformedOperations,
   createFixture,

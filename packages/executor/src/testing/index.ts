@@ -10,4 +10,4 @@
  * @packageDocumentation
  */
 export { StateMachineTester } from './state-machine-tester.ts'
-export type { StateMachineTesterOptions, TestSession } from './state-machine-tester.ts'
+export type { TestSession } from './state-machine-tester.ts'

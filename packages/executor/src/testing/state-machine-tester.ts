@@ -15,7 +15,7 @@ import { DeterminismGuard } from '../determinism-guard.ts'
 import { operationBytes } from '../executor-snapshot.ts'
 import { StateMachineExecutor } from '../state-machine-executor.ts'
 
-/** Options of {@link StateMachineTester}. */
+/** Options of {@link StateMachineTester}. @inline */
 export interface StateMachineTesterOptions {
   /** @default `new Serializer()` */
   readonly serializer?: Serializer

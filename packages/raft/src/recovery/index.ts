@@ -5,4 +5,3 @@
  */
 export { readBackup } from './read-backup.ts'
 export { recoverBackup } from './recover-backup.ts'
-export type { RecoverOptions } from './recover-backup.ts'

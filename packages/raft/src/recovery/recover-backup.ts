@@ -22,7 +22,7 @@ import type { BackupStatus } from './backup-status.ts'
 /** The most bytes that are read from the log at a time. */
 const maxReadBytes = 1 << 20
 
-/** Options of {@link recoverBackup}. */
+/** Options of {@link recoverBackup}. @inline */
 export interface RecoverOptions {
   /** The data directory of a stopped member. It is only read. */
   readonly directory: string

@@ -14,5 +14,4 @@
  *
  * @packageDocumentation
  */
-export type { SuiteOptions } from './suite.ts'
 export { testFileSystem } from './test-file-system.ts'

@@ -8,6 +8,5 @@
  * @packageDocumentation
  */
 export { testTransport } from './test-transport.ts'
-export type { TransportSuiteOptions } from './test-transport.ts'
 export type { TransportSetup } from './transport-setup.ts'
 export type { Wire, WireAccess, WireListener } from './wire.ts'

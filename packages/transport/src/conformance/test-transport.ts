@@ -23,7 +23,7 @@ export interface Unsupported {
   readonly reason: string
 }
 
-/** Options of {@link testTransport}. */
+/** Options of {@link testTransport}. @inline */
 export interface TransportSuiteOptions {
   readonly test: TestRunner
   readonly create: () => Promise<TransportSetup>
