@@ -166,6 +166,7 @@ export class Caller {
   readonly usesEverything: boolean
   /** Whether the caller is read-only: it may neither write nor create any resource. */
   readonly onlyReads: boolean
+  private readonly isAdmin: boolean
   private readonly name: string | undefined
   private readonly permissions: readonly Permission[]
   private readonly denied: (event: Omit<DeniedEvent, 'member'>) => void
@@ -182,6 +183,7 @@ export class Caller {
     this.permissions = permissions
     this.usesEverything = usesEverything
     this.onlyReads = !usesEverything && !permissions.some(({ access }) => access.includes('write') || access.includes('create'))
+    this.isAdmin = permissions.some(({ access }) => access.includes('admin'))
     this.denied = denied
     this.prefix = prefixOf(name, account)
     this.account = account
@@ -198,7 +200,30 @@ export class Caller {
     end: number,
     session: SessionId,
   ): CopycatError | undefined {
-    if (this.usesEverything) return undefined
+    return this.usesEverything ? undefined : this.checkAll(runtime, bytes, start, end, session)
+  }
+
+  /**
+   * Completes {@link refusalOf} for a command that the leader prepares, because only such a command can need `admin`. Where no
+   * permissions are configured, a client may use every resource, but is no administrator.
+   */
+  adminRefusalOf(
+    runtime: OperationAccess,
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+    session: SessionId,
+  ): CopycatError | undefined {
+    return this.usesEverything && !this.isAdmin ? this.checkAll(runtime, bytes, start, end, session) : undefined
+  }
+
+  private checkAll(
+    runtime: OperationAccess,
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+    session: SessionId,
+  ): CopycatError | undefined {
     try {
       const needed = runtime.accessOf(bytes, start, end)
       if (!Array.isArray(needed)) return needed === undefined ? undefined : this.check(needed, session)
@@ -211,7 +236,7 @@ export class Caller {
 
   /** @throws {ForbiddenError} if the caller may not administer the cluster. */
   checkAdmin(): void {
-    if (this.permissions.some(({ access }) => access.includes('admin'))) return
+    if (this.isAdmin) return
     this.denied({ client: this.name ?? '', access: 'admin', path: '', session: undefined })
     throw this.refusal('administer', 'the cluster')
   }
@@ -228,11 +253,11 @@ export class Caller {
 
   private check(needed: AccessNeeded, session: SessionId): ForbiddenError | undefined {
     const { access, path, exists = false, lists = false, byId = false, needsAdmin = false } = needed
-    if (needsAdmin && !this.permissions.some((permission) => permission.access.includes('admin'))) {
+    if (needsAdmin && !this.isAdmin) {
       this.denied({ client: this.name ?? '', access: 'admin', path, session })
       return this.refusal('administer', 'the cluster')
     }
-    if (this.allows(access, path, lists)) return undefined
+    if (this.usesEverything || this.allows(access, path, lists)) return undefined
     // To open a resource, a client first tries to create it and then reads it. That refusal is normal, and is not audited.
     const isOpening = access === 'create' && exists && this.allows('read', path)
     if (!isOpening) this.denied({ client: this.name ?? '', access, path, session })

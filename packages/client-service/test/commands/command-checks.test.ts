@@ -3,12 +3,14 @@ import {
   commandFrameHeaderBytes,
   encodeCommandFrameHeader,
   finishRecord,
+  isRefused,
   recordEnd,
   recordHeaderBytes,
   writeRecordHeader,
 } from '@copycat/protocol/internal'
+import { SystemContext } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
-import { memberCaller } from '../../src/auth/permissions.ts'
+import { type Caller, memberCaller, Permissions } from '../../src/auth/permissions.ts'
 import { CommandChecks } from '../../src/commands/command-checks.ts'
 import type { ReplicatedLog } from '../../src/interfaces/replicated-log.ts'
 import { fake } from '../fake.ts'
@@ -29,10 +31,14 @@ function frameOf(session: number, firstSequence: number, count: number, payloadB
 
 describe('a frame of commands for a defined resource', () => {
   /** Checks three commands, each of which takes `millis` to prepare. */
-  function check(prepare: (count: number) => 'wait' | undefined, millis = 0) {
+  function check(prepare: (count: number) => 'wait' | undefined, millis = 0, needsAdmin = false) {
     const seen = { prepared: 0, settled: 0 }
     const outcome = { bytes: new Uint8Array(8), keep: () => () => void (seen.settled += 1) }
-    const state = { admit: () => 'prepare', preparer: { prepare: () => prepare(++seen.prepared) ?? outcome } }
+    const state = {
+      admit: () => 'prepare',
+      accessOf: () => ({ access: 'write', path: '/a', needsAdmin }),
+      preparer: { prepare: () => prepare(++seen.prepared) ?? outcome },
+    }
     const log = fake<ReplicatedLog>({
       maxBlockBytes: 1_024,
       core: fake({ configuration: { servers: [], settings: { leases: false } } }),
@@ -40,13 +46,24 @@ describe('a frame of commands for a defined resource', () => {
     const gate = { checkReserve: () => {}, growthCheck: () => undefined }
     const checks = new CommandChecks(log, state as never, fake(gate), { monotonic: () => millis * seen.prepared })
     const frame = frameOf(1, 1, 3, 1)
-    return { seen, run: () => checks.checked(frame, new DataView(frame.buffer), commandFrameHeaderBytes, memberCaller) }
+    return {
+      seen,
+      run: (caller: Caller = memberCaller) => checks.checked(frame, new DataView(frame.buffer), commandFrameHeaderBytes, caller),
+    }
   }
 
   it('waits in the middle if a command cannot run yet, or if its handlers have used up their time', () => {
     expect(check(() => undefined).run()).toMatchObject({ count: 3, mustWait: false })
     expect(check((count) => (count === 3 ? 'wait' : undefined)).run()).toMatchObject({ count: 2, mustWait: true })
     expect(check(() => undefined, 1_000).run()).toMatchObject({ count: 1, mustWait: true })
+  })
+
+  it('restores nothing for a client of a cluster without permissions, which may use everything but is no administrator', () => {
+    const permissions = new Permissions({ memberId: 1, context: new SystemContext(), permissions: [] })
+    const client = permissions.of({ role: 'client', name: 'web' }, 'host:1')
+    const refuses = (caller: Caller, needsAdmin: boolean): boolean =>
+      isRefused(check(() => undefined, 0, needsAdmin).run(caller).body, 0)
+    expect([refuses(client, true), refuses(client, false), refuses(memberCaller, true)]).toEqual([true, false, false])
   })
 
   it('gives up its earlier outcomes if an unexpected error keeps them from being logged', () => {
