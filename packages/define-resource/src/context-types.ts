@@ -11,7 +11,10 @@ export interface TableRange {
   readonly after?: string | undefined
 }
 
-/** A table, as a query sees it. Keys are well-formed strings. Other keys throw a `TypeError`, and so does `table[key]`. */
+/**
+ * A table, as a query sees it. Keys are well-formed strings of up to 2,048 characters. A longer key throws a `TooLargeError`. Any
+ * other key throws a `TypeError`, and so does `table[key]`.
+ */
 export interface ReadonlyTable<V> {
   readonly size: number
   get(key: string): Frozen<V> | undefined
@@ -40,7 +43,7 @@ export type TimerOptions = ({ readonly after: number; readonly at?: never } | { 
   readonly orSessionEnd?: boolean
 }
 
-/** The timers of one name. There is at most one for each key, and its handler gets the key. */
+/** The timers of one name. There is at most one for each key (up to 2,048 characters), and its handler gets the key. */
 export interface NamedTimers {
   /** Sets the timer of this key, replacing any earlier timer of the key. */
   set(key: string, options: TimerOptions): void

@@ -31,9 +31,7 @@ export function measure(value: unknown, maxBytes: number, depth: number = 0): nu
     // Only `Array.prototype` itself is an array, in whatever realm.
     if (!Array.isArray(Object.getPrototypeOf(value))) throw notPlainInstance(value)
     for (const item of value as unknown[]) bytes += measure(item, maxBytes - bytes, depth + 1)
-    // `list[name] = x` would be lost. Counting the values is much cheaper than listing the keys.
-    if (Object.values(value).length !== value.length && Object.keys(value).some((key) => !/^(0|[1-9]\d*)$/.test(key)))
-      throw new InvalidValueError('must not hold an array with named properties: use a plain object')
+    if (hasNamedProperties(value)) throw new InvalidValueError('must not hold an array with named properties: use a plain object')
   } else if (isPlainObject(value)) {
     for (const name of Object.keys(value)) bytes += name.length + measure(value[name as never], maxBytes - bytes, depth + 1)
   } else if (!isBytes(value) && !isDate(value)) throw notPlainInstance(value)
@@ -67,6 +65,13 @@ export function areEqual(a: unknown, b: unknown): boolean {
     Object.keys(a).every((name) => areEqual(fieldOf(a, name), fieldOf(b, name)))
     && Object.keys(b).every((name) => Object.hasOwn(a, name) || fieldOf(b, name) === undefined)
   )
+}
+
+/** Whether encoding would drop a property of the array. A number from 2 ** 32 - 1 on is a name too, and not an index. */
+function hasNamedProperties(array: readonly unknown[]): boolean {
+  // Counting the values is much cheaper than listing the keys, but a hole could make up for a name.
+  if (Object.values(array).length === array.length && !array.includes(undefined)) return false
+  return Object.keys(array).some((key) => !/^(0|[1-9]\d*)$/.test(key) || Number(key) >= array.length)
 }
 
 function isBytes(value: unknown): value is Uint8Array {

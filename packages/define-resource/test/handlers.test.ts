@@ -107,6 +107,10 @@ describe('a command that makes a mistake', () => {
       /state\.box must be plain data.*instance of Set/,
     ],
     ['a name as index', (c) => Object.assign(c.state.box.list, { a: 1 }), /state\.box must not hold an array with named/],
+    ['an index that no array has', (c) => (c.state.box.list[2 ** 32 - 1] = 1), /must not hold an array with named/],
+    ['a name as index, and a hole', (c) => Object.assign(c.state.box.list, { 2: 1, a: 1 }), /must not hold an array with named/],
+    ['a long key of a row', (c) => c.state.rows.set('x'.repeat(2_049), 1), /at most 2048 characters/, 'COPYCAT_TOO_LARGE'],
+    ['a long key of a timer', (c) => c.timers.ring.set('x'.repeat(2_049), { after: 1 }), /at most 2048/, 'COPYCAT_TOO_LARGE'],
     ['more than fits into an entry', (c) => c.state.rows.set('a', 'x'.repeat(9_000_000)), /maxEntrySize/, 'COPYCAT_TOO_LARGE'],
     ['a class', (c) => (c.state.box = new URL('a:b') as never), /: state\.box must be plain data.*instance of URL/],
     [
@@ -204,6 +208,15 @@ describe('a query', () => {
       .map((operation) => machine.encode(operation))
       .map((bytes) => machine.manager.accessOf(bytes, 0, bytes.length))
     expect(needed).toMatchObject(['read', 'write', 'write', 'read'].map((access) => ({ access })))
+  })
+
+  it('cannot do more work on trial than one handler may, however little each command does', () => {
+    const machine = machineOf((c) => {
+      for (let row = 0; row < 1_000; row++) c.state.rows.get('a')
+    })
+    const ask = (count: number): unknown => machine.submit(forged('ask.after', { after: Array(count).fill(['run']) }, 'query'))
+    expect(ask(10)).toBeUndefined()
+    expect(() => ask(200)).toThrow(/10000 steps/)
   })
 
   it('fails alone if it overflows the stack', () => {
