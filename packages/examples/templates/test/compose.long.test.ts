@@ -68,7 +68,10 @@ async function startProject(): Promise<Project> {
   onTestFinished(async ({ task }) => {
     try {
       if (task.result?.state === 'fail') process.stderr.write(await project.docker('compose logs --tail 100'))
-      await project.docker('compose --profile tools down --volumes --rmi local --remove-orphans --timeout 1')
+      await project.docker('compose --profile tools down --volumes --remove-orphans --timeout 1')
+      // `down --rmi` removes images in parallel, which can fail when they share their layers.
+      const images = await project.docker(`image ls --format {{.Repository}} --filter reference=${project.name}-*`)
+      for (const image of images.split('\n').filter(Boolean)) await project.docker(`image rm ${image}`)
     } finally {
       rmSync(project.scratch, { recursive: true })
     }
