@@ -37,6 +37,8 @@ const unlisted = [
   /^(new (Cluster|CopiedEntry|CopycatReplicaBuilder|LocalMap|LocalSet|SessionLease)\(|ResourceManager\.|CopySync\.afterWrite)/,
   // Messages of a diagnostics channel, by which tracers set the context themselves.
   /^(JobsAddEvent|JobProcessEvent)\./,
+  // Tools that replace the cluster in a test, so no requests of an application run beside them.
+  /^(StateMachine(Client|Cluster)|Virtual(Clock|Context)|MalformedOperations|MemoryFileSystemFaults)\./,
   // Parts of a state machine, which run where its handlers run.
   /^(new IncrementalLoop|new StoredValues|KeyTable\.some|RequestTable\.forEachInOrder)\(/,
   /^NumberMapOptions\./,
