@@ -1,7 +1,7 @@
 import type { CallOptions } from '@copycat/core'
 import { callRules } from '@copycat/core/kit'
 import type { StateMachine } from '@copycat/state-machine'
-import { checkOptions, type InstanceTest, shareClass } from '@copycat/utils'
+import { checkCallback, checkOptions, type InstanceTest, shareClass } from '@copycat/utils'
 import { NotHeldError } from './errors.ts'
 import { Permits } from './permits/permit-operations.ts'
 import { PermitStateMachine } from './permits/permit-state-machine.ts'
@@ -36,6 +36,23 @@ export class DistributedLock extends PermitResource {
   async lock(options?: AcquireOptions): Promise<LockHandle> {
     checkOptions(options, callRules)
     return (await this.keep('forever', options))!
+  }
+
+  /**
+   * Acquires the lock, calls `fn`, and releases the lock when `fn` has returned or thrown, as an `await using` block does.
+   * Resolves with the result of `fn`. Losing the lock does not stop `fn` or reject this call, so `fn` should use the `signal` and
+   * `token` of its handle.
+   * @param options limit the wait for the lock, not the time that `fn` takes.
+   * @throws what `fn` throws; and as {@link lock}, in which case `fn` is not called.
+   */
+  async withLock<T>(fn: (handle: LockHandle) => T | Promise<T>, options?: AcquireOptions): Promise<T> {
+    checkCallback('fn', fn)
+    const handle = await this.lock(options)
+    try {
+      return await fn(handle)
+    } finally {
+      await handle[Symbol.asyncDispose]()
+    }
   }
 
   /**

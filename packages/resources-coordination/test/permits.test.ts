@@ -379,3 +379,31 @@ describe('DistributedSemaphore', () => {
     await expect(other!.resource.acquire(0)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'permits' })
   })
 })
+
+describe('withLock', () => {
+  it('holds the lock until the function has finished, and resolves with its result', async () => {
+    const [one, other] = (await createFixture(DistributedLock)).parties
+    const result = await one!.resource.withLock(async ({ signal }) => {
+      await settled()
+      return [await other!.resource.tryLock(), signal.aborted]
+    })
+    expect(result).toEqual([undefined, false])
+    expect(await one!.resource.isLocked()).toBe(false)
+  })
+
+  it('releases the lock when the function throws', async () => {
+    const { resource } = (await createFixture(DistributedLock)).parties[0]!
+    await expect(resource.withLock(() => Promise.reject(new RangeError('no stock')))).rejects.toThrow('no stock')
+    expect(await resource.isLocked()).toBe(false)
+  })
+
+  it('does not call the function without the lock', async () => {
+    const { resource } = (await createFixture(DistributedLock)).parties[0]!
+    await resource.lock()
+    const controller = new AbortController()
+    const waiting = resource.withLock(() => expect.unreachable(), { signal: controller.signal })
+    await settled()
+    controller.abort()
+    await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
+  })
+})

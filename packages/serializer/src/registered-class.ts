@@ -1,5 +1,6 @@
 import type { ReferenceCounted } from '@copycat/buffer'
 import { RegistrationError } from './errors.ts'
+import { findPrivateField } from './private-fields.ts'
 import type { Serializable, Type, TypeOptions, TypePool, TypeSerializer } from './type-serializer.ts'
 
 /** A registered class: how it is identified in the bytes, and how its instances are written and created. */
@@ -70,7 +71,7 @@ function ownMethods(type: Type): Serializable | undefined {
   return { writeObject, readObject }
 }
 
-/** Refuses subclasses of built-in classes, whose contents are not in fields and would be lost silently. */
+/** Refuses classes whose contents would be lost silently: subclasses of built-in classes, and those with private fields. */
 function checkFields(type: Type, { fields }: TypeOptions, builtinPrototypes: ReadonlySet<unknown>): void {
   for (
     let at = Object.getPrototypeOf(type.prototype) as object | null;
@@ -82,6 +83,13 @@ function checkFields(type: Type, { fields }: TypeOptions, builtinPrototypes: Rea
     throw new RegistrationError(
       `class ${type.name} extends ${builtin}, whose contents are not in its fields: `
         + 'add writeObject and readObject, or use a TypeSerializer',
+    )
+  }
+  const hidden = fields === undefined ? findPrivateField(type) : undefined
+  if (hidden !== undefined) {
+    throw new RegistrationError(
+      `class ${type.name} has the private field ${hidden}, which would be lost: add writeObject and readObject, or use a `
+        + 'TypeSerializer. To leave it out on purpose, pass the options fields and factory',
     )
   }
   if (fields?.includes('__proto__') === true) throw new RegistrationError(`class ${type.name} cannot have a field __proto__`)

@@ -34,12 +34,14 @@ export class Serializer {
    * instance is written by the `typeSerializer`, or else by the class's own `writeObject` and `readObject`, or else by its own
    * enumerable fields. In the last case, the constructor does not run when an instance is read. Options from `serializeWith`
    * apply unless they are given here.
+   *
+   * Only the class itself can read its `#private` fields, so such a class needs `writeObject` and `readObject`, or a
+   * `typeSerializer`. It is rejected otherwise, but the check cannot see private fields that were compiled for a target before
+   * ES2022.
    * @param id 0 to 65535 without 128 to 255. The bytes contain it, so it must never change. A class without an id is written by
-   * its name. This needs
-   * more bytes, and a minifier must not change the name.
-   * @throws {RegistrationError} if the class, the id or the name is already registered, the id is reserved, or the class is built
-   * in. Subclasses must be
-   * registered separately.
+   * its name. This needs more bytes, and a minifier must not change the name.
+   * @throws {RegistrationError} if the class, the id or the name is already registered, the id is reserved, the class is built
+   * in, or its contents would be lost. Subclasses must be registered separately.
    */
   register<T>(type: Type<T>, id?: number): this
   register<T>(type: Type<T>, typeSerializer: TypeSerializer<T> | TypeSerializerFactory<T>, id?: number): this

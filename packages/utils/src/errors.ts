@@ -1,9 +1,10 @@
 import { formatValue, truncateValue } from './format-value.ts'
 import { type InstanceTest, shareClass } from './shared-class.ts'
+import { temporaryCodes } from './temporary-codes.ts'
 
 /**
- * What the caller may conclude about an operation that failed. It answers the question "may I send it again?".
- * - `not-applied`: the operation has no effect and never will. It is safe to send it again.
+ * Whether an operation that failed has changed the state. {@link CopycatError.retryable} says whether to send it again.
+ * - `not-applied`: the operation has no effect and never will.
  * - `applied`: the operation took effect, or its handler ran and threw. If it is sent again, it happens twice.
  * - `unknown`: the operation may have taken effect, or may still do so.
  */
@@ -34,6 +35,14 @@ export class CopycatError extends Error {
     this.name = new.target.name
     this.code = code
     this.outcome = options.outcome ?? 'unknown'
+  }
+
+  /**
+   * Whether it is both safe and useful to repeat the same call after a pause: it had no effect, and the cause is temporary, such
+   * as an overloaded cluster. It is false for a wrong option, and for every `outcome` other than `not-applied`.
+   */
+  get retryable(): boolean {
+    return this.outcome === 'not-applied' && temporaryCodes.has(this.code)
   }
 
   /** Whether `error` is a CopycatError, of this or of another copy of the package; with `code`, one of that code. */

@@ -5,6 +5,7 @@ import {
   ClosedError,
   ConfigurationError,
   CopycatError,
+  copyError,
   InvariantError,
   TimeoutError,
 } from '../src/errors.ts'
@@ -102,5 +103,25 @@ describe('assert', () => {
     assert(true, message)
     expect(built).toBe(0)
     expect(() => assert(false, message)).toThrow('built 1')
+  })
+})
+
+describe('retryable', () => {
+  it.each([
+    ['COPYCAT_TIMEOUT', 'not-applied', true],
+    ['COPYCAT_OVERLOADED', 'not-applied', true],
+    ['COPYCAT_TIMEOUT', 'unknown', false],
+    ['COPYCAT_QUOTA', 'applied', false],
+    ['COPYCAT_CONFIGURATION', 'not-applied', false],
+    ['COPYCAT_FORBIDDEN', 'not-applied', false],
+    ['COPYCAT_ABORTED', 'not-applied', false],
+    ['SOLD_OUT', 'not-applied', false],
+  ] as const)('of %s with the outcome %s is %s', (code, outcome, retryable) => {
+    expect(new CopycatError(code, 'failed', { outcome }).retryable).toBe(retryable)
+  })
+
+  it('follows the outcome of a copy', () => {
+    const unsent = new TimeoutError('late', { outcome: 'not-applied' })
+    expect([copyError(unsent).retryable, copyError(unsent, { outcome: 'unknown' }).retryable]).toEqual([true, false])
   })
 })

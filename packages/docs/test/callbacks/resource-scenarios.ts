@@ -104,6 +104,7 @@ export const resourceScenarios: Record<string, Scenario | readonly Scenario[]> =
       await queue.cancel(id)
     },
   ),
+  'DistributedLock.withLock(fn)': on(DistributedLock, (lock, t) => lock.withLock(t.callback)),
   'LockHandle.signal': [
     on(
       DistributedLock,

@@ -12,8 +12,8 @@ async function markPaid(order: string): Promise<void> {
   try {
     await paid.set(order, true, { timeout: 1000 })
   } catch (error) {
-    if (!CopycatError.is(error) || error.outcome === 'applied') throw error
-    // Not applied, or unknown: to mark an order twice does no harm.
+    if (!CopycatError.is(error) || !(error.retryable || error.outcome === 'unknown')) throw error
+    // Marking an order twice does no harm, so an unknown outcome is no obstacle.
     await paid.set(order, true)
   }
 }

@@ -13,7 +13,13 @@ const lock = await copycat.create('/invoices/lock', DistributedLock)
   steps.push(`invoices are written under token ${handle.token}`)
 }
 // #endregion lock
-assert.equal(steps.length, 1)
+
+// #region with-lock
+await lock.withLock(({ token }) => {
+  steps.push(`reminders are sent under token ${token}`)
+})
+// #endregion with-lock
+assert.equal(steps.length, 2)
 
 // #region fence
 let highest = 0
