@@ -15,3 +15,6 @@ export { RaftClient } from './raft-client.ts'
 export type { QueryOptions } from './operations/query-options.ts'
 export type { RecoveryStrategy, SessionRecovery } from './recovery.ts'
 export type { SessionLease } from './session-lease.ts'
+
+// What no program that uses this package can do without. Under pnpm, a program can import only what it has installed itself.
+export { Command, Query } from '@copycat/protocol'

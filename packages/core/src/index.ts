@@ -30,3 +30,8 @@ export type { ResourceType } from './resource-type.ts'
 export { Resource } from './resource.ts'
 export { inTransaction } from './transaction/transaction.ts'
 export type { Guard, Precondition, Transaction, Transactional, TransactionParts } from './transaction/transaction.ts'
+
+// What no resource class can do without. Under pnpm, a program can import only what it has installed itself.
+export { Command, Query } from '@copycat/protocol'
+export { StateMachine } from '@copycat/state-machine'
+export type { Commit, Executor } from '@copycat/state-machine'

@@ -3,8 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { CommitLog, MemoryFileSystem, Storage } from '../src/index.ts'
 
 const directory = '/log'
-const open = (fileSystem: MemoryFileSystem): Promise<CommitLog> =>
-  CommitLog.open({ directory, fileSystem, maxSegmentSize: 4096, cacheBytes: 0 })
+const open = (fileSystem: MemoryFileSystem): Promise<CommitLog> => CommitLog.open({ directory, fileSystem, maxSegmentSize: 4096 })
 
 /** Appends entries of 500 bytes, each filled with its number. */
 const append = (log: CommitLog, numbers: readonly number[]): Promise<number[]> =>

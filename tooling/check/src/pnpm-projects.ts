@@ -1,0 +1,120 @@
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import path from 'node:path'
+import { withDependencies } from '@copycat-tooling/release'
+import { startCluster } from './cluster-process.ts'
+import { compilers } from './consumer-projects.ts'
+import { exampleOf, type SelectiveInstall } from './selective-installs.ts'
+
+/** The example of a package that is used alone is read at a glance. */
+const maxLines = 15
+
+/** A replica for the examples of clients. It prints its addresses for TCP and WebSocket, and stops when its input is closed. */
+const replicaProgram = `
+import { CopycatReplica, Storage } from '@copycat/replica'
+import { DistributedMap } from '@copycat/resources-collections'
+import { TcpTransport } from '@copycat/transport-tcp'
+import { WebSocketTransport } from '@copycat/transport-ws'
+
+const [transport, webSockets, host] = [new TcpTransport(), new WebSocketTransport(), '127.0.0.1']
+const probe = await transport.listen({ host, port: 0 }, () => {})
+const { port } = probe.address
+await probe.close()
+const storage = new Storage({ level: 'MEMORY' })
+const members = [{ id: 1, host, port }]
+const replica = await CopycatReplica.open({ memberId: 1, members, transport, storage, resources: [DistributedMap] })
+const { address } = await webSockets.listen({ host, port: 0 }, (connection) => replica.server.accept(connection))
+console.log('ready ' + [port, address.port].map((each) => host + ':' + each).join(','))
+process.stdin.resume().on('end', () => replica.close().then(() => Promise.all([transport.close(), webSockets.close()])))
+`
+
+const compilerOptions = {
+  module: 'nodenext',
+  target: 'es2022',
+  lib: ['es2023', 'esnext.disposable', 'dom'],
+  types: ['node'],
+  strict: true,
+}
+
+/** Tries selective installs with pnpm, which unlike npm lets a program import only the packages that it has installed itself. */
+export class PnpmProjects {
+  private readonly root: string
+  private readonly directory: string
+  private readonly tarballs: ReadonlyMap<string, string>
+  private count = 0
+
+  /** @param directory gets a folder for each project. */
+  constructor(root: string, directory: string, tarballs: ReadonlyMap<string, string>) {
+    this.root = root
+    this.directory = directory
+    this.tarballs = tarballs
+  }
+
+  /**
+   * Installs the packages in an empty project, compiles the example there if it is TypeScript, and runs it.
+   * @throws when it does not print what its comments say.
+   */
+  async run({ row, packages, readme, containing, needsCluster = false }: SelectiveInstall): Promise<void> {
+    const { language, code } = exampleOf(readFileSync(path.join(this.root, 'packages', readme, 'README.md'), 'utf8'), containing)
+    const lines = code.trimEnd().split('\n').length
+    if (row === undefined && lines >= maxLines) throw new Error(`the example of ${readme} has ${lines} lines`)
+    const project = this.install(packages, language === 'ts' ? compilers : {})
+    if (!needsCluster) return runExample(project, language, code)
+
+    const server = this.install(['replica', 'transport-tcp', 'transport-ws', 'resources-collections'], {})
+    writeFileSync(path.join(server, 'replica.js'), replicaProgram)
+    const cluster = await startCluster('replica.js', server)
+    try {
+      const [tcp, webSocket] = cluster.members.map((address) => address.split(':')[1]!)
+      runExample(
+        project,
+        language,
+        code.replace(/\b500[12]\b/g, (port) => (port === '5001' ? tcp! : webSocket!)),
+      )
+    } finally {
+      await cluster.close()
+    }
+  }
+
+  /** @returns the folder of the new project. */
+  private install(packages: readonly string[], others: Readonly<Record<string, string>>): string {
+    const project = path.join(this.directory, `project-${++this.count}`)
+    mkdirSync(project, { recursive: true })
+    const specs = (folders: readonly string[]): Record<string, string> =>
+      Object.fromEntries(folders.map((folder) => [`@copycat/${folder}`, `file:${this.tarballs.get(folder)}`]))
+    writeJson(project, 'package.json', { private: true, type: 'module', dependencies: { ...specs(packages), ...others } })
+    // Only real dependencies are overridden, because pnpm would install an optional peer that has an override. Without hoisting,
+    // our packages cannot import what they forgot to declare either.
+    writeJson(project, 'pnpm-workspace.yaml', { overrides: specs(withDependencies(this.root, packages)), hoist: false })
+    execFileSync('pnpm', ['install', '--no-frozen-lockfile', '--prefer-offline', '--ignore-scripts', '--loglevel=error'], {
+      cwd: project,
+      stdio: ['ignore', 'inherit', 'inherit'],
+    })
+    return project
+  }
+}
+
+function runExample(project: string, language: string, code: string): void {
+  const node = (...args: string[]): string =>
+    execFileSync(process.execPath, args, {
+      cwd: project,
+      timeout: 120_000,
+      // pnpm sets NODE_PATH for scripts, through which `require` would find the packages of this repository.
+      env: { ...process.env, NODE_PATH: undefined },
+      stdio: ['ignore', args.includes('example.js') ? 'pipe' : 'inherit', 'inherit'],
+      encoding: 'utf8',
+    })
+  writeFileSync(path.join(project, `example.${language}`), code)
+  if (language === 'ts') {
+    writeJson(project, 'tsconfig.json', { compilerOptions, files: ['example.ts'] })
+    node('node_modules/typescript/bin/tsc')
+  }
+  // Node.js 20 has the `WebSocket` of browsers only with an option.
+  const output = node(...('WebSocket' in globalThis ? [] : ['--experimental-websocket']), 'example.js')
+  for (const [, promised] of code.matchAll(/console\.log\(.*\) \/\/ (.+)$/gm))
+    if (!output.includes(promised!)) throw new Error(`the example printed ${output}, but its README promises ${promised}`)
+}
+
+function writeJson(project: string, file: string, value: object): void {
+  writeFileSync(path.join(project, file), JSON.stringify(value, undefined, 2))
+}

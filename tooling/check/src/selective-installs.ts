@@ -1,0 +1,60 @@
+/** Packages that a program installs, and the example in a README that must work with them alone. */
+export interface SelectiveInstall {
+  /** The first cell of its row in the manual's table of installs, if it has one. */
+  readonly row?: string
+  /** Folders of `packages/`. */
+  readonly packages: readonly string[]
+  /** The folder of the README. */
+  readonly readme: string
+  /** The example is the first block of code that contains this text. @default the first block */
+  readonly containing?: string
+  /** Whether the example connects to a running cluster, at port 5001 for TCP or 5002 for WebSocket. */
+  readonly needsCluster?: boolean
+}
+
+/** Packages that are of use without any other of ours. */
+const lonePackages = [
+  'buffer',
+  'buffer-mapped',
+  'serializer',
+  'storage',
+  'transport-local',
+  'transport-stream',
+  'transport-tcp',
+  'transport-ws',
+]
+
+export const selectiveInstalls: readonly SelectiveInstall[] = [
+  { row: 'is a member of the cluster', packages: ['replica', 'transport-local', 'resources-collections'], readme: 'replica' },
+  {
+    row: 'is only a client',
+    packages: ['core', 'transport-tcp', 'resources-collections'],
+    readme: 'core',
+    containing: 'new TcpTransport',
+    needsCluster: true,
+  },
+  {
+    row: 'is a web page',
+    packages: ['core', 'transport-ws', 'resources-collections'],
+    readme: 'transport-ws',
+    containing: 'new WebSocketClient',
+    needsCluster: true,
+  },
+  { row: 'has resources of its own', packages: ['define-resource', 'replica', 'transport-local'], readme: 'define-resource' },
+  {
+    row: 'writes its resources as classes',
+    packages: ['core', 'replica', 'transport-local'],
+    readme: 'core',
+    containing: 'extends Resource',
+  },
+  { row: 'has a state machine of its own, without resources', packages: ['raft', 'client', 'transport-local'], readme: 'client' },
+  { row: 'is a test', packages: ['testing', 'resources-coordination'], readme: 'testing' },
+  ...lonePackages.map((folder) => ({ packages: [folder], readme: folder })),
+]
+
+/** @throws when the README has no such example. */
+export function exampleOf(readme: string, containing: string = ''): { language: string; code: string } {
+  const block = [...readme.matchAll(/^```(ts|js)\n([^]*?)^```$/gm)].find((match) => match[2]!.includes(containing))
+  if (block === undefined) throw new Error(`the README has no example with '${containing}'`)
+  return { language: block[1]!, code: block[2]! }
+}
