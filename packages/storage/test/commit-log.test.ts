@@ -1,9 +1,11 @@
 import { silentLogger, SystemContext } from '@copycat/utils'
+import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it } from 'vitest'
 import { CommitLog, MemoryFileSystem, Storage } from '../src/index.ts'
 
 const directory = '/log'
-const open = (fileSystem: MemoryFileSystem): Promise<CommitLog> => CommitLog.open({ directory, fileSystem, maxSegmentSize: 4096 })
+const open = (fileSystem: MemoryFileSystem): Promise<CommitLog> =>
+  CommitLog.open({ directory, fileSystem, maxSegmentSize: 4096, ...tuned({ cacheBytes: 0 }) })
 
 /** Appends entries of 500 bytes, each filled with its number. */
 const append = (log: CommitLog, numbers: readonly number[]): Promise<number[]> =>
