@@ -151,7 +151,7 @@ function summaryOf(
   reports: readonly MemberReport[],
 ): string {
   if (canWrite) {
-    const margin = answering === needed ? ' One more failure stops it.' : ''
+    const margin = answering === needed ? ' It cannot afford to lose a member.' : ''
     return `The cluster can write. Member ${leader} leads in term ${term}.${margin}`
   }
   if (all === 0) return 'No member answers that knows the cluster, so it is unknown whether it can write.'
@@ -266,7 +266,8 @@ function reportedProblems(reports: readonly MemberReport[], silent: readonly Sil
     }
   }
   return [...said.values()].map(({ problem, by }) => {
-    const who = by.length === 1 ? `member ${by[0]} says` : `members ${by.sort((a, b) => a - b).join(' and ')} say`
+    const ids = new Intl.ListFormat('en-GB').format(by.sort((a, b) => a - b).map(String))
+    const who = by.length === 1 ? `member ${ids} says` : `members ${ids} say`
     return withAdvice({ ...problem, message: `${who}: ${problem.message}` })
   })
 }

@@ -19,7 +19,7 @@ if (`${project}${path.sep}`.startsWith(`${root}${path.sep}`)) {
   if (named.has('@copycat/all')) named.add('@copycat/cli')
   const wanted = [...named]
   const folders = withDependencies(root, wanted)
-  console.log(`Building ${folders.length} packages, which takes less than a minute.`)
+  console.log(`Building ${folders.length} packages, which takes about a minute.`)
   await buildPackages(root, folders)
   installInto(root, project, wanted)
   console.log(`${project} has ${wanted.join(', ')} now. Keep its folder vendor: npm installs from there.`)
