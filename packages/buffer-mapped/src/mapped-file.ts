@@ -1,6 +1,5 @@
 import { closeSync, fstatSync, ftruncateSync } from 'node:fs'
-import { BufferFileError } from '@copycat/buffer/file'
-import { openOrCreateFile } from '@copycat/buffer/internal'
+import { BufferFileError, openOrCreateFile } from '@copycat/buffer/file'
 import type { Mapping, NativeMemory } from './native-memory.ts'
 
 /**

@@ -1,5 +1,4 @@
 // Not covered by semver: anything here may change in any release. For packages with other kinds of buffers.
-export { openOrCreateFile } from './file/open-file.ts'
 export { latin1FromBytes, writeLatin1 } from './latin1.ts'
 export { MemoryBuffer } from './memory-buffer.ts'
 export { MemoryBytes } from './memory-bytes.ts'

@@ -11,3 +11,4 @@
 export { BufferFileError } from './errors.ts'
 export { FileBuffer } from './file-buffer.ts'
 export { FileBytes } from './file-bytes.ts'
+export { openOrCreateFile } from './open-file.ts'
