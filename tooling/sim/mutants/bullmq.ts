@@ -78,7 +78,7 @@ export const bullmq: readonly Mutant[] = [
     bug: 'The stored events of all queues together have no limit, so the results of removed jobs fill the quota.',
     caughtBy: [],
     test: { file: 'bullmq/test/event-streams.test.ts', title: 'of all queues together' },
-    edits: [{ file: 'bullmq/src/server/event-streams.ts', replace: 'maxTotalBytes = 12', by: 'maxTotalBytes = Infinity' }],
+    edits: [{ file: 'bullmq/src/server/store/event-streams.ts', replace: 'maxTotalBytes = 12', by: 'maxTotalBytes = Infinity' }],
   },
   {
     name: 'P3-child',

@@ -4,9 +4,9 @@ import { limits } from '../formats/fields.ts'
 import { blankJob, ErrorCode, type JobDefinition, type NewJob, type StoredJob } from '../formats/records.ts'
 import type { Deduplications } from './deduplications.ts'
 import type { Flows } from './flows.ts'
-import type { Queue } from './queue.ts'
-import { copyOf, type Store, waitingPlace } from './store.ts'
-import { keyOf } from './tables.ts'
+import type { Queue } from './store/queue.ts'
+import { copyOf, type Store, waitingPlace } from './store/store.ts'
+import { keyOf } from './store/tables.ts'
 
 /** Adds jobs. */
 export class Additions {

@@ -2,9 +2,9 @@ import { NumberMap, numberKey, numberKeyLength } from '@copycat/core/kit'
 import { hashText, type Snapshottable, type VersionedMap } from '@copycat/state-machine'
 import { limits } from '../formats/fields.ts'
 import { blankJob, type ChildKind, type NewJob, newJobField, type StoredJob } from '../formats/records.ts'
-import { lengthOfJob } from './job-memory.ts'
-import type { Store } from './store.ts'
-import { endOf, textTable } from './tables.ts'
+import { lengthOfJob } from './store/job-memory.ts'
+import type { Store } from './store/store.ts'
+import { endOf, textTable } from './store/tables.ts'
 
 /** The table measures the memory of each text that it stores or deletes. This many characters cost one step of work. */
 const charactersPerStep = 2_048

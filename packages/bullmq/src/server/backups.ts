@@ -5,10 +5,10 @@ import { limits } from '../formats/fields.ts'
 import { childKinds, jobStates, type StoredJob } from '../formats/records.ts'
 import { reserveId } from './additions.ts'
 import { attachmentPrefix } from './attachments.ts'
-import type { Queue } from './queue.ts'
+import type { Queue } from './store/queue.ts'
 import type { State } from './state.ts'
-import { copyOf } from './store.ts'
-import { keyOf } from './tables.ts'
+import { copyOf } from './store/store.ts'
+import { keyOf } from './store/tables.ts'
 
 const nothing: Restoration = {
   job: undefined,

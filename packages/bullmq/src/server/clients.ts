@@ -1,7 +1,7 @@
 import { countField, type IncrementalLoop, numberKey, RequestTable, type SessionRequest, versionedMapOf } from '@copycat/core/kit'
 import type { Snapshottable, VersionedMap } from '@copycat/state-machine'
 import type { SessionId } from '@copycat/utils'
-import { endOf, keyOf, textTable } from './tables.ts'
+import { endOf, keyOf, textTable } from './store/tables.ts'
 
 /**
  * Milliseconds for which jobs are left for an idle worker. One that has not come for them by then has paused or died, and no

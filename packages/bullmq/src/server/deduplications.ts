@@ -2,8 +2,8 @@ import { countField, numberAt, numberKey, recordField, textField, versionedMapOf
 import type { Snapshottable, VersionedMap } from '@copycat/state-machine'
 import type { DeduplicationRule, NewJob, StoredJob } from '../formats/records.ts'
 import type { Attachments } from './attachments.ts'
-import type { Store } from './store.ts'
-import { keyOf, textTable } from './tables.ts'
+import type { Store } from './store/store.ts'
+import { keyOf, textTable } from './store/tables.ts'
 
 /** A deduplication id that is in use. */
 export interface Deduplication {

@@ -1,7 +1,7 @@
 import { type ChildKind, childKinds, ErrorCode, type JobDefinition, type StoredJob } from '../formats/records.ts'
 import { attachmentPrefix, type Attachments, childKeyOf } from './attachments.ts'
-import type { Store } from './store.ts'
-import { keyOf } from './tables.ts'
+import type { Store } from './store/store.ts'
+import { keyOf } from './store/tables.ts'
 
 /**
  * The value of a `processed` record whose child still exists and holds the result. A copy would let a short command, which names

@@ -1,7 +1,7 @@
 import { versionedMapOf } from '@copycat/core/kit'
 import type { Executor, VersionedMap } from '@copycat/state-machine'
 import { type JobState, type Metrics, metricsField } from '../formats/records.ts'
-import { keyOf } from './tables.ts'
+import { keyOf } from './store/tables.ts'
 
 const minute = 60_000
 

@@ -5,10 +5,10 @@ import * as queries from '../formats/queries.ts'
 import type { Entry, ListName, Page, QueueStatus, Range, Selection, StalledPage } from '../formats/queries.ts'
 import type { ChildKind, JobState, StoredJob } from '../formats/records.ts'
 import { attachmentPrefix } from './attachments.ts'
-import { lengthOfJob } from './job-memory.ts'
-import { type JobList, placeOf, positionOf } from './job-table.ts'
+import { lengthOfJob } from './store/job-memory.ts'
+import { type JobList, placeOf, positionOf } from './store/job-table.ts'
 import type { State } from './state.ts'
-import { endOf, keyOf } from './tables.ts'
+import { endOf, keyOf } from './store/tables.ts'
 
 /** A sorted list that clients can read by rank. */
 interface List {

@@ -7,11 +7,11 @@ import type { Retention } from '../formats/worker-commands.ts'
 import { attachmentPrefix, type Attachments, childKeyOf } from './attachments.ts'
 import type { Deduplications } from './deduplications.ts'
 import type { Flows } from './flows.ts'
-import { positionOf } from './job-table.ts'
-import type { Queue } from './queue.ts'
+import { positionOf } from './store/job-table.ts'
+import type { Queue } from './store/queue.ts'
 import type { Schedulers } from './schedulers.ts'
-import type { Store } from './store.ts'
-import { keyOf } from './tables.ts'
+import type { Store } from './store/store.ts'
+import { keyOf } from './store/tables.ts'
 
 const scopes = ['children', 'unprocessedChildren', 'parent'] as const
 

@@ -6,9 +6,9 @@ import { blankJob, ErrorCode, never, type Scheduler, schedulerField, type Stored
 import type { Additions } from './additions.ts'
 import type { Attachments } from './attachments.ts'
 import type { Flows } from './flows.ts'
-import type { Queue } from './queue.ts'
-import type { Store } from './store.ts'
-import { keyOf, textTable } from './tables.ts'
+import type { Queue } from './store/queue.ts'
+import type { Store } from './store/store.ts'
+import { keyOf, textTable } from './store/tables.ts'
 
 /** If the job id for an `every` scheduler's next due time is already taken, up to this many later intervals are tried. */
 const maxSkippedDates = 32

@@ -18,10 +18,10 @@ import { type Address, type Call, type CallType, limits } from '../formats/field
 import { ErrorCode, jobStates, type MetaField, noToken, type StoredJob } from '../formats/records.ts'
 import { MoveFromActive, MoveFromActiveWithOutput, MoveToActive, type Report, type Reported } from '../formats/worker-commands.ts'
 import { recreate, restore } from './backups.ts'
-import type { Queue } from './queue.ts'
+import type { Queue } from './store/queue.ts'
 import { registerQueries } from './reads.ts'
 import { State } from './state.ts'
-import { keyOf } from './tables.ts'
+import { keyOf } from './store/tables.ts'
 
 type Handler<Input, Result> = (queue: Queue, input: Input & Address, session: ClientSession) => Result
 

@@ -7,7 +7,7 @@ import { Flows } from './flows.ts'
 import { JobMetrics } from './job-metrics.ts'
 import { Removals } from './removals.ts'
 import { Schedulers } from './schedulers.ts'
-import { Store } from './store.ts'
+import { Store } from './store/store.ts'
 import { Transitions } from './transitions.ts'
 
 /** The components of the state. Each depends only on those declared above it. */

@@ -5,11 +5,11 @@ import { tokenAfter } from '../formats/tokens.ts'
 import type { Fetch, Fetched, FetchSeveral, Report, Reported } from '../formats/worker-commands.ts'
 import type { Additions } from './additions.ts'
 import type { Clients } from './clients.ts'
-import { lengthOfJob } from './job-memory.ts'
+import { lengthOfJob } from './store/job-memory.ts'
 import type { JobMetrics } from './job-metrics.ts'
-import type { Queue } from './queue.ts'
+import type { Queue } from './store/queue.ts'
 import type { RemovalParts, Removals } from './removals.ts'
-import { waitingPlace } from './store.ts'
+import { waitingPlace } from './store/store.ts'
 
 /** The parts of the state that a job's state transitions read or update. */
 export interface TransitionParts extends RemovalParts {

@@ -1,4 +1,4 @@
-import type { StoredJob } from '../formats/records.ts'
+import type { StoredJob } from '../../formats/records.ts'
 
 const wideCharacter = /[\u0100-\uffff]/
 

@@ -9,7 +9,7 @@ import {
   type SnapshotInstallation,
   type Snapshottable,
 } from '@copycat/state-machine'
-import { type JobState, jobStates, type StoredJob, storedJobField } from '../formats/records.ts'
+import { type JobState, jobStates, type StoredJob, storedJobField } from '../../formats/records.ts'
 import { memoryOfJob } from './job-memory.ts'
 
 /** Estimated bytes of memory of a queue's index, and of one of its lists, without their jobs. */

@@ -1,9 +1,9 @@
 import type { Subscribers } from '@copycat/core'
 import { NumberMap, textField } from '@copycat/core/kit'
 import { hashText, SnapshotList, type Snapshottable } from '@copycat/state-machine'
-import { type EventBatch, eventBatchField } from '../formats/events.ts'
-import { limits } from '../formats/fields.ts'
-import { emitted, emittedTopic, type EventPage } from '../formats/queries.ts'
+import { type EventBatch, eventBatchField } from '../../formats/events.ts'
+import { limits } from '../../formats/fields.ts'
+import { emitted, emittedTopic, type EventPage } from '../../formats/queries.ts'
 import { isWide } from './job-memory.ts'
 import type { Queue } from './queue.ts'
 

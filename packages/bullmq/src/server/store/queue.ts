@@ -1,8 +1,8 @@
 import { countField, type FieldCodec, type Fields, flagField, recordField } from '@copycat/core/kit'
 import { hashNumber, mixHash } from '@copycat/state-machine'
-import { encodeEvent } from '../formats/events.ts'
-import { limits } from '../formats/fields.ts'
-import { type JobState, jobStates, type MetaField, never } from '../formats/records.ts'
+import { encodeEvent } from '../../formats/events.ts'
+import { limits } from '../../formats/fields.ts'
+import { type JobState, jobStates, type MetaField, never } from '../../formats/records.ts'
 
 /** The stored counters and flags of a queue, including the number of jobs in each state. */
 export interface QueueRecord extends Record<JobState, number> {
