@@ -123,7 +123,9 @@ MEMBER  ADDRESS        STATE      TERM  LAG     DISK  SESSIONS  HEALTH
   })
 
   it('warns when no further member may fail', () => {
-    expect(diagnose([report(1, { problems: missing(3) }), report(2), silent(3)]).summary).toMatch('It cannot afford to lose a member.')
+    expect(diagnose([report(1, { problems: missing(3) }), report(2), silent(3)]).summary).toMatch(
+      'It cannot afford to lose a member.',
+    )
   })
 
   it.each([1, 2])('does not call members unreachable that only it cannot reach, through a port forward to member %d', (id) => {
