@@ -326,7 +326,7 @@ describe('ResourceManager', () => {
     for (const bytes of [[], [0], [99], [1], [1, 2, 97, 98], [4, 1, 2], [2, 200, 1], [3, 1], [5], [7, 1]]) {
       const payload = Uint8Array.from(bytes)
       // No leader admits an unknown command. If one is in the log, the leader has had newer code.
-      const isKnown = bytes.length === 0 || [1, 2, 3, 4].includes(bytes[0]!)
+      const isKnown = bytes.length === 0 || [1, 2, 4].includes(bytes[0]!)
       expect(() => manager.command(payload, 0, payload.length, position, 1)).toThrow(isKnown ? CopycatError : HaltError)
       expect(() => manager.query(payload, 0, payload.length, position, 1)).toThrow(CopycatError)
     }
