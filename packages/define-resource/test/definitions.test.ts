@@ -18,7 +18,7 @@ describe('defineResource', () => {
     [{ comands: {} }, /comands/],
     [{ state: { m: new Map() } }, /^state\.m must be plain data.*holds an instance of Map.*table\(\)$/],
     [{ state: { m: { inner: table() } } }, /state\.m must be plain data/],
-    [{ commands: { delete: nothing } }, /a name that the resource has already/],
+    [{ commands: { withOptions: nothing } }, /a name that the resource has already/],
     [{ commands: { 'defined.timer': nothing } }, /names of up to 48 letters/],
     [{ commands: { put: 1 } }, /commands\.put/],
     [{ commands: { put: async () => {} } }, /^commands\.put must not be async/],

@@ -10,8 +10,11 @@ class Id {
   }
 }
 
-class Registered extends Id {
+class Registered {
   readonly id = new Id()
+  toJSON(): string {
+    return 'unused'
+  }
 }
 
 class Order {

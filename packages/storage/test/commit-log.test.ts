@@ -1,6 +1,6 @@
 import { silentLogger, SystemContext } from '@copycat/utils'
 import { tuned } from '@copycat/utils/flow'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { CommitLog, MemoryFileSystem, Storage } from '../src/index.ts'
 
 const directory = '/log'
@@ -44,7 +44,10 @@ describe('CommitLog', () => {
     await change(log)
     expect(await numbersIn(log)).toEqual(expected)
     fileSystem.powerCut()
+    // The old log may still be deleting segments, which a process that has lost its power could not do.
+    for (const method of ['unlink', 'rename'] as const) vi.spyOn(fileSystem, method).mockRejectedValue(new Error('no power'))
     await log.close().catch(() => undefined)
+    vi.restoreAllMocks()
     await using again = await open(fileSystem)
     expect(await numbersIn(again)).toEqual(expected)
   })
