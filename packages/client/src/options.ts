@@ -112,7 +112,7 @@ const table: OptionTable<RaftClientOptions> = {
   openTimeout: { check: checkLimit, default: 30_000 },
   signal: {},
   callTimeout: { check: checkLimit, default: 30_000 },
-  recovery: { check: (_option, value) => checkRecoveryStrategy(value as RecoveryStrategy), default: 'recover' },
+  recovery: { check: (_option, value) => checkRecoveryStrategy(value), default: 'recover' },
   connectTimeout: { check: checkDuration, default: 1_000 },
   stallThreshold: { check: checkLimit, default: 1_000 },
   strategy: { check: checkCallback, default: leaderFirst },

@@ -221,7 +221,7 @@ const table: OptionTable<Omit<RaftServerOptions, keyof ClusterLimits>> = {
   sessionTimeout: { default: 5_000 },
   maxSessionTimeout: { check: (option, value) => checkInteger(option, value, 1, 0xffff_ffff), default: 3_600_000 },
   maxMemoryBytes: { check: (option, value) => (value === Infinity ? undefined : checkInteger(option, value, 1)) },
-  permissions: { check: (_option, value) => checkPermissions(value as readonly Permission[]), default: Object.freeze([]) },
+  permissions: { check: (_option, value) => checkPermissions(value), default: Object.freeze([]) },
   checkDeterminism: {},
   openTimeout: { check: (option, value) => checkDuration(option, value, { allowInfinity: true }), default: 30_000 },
   signal: {},

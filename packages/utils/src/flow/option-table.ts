@@ -25,6 +25,6 @@ export function oneOf(...allowed: readonly string[]): OptionRule {
   }
 }
 
-function rowsOf(table: object): [string, { readonly check?: OptionRule; readonly default?: unknown }][] {
+function rowsOf<Options>(table: OptionTable<Options>): [string, { readonly check?: OptionRule; readonly default?: unknown }][] {
   return Object.entries(table)
 }

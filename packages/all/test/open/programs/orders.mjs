@@ -50,11 +50,12 @@ const commands = {
   total: () => orders.total(),
   page: (after) => orders.page(after),
 }
-process.on('message', async ({ id, command, args }) => {
+async function answer({ id, command, args }) {
   try {
     process.send({ id, value: await commands[command](...args) })
   } catch (error) {
     process.send({ id, error: String(error) })
   }
-})
+}
+process.on('message', (message) => void answer(message))
 console.log('ready')
