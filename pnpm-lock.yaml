@@ -226,9 +226,6 @@ importers:
 
   packages/bullmq:
     dependencies:
-      '@copycat/buffer':
-        specifier: workspace:^
-        version: link:../buffer
       '@copycat/core':
         specifier: workspace:^
         version: link:../core
