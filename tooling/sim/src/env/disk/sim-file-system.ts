@@ -45,7 +45,6 @@ export class SimFileSystem implements FileSystem {
   rename(from: string, to: string): Promise<void> {
     return this.change(() => {
       const { names } = this.state
-      // eslint-disable-next-line no-restricted-syntax -- This is the simulated file system itself.
       if (!names.hasFolder(folderOf(to)) || !names.rename(from, to))
         throw new DiskError('ENOENT', from, `cannot be renamed to ${to}`)
     })
