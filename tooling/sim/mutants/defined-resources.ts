@@ -113,8 +113,8 @@ export const definedResources: readonly Mutant[] = [
         file: chains,
         replace: 'if (chain.length === 0) { this.chains.delete(resource)',
         by:
-          'if (chain.length === 0) { this.isDraining = false; ' +
-          'if (this.stampOf(resource) === chain.head) this.chains.delete(resource)',
+          'if (chain.length === 0) { this.isDraining = false; '
+          + 'if (this.stampOf(resource) === chain.head) this.chains.delete(resource)',
       },
     ],
   },
