@@ -59,7 +59,7 @@ const commands = {
       console.log('job began')
       await jobsMayGoOn
       await delay(data)
-      await commands.set('job', 'done')
+      await commands.put('job', 'done')
       console.log('job ended')
     })
   },
