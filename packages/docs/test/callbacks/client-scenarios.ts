@@ -120,7 +120,7 @@ export const clientScenarios: Record<string, Scenario | readonly Scenario[]> = {
     await t.asOwner(() => admin.backup(t.callback))
   },
   'SignalDrainOptions.before': async (t) => {
-    using listening = vi.spyOn(process, 'on')
+    using listening = vi.spyOn(process, 'prependListener')
     t.closing(t.asOwner(() => drainOnSignals({ drain: async () => undefined }, { before: t.callback, exit: false })))
     // A real signal would reach the test runner too.
     const [signal, signalled] = listening.mock.calls[0]!
