@@ -79,9 +79,23 @@ export class Standby {
   private async takeOver(): Promise<void> {
     const { signal } = this.stopping
     const replica = await this.ports.open(signal)
-    if (signal.aborted) return replica.close()
-    this.ports.tookOver(replica)
+    const missing = this.ports.isStarting() ? undefined : await missingDefinition(replica)
+    if (!signal.aborted && missing === undefined) return this.ports.tookOver(replica)
+    await replica.close()
+    if (missing !== undefined)
+      this.logger.warn(`does not take over the member in ${this.directory.path}, and stays a client: ${missing}`)
   }
+}
+
+/**
+ * A member opens without the definitions of its resources, and leaves their calls to other members. A single member has no
+ * others, so it would only keep the directory from a process that has the definitions.
+ * @returns what is missing, if the replica is such a member.
+ */
+async function missingDefinition(replica: CopycatReplica): Promise<string | undefined> {
+  if (replica.server.cluster.members.length > 1) return undefined
+  const health = await replica.health().catch(() => undefined)
+  return health?.problems.find(({ code }) => code === 'COPYCAT_DEFINITION_MISSING')?.message
 }
 
 /** Whether this is an `OutdatedCodeError`. It compares the name, because an error from a worker thread has lost its class. */

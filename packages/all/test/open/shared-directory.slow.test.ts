@@ -53,7 +53,7 @@ describe('processes that share a directory', { timeout }, () => {
     expect(await member.ask('ticket')).toBe(1)
     const [lacking, script] = await Promise.all([project.open(), project.open({}, { role: 'client', hasTickets: true })])
     await member.kill('SIGKILL')
-    await lacking.prints(/does not take over the member .*tickets\/1/)
+    await lacking.prints(/does not take over the member .*tickets/)
     const next = await project.open({}, { hasTickets: true })
     expect(await Promise.all([next, lacking, script].map((one) => one.ask('role')))).toEqual(['member', 'client', 'client'])
     expect(await script.ask('ticket')).toBe(2)
