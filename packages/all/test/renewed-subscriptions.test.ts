@@ -37,3 +37,19 @@ it.each(Object.entries(failures))('a subscription whose renewal %s reports the g
   await topic.publish('again')
   expect(heard).toEqual(['gap', 'gap', 'again'])
 })
+
+it('subscriptions that back off are not renewed all at once, so that their confirmations do not cause the next gap', async () => {
+  const client = new StateMachineClient(new ResourceManager([DistributedTopic]))
+  const topic = await new ResourceClient(client, new Serializer()).create('/topic', DistributedTopic<string>)
+  for (let count = 0; count < 3; count++) await topic.onMessage(() => {})
+  let now = 0
+  const renewedAt: number[] = []
+  vi.spyOn(client, 'submitCommand').mockImplementation(() => {
+    renewedAt.push(now)
+    return Promise.reject(new QuotaError('no room'))
+  })
+  client.miss(false)
+  for (; now < 1_000; now += 10) await nextTurn(client.cluster.advance(10))
+  const afterBackoff = renewedAt.filter((time) => time > 0).slice(0, 3)
+  expect(new Set(afterBackoff).size).toBe(3)
+})

@@ -13,6 +13,13 @@ const quickRenewals = 3
 const minPause = 100
 const maxPause = 5_000
 
+/**
+ * Subscriptions that back off are renewed in this many groups, this many milliseconds apart. Each renewal is confirmed by an
+ * event, so renewing all at once could overflow the session's events, which is another gap and starts the same round again.
+ */
+const staggerSteps = 16
+const staggerDelay = 25
+
 /** What a subscription uses of its resource. */
 export interface SubscriptionPorts {
   readonly context: ResourceContext
@@ -104,7 +111,8 @@ export class Subscription {
     if (this.attempts <= quickRenewals) return this.subscribeAgain()
     // The cluster is over quota for the subscription, or for the event that confirms it. That may last, so call `onGap` now, and
     // again once the subscription is restored.
-    this.pause = this.ports.context.after(Math.min(maxPause, minPause * 2 ** (this.attempts - quickRenewals - 1)), () => {
+    const backoff = Math.min(maxPause, minPause * 2 ** (this.attempts - quickRenewals - 1))
+    this.pause = this.ports.context.after(backoff + (this.id % staggerSteps) * staggerDelay, () => {
       this.pause = undefined
       this.subscribeAgain()
     })
