@@ -57,7 +57,8 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
       await cluster.until(pod.drain())
       await startPod()
     }
-    await live(3 * minute + 10 * second)
+    // A job that all three drains have interrupted waits up to a minute before it starts again.
+    await live(4 * minute + 10 * second)
     expect([videos, (await queue.counts()).failed]).toEqual([12, 0])
     expect(longestWait).toBeLessThan(second)
   })
