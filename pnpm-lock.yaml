@@ -205,7 +205,7 @@ importers:
         specifier: workspace:^
         version: link:../utils
       koffi:
-        specifier: 3.3.4
+        specifier: ^3.3.4
         version: 3.3.4
     devDependencies:
       '@copycat-tooling/build-config':
@@ -315,10 +315,10 @@ importers:
         specifier: workspace:*
         version: link:../utils
       commander:
-        specifier: 14.0.3
+        specifier: ^14.0.3
         version: 14.0.3
       prom-client:
-        specifier: 15.1.3
+        specifier: ^15.1.3
         version: 15.1.3
     devDependencies:
       '@copycat-tooling/build-config':
@@ -1729,7 +1729,7 @@ importers:
         specifier: ^1.8.0
         version: 1.8.2
       ws:
-        specifier: 8.23.0
+        specifier: ^8.23.0
         version: 8.23.0
     devDependencies:
       '@copycat-tooling/build-config':

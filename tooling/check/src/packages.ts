@@ -43,6 +43,7 @@ async function main(): Promise<void> {
         ...(await publishFaults(tarball)),
         ...(await typeFaults(tarball)),
         ...instrumentFaults(files),
+        ...(files.fileExists(`/node_modules/${files.packageName}/dist/sbom.cdx.json`) ? [] : ['has no SBOM']),
         ...unreachedDeclarations(files).map((file) => `no entry point reaches ${file}`),
         ...relativeLinksOf(files.readFile(`/node_modules/${files.packageName}/README.md`)).map((link) => `dead link: ${link}`),
       ]

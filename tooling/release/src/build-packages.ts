@@ -1,5 +1,6 @@
 import path from 'node:path'
 import { build } from 'tsup'
+import { writeSboms } from './sbom.ts'
 
 /**
  * Runs tsup in each of these folders of `packages/`. They share this process, because loading the tools takes several times as
@@ -15,4 +16,5 @@ export async function buildPackages(root: string, folders: readonly string[]): P
   } finally {
     process.chdir(before)
   }
+  writeSboms(root, folders)
 }

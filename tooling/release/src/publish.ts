@@ -1,41 +1,19 @@
 import { execFileSync, spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { addressesOf, webAddressOf } from './addresses.ts'
-import { type BundledLibrary, type Sbom, withBundled } from './sbom.ts'
-import { filtersOf, pack, publishedFolders, versionOf } from './tarballs.ts'
+import { pack, versionOf } from './tarballs.ts'
 
-// Publishes every package whose version npm does not have, with a list of what is in it (SBOM) and a proof of where it was built.
-// Run it in continuous integration, after a build: only there npm accepts the proof. `--dry-run` does everything but the upload.
+// Publishes every package whose version npm does not have, with a provenance statement.
+// Run it after a build, and in CI, because npm accepts provenance only from there. `--dry-run` does everything but the upload.
 
 const root = path.resolve(import.meta.dirname, '../../..')
 const version = versionOf(root)
 const isDryRun = process.argv.includes('--dry-run')
-const packages = ['--recursive', ...filtersOf(publishedFolders(root))]
 
 function pnpm(...args: readonly string[]): void {
   execFileSync('pnpm', args, { cwd: root, stdio: ['ignore', isDryRun ? 'ignore' : 'inherit', 'inherit'] })
-}
-
-function readJson(file: string): unknown {
-  return JSON.parse(readFileSync(file, 'utf8'))
-}
-
-/** Writes what each package consists of into its `dist`, which is published. */
-function listComponents(folders: readonly string[]): void {
-  const directory = mkdtempSync(path.join(tmpdir(), 'copycat-sbom-'))
-  try {
-    pnpm(...packages, 'sbom', '--sbom-format=cyclonedx', '--prod', '--split', '--lockfile-only', `--out=${directory}/%s.json`)
-    const msgpackr = readJson(path.join(root, 'packages/serializer/node_modules/msgpackr/package.json')) as BundledLibrary
-    for (const folder of folders) {
-      const listed = readJson(path.join(directory, `copycat-${folder}.json`)) as Sbom
-      const sbom = withBundled(listed, '@copycat/serializer', msgpackr)
-      writeFileSync(path.join(root, 'packages', folder, 'dist/sbom.cdx.json'), JSON.stringify(sbom, undefined, 2))
-    }
-  } finally {
-    rmSync(directory, { recursive: true })
-  }
 }
 
 /** Where the repository is on the web. A dry run also works in a clone that has no remote there. */
@@ -52,9 +30,7 @@ function isPublished(folder: string): boolean {
   return status === 0 && stdout.trim() === version
 }
 
-const folders = publishedFolders(root)
 const web = webAddress()
-listComponents(folders)
 const directory = mkdtempSync(path.join(tmpdir(), 'copycat-release-'))
 try {
   const tarballs = pack(

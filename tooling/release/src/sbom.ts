@@ -1,3 +1,9 @@
+import { execFileSync } from 'node:child_process'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import path from 'node:path'
+import { filtersOf } from './tarballs.ts'
+
 /** The parts of a CycloneDX document that are read or changed. */
 export interface Sbom {
   readonly metadata: { readonly component: Component }
@@ -10,10 +16,27 @@ interface Component {
 }
 
 /** The package.json of a library that a build has copied into a package. */
-export interface BundledLibrary {
+interface BundledLibrary {
   readonly name: string
   readonly version: string
   readonly license: string
+}
+
+/** Writes each package's software bill of materials to `dist/sbom.cdx.json`, so that every tarball contains one. */
+export function writeSboms(root: string, folders: readonly string[]): void {
+  const directory = mkdtempSync(path.join(tmpdir(), 'copycat-sbom-'))
+  try {
+    const options = ['--sbom-format=cyclonedx', '--prod', '--split', '--lockfile-only', `--out=${directory}/%s.json`]
+    execFileSync('pnpm', ['--recursive', ...filtersOf(folders), 'sbom', ...options], { cwd: root })
+    const msgpackr = readJson(path.join(root, 'packages/serializer/node_modules/msgpackr/package.json')) as BundledLibrary
+    for (const folder of folders) {
+      const listed = readJson(path.join(directory, `copycat-${folder}.json`)) as Sbom
+      const sbom = withBundled(listed, '@copycat/serializer', msgpackr)
+      writeFileSync(path.join(root, 'packages', folder, 'dist/sbom.cdx.json'), JSON.stringify(sbom))
+    }
+  } finally {
+    rmSync(directory, { recursive: true })
+  }
 }
 
 /**
@@ -31,4 +54,8 @@ export function withBundled(sbom: Sbom, host: string, { name, version, license }
     one.ref === hostRef ? { ...one, dependsOn: [...(one.dependsOn ?? []), purl] } : one,
   )
   return { ...sbom, components: [...sbom.components, component], dependencies: [...dependencies, { ref: purl, dependsOn: [] }] }
+}
+
+function readJson(file: string): unknown {
+  return JSON.parse(readFileSync(file, 'utf8'))
 }

@@ -36,6 +36,10 @@ function packageFindings(one: Package): Finding[] {
   // turbo reports success where the script is missing.
   for (const script of ['build', 'test', 'lint', 'typecheck'])
     if (manifest.scripts?.[script] === undefined) findings.push(fault(`${place}/package.json`, `has no script ${script}`))
+  // With an exact version, a security fix in the library would reach users only through a release of ours.
+  for (const [name, range] of Object.entries(manifest.dependencies ?? {}))
+    if (!name.startsWith('@copycat/') && !range.startsWith('^'))
+      findings.push(fault(`${place}/package.json`, `the dependency ${name} needs a version range that starts with ^`))
   if (one.readme === undefined) findings.push(fault(place, 'has no README.md'))
   if (index === undefined) findings.push(fault(place, 'has no src/index.ts'))
   else if (!/^\/\*\*[^]*?@packageDocumentation[^]*?\*\//.test(index.text))
