@@ -123,8 +123,8 @@ export const clientScenarios: Record<string, Scenario | readonly Scenario[]> = {
     using listening = vi.spyOn(process, 'prependListener')
     t.closing(t.asOwner(() => drainOnSignals({ drain: async () => undefined }, { before: t.callback, exit: false })))
     // A real signal would reach the test runner too.
-    const [signal, signalled] = listening.mock.calls[0]!
-    signalled(signal)
+    const [signal, signalled]: readonly unknown[] = listening.mock.calls[0]!
+    Reflect.apply(signalled as NodeJS.SignalsListener, process, [signal])
   },
   'LocalTransport.listen(onConnection)': accepting(() => [new LocalTransport({ network: new LocalNetwork() })]),
   'TcpTransport.listen(onConnection)': accepting(() => [new TcpTransport({ logger: silentLogger })]),
