@@ -77,8 +77,8 @@ it('X16: what an asynchronous listener of any resource rejects with goes to the 
       'lost',
     ].map((what) =>
       what === 'elected'
-        ? 'the listener of an election failed; this candidate resigns, and campaigns again later: elected'
-        : `a listener rejected: ${what}`,
+        ? 'an election listener failed; this candidate is resigning and will campaign again later: elected'
+        : `a listener returned a rejected promise: ${what}`,
     ),
   )
 })

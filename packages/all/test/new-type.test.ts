@@ -117,7 +117,9 @@ describe('a new type in a rolling update', () => {
         tx.on(counter).set(1)
         tx.on(settings).set('color', 'blue')
       })
-    const message = expect.stringMatching(/not created yet.*member 2 and member 3\. Add the type.*waitUntilCreated/) as string
+    const message = expect.stringMatching(
+      /not been created yet.*member 2 and member 3\. Add the type.*waitUntilCreated/,
+    ) as string
     for (const call of [
       () => settings.set('a', 'b'),
       () => settings.get('a'),
@@ -138,7 +140,7 @@ describe('a new type in a rolling update', () => {
   it('repeatedly reports a type that no member has, and stays ready', async () => {
     const { cluster, client, logged } = await open([])
     const settings = await client.create('/settings', Settings)
-    const message = expect.stringContaining("'/settings' is not created yet: no member has map/1") as string
+    const message = expect.stringContaining("'/settings' has not been created yet: no member has map/1") as string
     await cluster.advance(61_000)
     expect(logged).toEqual([message, message])
     expect(await client.health()).toMatchObject({ isReady: true, problems: [{ code: refused.code, message }] })
@@ -154,7 +156,7 @@ describe('a new type in a rolling update', () => {
     const { cluster, client, update } = await open([1, 2])
     const settings = await client.create('/settings', Settings)
     expect((await cluster.replica(1).health()).problems).toContainEqual(
-      expect.objectContaining({ message: expect.stringContaining('no rollback') as string }),
+      expect.objectContaining({ message: expect.stringContaining('you cannot roll back') as string }),
     )
     await update([1, 2], oldRelease)
     await cluster.advance(1_000)

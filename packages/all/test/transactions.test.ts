@@ -131,9 +131,9 @@ describe('A transaction', () => {
   it('cannot be used after its function has ended', async () => {
     const [{ copycat, stock }] = await openShops()
     const [ended, view] = await copycat.transaction((t) => [t, t.on(stock)] as const)
-    expect(() => ended.on(stock)).toThrow('has ended')
-    expect(() => view.set('a', 1)).toThrow('has ended')
-    await expect(view.get('a')).rejects.toThrow('has ended')
+    expect(() => ended.on(stock)).toThrow('has already returned')
+    expect(() => view.set('a', 1)).toThrow('has already returned')
+    await expect(view.get('a')).rejects.toThrow('has already returned')
   })
 
   it('writes nothing when its signal fires while its function runs', async () => {
@@ -164,7 +164,7 @@ describe('A transaction', () => {
   it('names what is wrong with its arguments', async () => {
     const [{ copycat, stock }] = await openShops()
     const lock = await copycat.create('/lock', DistributedLock)
-    await expect(copycat.transaction((t) => t.on(lock as never))).rejects.toThrow('takes part in transactions')
+    await expect(copycat.transaction((t) => t.on(lock as never))).rejects.toThrow('supports transactions')
     await expect(copycat.transaction((t) => t.require(lock as never))).rejects.toThrow('must be a lock handle')
     await expect(copycat.transaction((t) => t.on(stock).set('a', 1, { ttl: -1 }))).rejects.toThrow('ttl')
     await expect(copycat.transaction(() => 1, { retries: 1 } as never)).rejects.toThrow('retries')

@@ -137,6 +137,6 @@ describe('An unreadable value', () => {
     for (let round = 0; round < 40; round++) for (const value of values) await writer.publish(value)
     await settled()
     expect([heard.length, older.logged.length]).toEqual([40, 8])
-    expect(older.logged.at(-1)).toMatch(/^'\/it' has an undecodable value .*8 so far/)
+    expect(older.logged.at(-1)).toMatch(/^'\/it' has an undecodable \d+-byte value.*8 so far/)
   })
 })

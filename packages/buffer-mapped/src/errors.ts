@@ -7,7 +7,7 @@ export class MappingUnavailableError extends CopycatError {
   constructor(reason: string, cause?: unknown) {
     super(
       'COPYCAT_BUFFER_MAPPING_UNAVAILABLE',
-      `files cannot be mapped into memory: ${reason}. Use FileBuffer of @copycat/buffer/file, which works everywhere`,
+      `files cannot be mapped into memory: ${reason}. Use FileBuffer from @copycat/buffer/file, which works everywhere`,
       { outcome: 'not-applied', cause },
     )
   }

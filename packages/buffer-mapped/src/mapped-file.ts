@@ -24,7 +24,7 @@ export class MappedFile {
     const descriptor = trying(path, 'cannot be opened', () => openOrCreateFile(path))
     const file = new MappedFile(path, native, descriptor)
     try {
-      if (!file.#lock(false)) throw new BufferFileError(path, 'is being shortened by another process', { outcome: 'not-applied' })
+      if (!file.#lock(false)) throw new BufferFileError(path, 'is being truncated by another process', { outcome: 'not-applied' })
       return file
     } catch (error) {
       closeSync(descriptor)
@@ -48,13 +48,13 @@ export class MappedFile {
 
   /** Truncates the file to `size` bytes. The mapping must already have been reduced to that size. */
   shorten(size: number): void {
-    trying(this.path, 'cannot be shortened', () => ftruncateSync(this.#descriptor, size))
+    trying(this.path, 'cannot be truncated', () => ftruncateSync(this.#descriptor, size))
   }
 
   /** Runs `action`, which truncates the file, under an exclusive lock, so that no other mapping of this package uses the file. */
   alone<T>(action: () => T): T {
     if (!this.#lock(true))
-      throw new BufferFileError(this.path, 'cannot be shortened because it is also mapped elsewhere', { outcome: 'not-applied' })
+      throw new BufferFileError(this.path, 'cannot be truncated because it is also mapped elsewhere', { outcome: 'not-applied' })
     try {
       return action()
     } finally {

@@ -62,7 +62,7 @@ export class MappedStore implements Store {
     memory.close()
     throw new BufferFileError(
       this.#file.path,
-      `has only ${found} bytes: another program has shortened it while it was mapped, so the buffer was closed`,
+      `has only ${found} bytes: another program truncated it while it was mapped, so the buffer was closed`,
     )
   }
 }

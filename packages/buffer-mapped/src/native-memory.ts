@@ -74,12 +74,12 @@ export function loadNativeMemory({ platform, loadKoffi }: NativeSource = systemS
   try {
     koffi = loadKoffi() as Koffi
   } catch (cause) {
-    throw new MappingUnavailableError('the package koffi cannot be loaded', cause)
+    throw new MappingUnavailableError('the koffi package cannot be loaded', cause)
   }
   try {
     return new LibcMemory(koffi)
   } catch (cause) {
-    throw new MappingUnavailableError('a function is missing in the C library', cause)
+    throw new MappingUnavailableError('a function is missing from the C library', cause)
   }
 }
 

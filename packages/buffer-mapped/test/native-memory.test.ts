@@ -40,7 +40,7 @@ describe('loadNativeMemory', () => {
     expect(loaded()).not.toEqual([])
   })
 
-  it('reports that koffi cannot be loaded, and does not touch the file', () => {
+  it('reports that koffi package cannot be loaded, and does not touch the file', () => {
     const path = newFile()
     const allocate = (): unknown => mappedMemory(path, 100, 100, () => loadNativeMemory(missing))
     expect(allocate).toThrow(MappingUnavailableError)
@@ -48,7 +48,7 @@ describe('loadNativeMemory', () => {
       expect.objectContaining({
         code: 'COPYCAT_BUFFER_MAPPING_UNAVAILABLE',
         outcome: 'not-applied',
-        message: expect.stringContaining('koffi cannot be loaded') as string,
+        message: expect.stringContaining('koffi package cannot be loaded') as string,
       }),
     )
     expect(existsSync(path)).toBe(false)
@@ -122,7 +122,7 @@ describe('mappedMemory', () => {
   })
 
   it('fails immediately while another process shortens the file', () => {
-    expect(() => mappedMemory(newFile(), 100, 100, broken({ lock: () => false }))).toThrow('is being shortened')
+    expect(() => mappedMemory(newFile(), 100, 100, broken({ lock: () => false }))).toThrow('is being truncated')
   })
 
   it('reports that flush has failed', async () => {

@@ -32,7 +32,7 @@ export abstract class BufferPointers implements ReferenceCounted {
 
   set position(position: number) {
     if (!Number.isInteger(position) || position < 0 || position > this.#limit) {
-      throw new RangeError(`position ${position} is not in 0 to ${this.#limit}`)
+      throw new RangeError(`position ${position} is outside the range 0 to ${this.#limit}`)
     }
     this.#position = position
     if (this.#mark > position) this.#mark = 0
@@ -44,7 +44,7 @@ export abstract class BufferPointers implements ReferenceCounted {
 
   set limit(limit: number) {
     if (!Number.isInteger(limit) || limit < this.#position || limit > this.#maxCapacity) {
-      throw new RangeError(`limit ${limit} is not in ${this.#position} to ${this.#maxCapacity}`)
+      throw new RangeError(`limit ${limit} is outside the range ${this.#position} to ${this.#maxCapacity}`)
     }
     this.#limit = limit
   }

@@ -21,7 +21,7 @@ export class BufferOverflowError extends CopycatError implements BufferAccess {
   constructor(access: BufferAccess) {
     super(
       'COPYCAT_BUFFER_OVERFLOW',
-      `write of ${access.length} bytes at position ${access.position} passes the limit ${access.limit}`,
+      `write of ${access.length} bytes at position ${access.position} exceeds the limit ${access.limit}`,
       { outcome: 'not-applied' },
     )
     this.position = access.position
@@ -41,7 +41,7 @@ export class BufferUnderflowError extends CopycatError implements BufferAccess {
   constructor(access: BufferAccess) {
     super(
       'COPYCAT_BUFFER_UNDERFLOW',
-      `read of ${access.length} bytes at position ${access.position} passes the limit ${access.limit}`,
+      `read of ${access.length} bytes at position ${access.position} exceeds the limit ${access.limit}`,
       { outcome: 'not-applied' },
     )
     this.position = access.position

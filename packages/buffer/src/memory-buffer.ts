@@ -17,7 +17,7 @@ export abstract class MemoryBuffer extends BufferPointers implements Buffer {
   readBoolean(at?: number): boolean {
     const i = this.reading(1, at)
     const byte = this.memory.view.getUint8(i)
-    if (byte > 1) throw new MalformedBytesError(`${byte} at ${this.#stepBack(1, at)} is no boolean`)
+    if (byte > 1) throw new MalformedBytesError(`${byte} at ${this.#stepBack(1, at)} is not a boolean`)
     return byte === 1
   }
 
@@ -201,14 +201,14 @@ export abstract class MemoryBuffer extends BufferPointers implements Buffer {
   }
 
   writeInt64(value: bigint, at?: number): this {
-    if (BigInt.asIntN(64, value) !== value) throw new RangeError(`${value} does not fit into a signed 64-bit field`)
+    if (BigInt.asIntN(64, value) !== value) throw new RangeError(`${value} does not fit in a signed 64-bit field`)
     const i = this.writing(8, at)
     this.memory.view.setBigInt64(i, value, this.littleEndian)
     return this
   }
 
   writeUint64(value: bigint, at?: number): this {
-    if (BigInt.asUintN(64, value) !== value) throw new RangeError(`${value} does not fit into an unsigned 64-bit field`)
+    if (BigInt.asUintN(64, value) !== value) throw new RangeError(`${value} does not fit in an unsigned 64-bit field`)
     const i = this.writing(8, at)
     this.memory.view.setBigUint64(i, value, this.littleEndian)
     return this
@@ -283,7 +283,7 @@ export abstract class MemoryBuffer extends BufferPointers implements Buffer {
 
   writeLatin1(text: string, at?: number): this {
     for (let i = 0; i < text.length; i++) {
-      if (text.charCodeAt(i) > 0xff) throw new RangeError(`character ${i} does not fit into a byte`)
+      if (text.charCodeAt(i) > 0xff) throw new RangeError(`character ${i} does not fit in a byte`)
     }
     const i = this.writing(text.length, at)
     writeLatin1(this.memory.bytes, i, text)

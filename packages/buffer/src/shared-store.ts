@@ -55,7 +55,7 @@ class SharedStore implements Store {
 export function allocateShared(size: number, maxSize: number): SharedArrayBuffer {
   const Shared = globalThis.SharedArrayBuffer as unknown as GrowableMemoryConstructor | undefined
   if (Shared === undefined)
-    throw new TypeError('there is no SharedArrayBuffer; browsers have it only on pages with cross-origin isolation')
+    throw new TypeError('SharedArrayBuffer is not available; browsers only provide it on pages with cross-origin isolation')
   if (size === maxSize) return new Shared(size)
   const shared = new Shared(size, { maxByteLength: maxSize })
   if (shared.growable !== true)

@@ -99,7 +99,7 @@ describe('FileBuffer', () => {
       expect.objectContaining({
         code: 'COPYCAT_BUFFER_FILE',
         path,
-        message: expect.stringContaining('has shortened it') as string,
+        message: expect.stringContaining('truncated it') as string,
       }),
     )
     expect(buffer.readUint8(10)).toBe(0)

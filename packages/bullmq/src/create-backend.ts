@@ -58,7 +58,7 @@ export function completeInTransaction<Data, Result>(
   // BullMQ offers no public way from a job to its backend.
   const backend = job['backend'] as Partial<CopycatBackend> | undefined
   if (backend?.completeIn === undefined)
-    throw new ConfigurationError('job', job.id, 'must come from a worker on Copycat that is not sandboxed')
+    throw new ConfigurationError('job', job.id, 'must come from a Copycat worker that is not sandboxed')
   backend.completeIn(transaction, job, returnValue)
 }
 

@@ -27,7 +27,7 @@ it('workers close without a cluster, and one line says which job may run again',
   const closing = Promise.all([worker, polling, starting].map((one) => one.close()))
   finish()
   await closing
-  expect(lines).toEqual([expect.stringMatching(/job 1 of 'bull:mails' has ended.* runs again: .* not answered for 5000 ms/)])
+  expect(lines).toEqual([expect.stringMatching(/job 1 in 'bull:mails' finished.* may run again: .* not answered for 5000 ms/)])
   expect(app.errors).toEqual([])
 }, 30_000)
 
@@ -48,7 +48,7 @@ it('a job that outlasts Copycat is named, with what to do', async () => {
   const closing = worker.close()
   finish()
   await closing
-  expect(lines).toEqual([expect.stringMatching(/runs again: Copycat was closed before the worker/)])
+  expect(lines).toEqual([expect.stringMatching(/may run again: Copycat was closed before the worker/)])
   expect(app.errors).toEqual([])
 })
 

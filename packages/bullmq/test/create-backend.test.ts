@@ -170,7 +170,7 @@ describe('queues and workers', () => {
 
   it('says what is too large, and what needs Redis', async () => {
     const queue = (await Application.open()).queue()
-    await expect(queue.add('large', 'x'.repeat(5e6))).rejects.toThrow(/the data of a job has 5000002 characters/)
+    await expect(queue.add('large', 'x'.repeat(5e6))).rejects.toThrow(/the data of a job is 5000002 characters long/)
     await expect(queue.add('bad', {}, { jobId: 'a\0b' })).rejects.toThrow(/must not contain the character U\+0000/)
     const job = await queue.add('fits', 'x'.repeat(4e6))
     expect((await queue.getJob(job.id!))?.data).toHaveLength(4e6)
@@ -299,7 +299,7 @@ describe('completeInTransaction', () => {
     expect(await queue.getCompleted()).toMatchObject([{ returnvalue: 'booked' }, { returnvalue: 'booked', attemptsStarted: 1 }])
     expect([await points(), app.errors.map(({ message }) => message)]).toEqual([
       20,
-      [expect.stringMatching(/stays completed.*away/)],
+      [expect.stringMatching(/remains completed.*away/)],
     ])
   })
 

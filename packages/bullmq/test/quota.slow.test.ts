@@ -20,7 +20,7 @@ it('a full queue refuses jobs while others go on, and its workers can empty it',
   await expect.poll(() => queue.getCompletedCount(), { timeout: 60_000 }).toBe(count)
   const messages = app.errors.map(({ message }) => message.replace(/job \d+|:.*/gs, ''))
   expect(new Set(messages)).toEqual(
-    new Set(['the progress and the logs of jobs are not stored', 'the return value of  was not stored']),
+    new Set(['job progress and logs are not being stored', 'the return value of  was not stored']),
   )
 
   await queue.clean(0, 0)

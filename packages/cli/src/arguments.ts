@@ -13,7 +13,7 @@ export function parseCount(text: string): number {
 function parseInteger(text: string, least: number): number {
   const value = /^\d+$/.test(text) ? Number(text) : Number.NaN
   if (Number.isSafeInteger(value) && value >= least) return value
-  throw new InvalidArgumentError(`It must be a whole number, ${least} or more.`)
+  throw new InvalidArgumentError(`It must be a whole number of at least ${least}.`)
 }
 
 const units: Readonly<Record<string, number>> = { '': 1, KiB: 1024, MiB: 1024 ** 2, GiB: 1024 ** 3 }
@@ -22,7 +22,7 @@ const units: Readonly<Record<string, number>> = { '': 1, KiB: 1024, MiB: 1024 **
 export function parseAmount(text: string): number {
   const [, digits, unit] = /^(\d+) ?(|KiB|MiB|GiB)$/.exec(text) ?? []
   if (digits !== undefined) return parseCount(String(Number(digits) * units[unit!]!))
-  throw new InvalidArgumentError('It must be a whole number, perhaps with KiB, MiB or GiB.')
+  throw new InvalidArgumentError('It must be a whole number, optionally followed by KiB, MiB or GiB.')
 }
 
 const timeUnits: Readonly<Record<string, number>> = { ms: 1, s: 1_000, min: 60_000, h: 3_600_000, d: 86_400_000 }
@@ -31,5 +31,5 @@ const timeUnits: Readonly<Record<string, number>> = { ms: 1, s: 1_000, min: 60_0
 export function parseDuration(text: string): number {
   const [, digits, unit] = /^(\d+) ?(ms|s|min|h|d)$/.exec(text) ?? []
   if (digits !== undefined) return parseCount(String(Number(digits) * timeUnits[unit!]!))
-  throw new InvalidArgumentError('It must be a whole number with ms, s, min, h or d.')
+  throw new InvalidArgumentError('It must be a whole number followed by ms, s, min, h or d.')
 }

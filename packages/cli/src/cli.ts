@@ -69,7 +69,7 @@ export class Cli {
     const reports = asked.flatMap(({ report }) => report ?? [])
     if (reports.length === 0) {
       this.nameCluster()
-      throw new CommandFailure('No member answers. Run `copycat status` to see why.')
+      throw new CommandFailure('No member is responding. Run `copycat status` to see why.')
     }
     return reports.sort((a, b) => b.lastApplied - a.lastApplied)
   }
@@ -116,7 +116,7 @@ export class Cli {
     const reason = await clients.unreachableReason()
     if (reason !== undefined) {
       this.nameCluster()
-      throw new CommandFailure(`Nobody will answer, because ${reason}.`)
+      throw new CommandFailure(`The cluster cannot be reached because ${reason}.`)
     }
     try {
       return await use(clients)

@@ -43,15 +43,15 @@ export function addConnectionOptions(command: Command): void {
   command
     .option(
       '--members <list>',
-      `some members, host:port,... (or COPYCAT_MEMBERS; default: the local cluster in .copycat, or ${defaultMember})`,
+      `one or more members, as host:port,... (or COPYCAT_MEMBERS; default: the local cluster in .copycat, or ${defaultMember})`,
     )
-    .option('--cluster-id <id>', 'refuses every other cluster (or COPYCAT_CLUSTER_ID)')
-    .option('--secret-file <file>', 'file with the secret (or the secret itself in COPYCAT_SECRET)')
-    .option('--client <name>', 'client whose secret it is (or COPYCAT_CLIENT; default: the members)')
+    .option('--cluster-id <id>', 'connect only to the cluster with this id (or COPYCAT_CLUSTER_ID)')
+    .option('--secret-file <file>', 'file containing the secret (or the secret itself in COPYCAT_SECRET)')
+    .option('--client <name>', 'client that the secret belongs to (or COPYCAT_CLIENT; default: the members)')
     .option('--tls', 'connect with TLS')
-    .addOption(tls('--tls-ca <file>', 'certificates of the authorities to trust'))
-    .addOption(tls('--tls-cert <file>', 'own certificate, if the members ask for one'))
-    .addOption(tls('--tls-key <file>', 'private key of the own certificate'))
+    .addOption(tls('--tls-ca <file>', 'CA certificates to trust'))
+    .addOption(tls('--tls-cert <file>', 'client certificate, if the members require one'))
+    .addOption(tls('--tls-key <file>', 'private key for the client certificate'))
     .addOption(tls('--tls-servername <name>', "name in the members' certificates"))
 }
 
@@ -92,7 +92,7 @@ export function openConnection(
 function originOf({ members, sources, dataDir }: Settings, path: string, hasLocalCluster: boolean): string {
   if (members !== undefined) {
     const source = sources.members === 'members' ? '--members' : sources.members
-    return `the cluster at ${members.map(formatAddress).join(', ')}, which ${source} names`
+    return `the cluster at ${members.map(formatAddress).join(', ')}, as set by ${source}`
   }
   const unset = 'neither --members nor COPYCAT_MEMBERS is set'
   if (hasLocalCluster) return `the local cluster in ${path}, because ${unset}`

@@ -98,12 +98,12 @@ export function diagnose(asked: readonly MemberReportResult[]): ClusterStatus {
 /** The status if no address accepts a connection. Usually no cluster is running, or the default address was used by mistake. */
 function noCluster(asked: readonly MemberReportResult[]): ClusterStatus {
   const advice =
-    'To start a cluster on this machine, run your application, or `copycat server`. '
-    + 'If it runs elsewhere, name its members with --members or COPYCAT_MEMBERS.'
+    'To start a cluster on this machine, run your application or `copycat server`. '
+    + 'If it runs elsewhere, list its members with --members or COPYCAT_MEMBERS.'
   return {
     canWrite: false,
     term: 0,
-    summary: `Nothing answers at ${asked.map(({ address }) => formatAddress(address)).join(', ')}.`,
+    summary: `Nothing is responding at ${asked.map(({ address }) => formatAddress(address)).join(', ')}.`,
     members: asked.map(({ address }) => unanswered(address, undefined, false)),
     problems: asked.map(({ error }, at) => ({
       code: 'COPYCAT_TRANSPORT_CONNECT_FAILED',
@@ -152,17 +152,18 @@ function summaryOf(
 ): string {
   if (canWrite) {
     const margin = answering === needed ? ' It cannot afford to lose a member.' : ''
-    return `The cluster can write. Member ${leader} leads in term ${term}.${margin}`
+    return `The cluster can accept writes. Member ${leader} is the leader in term ${term}.${margin}`
   }
-  if (all === 0) return 'No member answers that knows the cluster, so it is unknown whether it can write.'
+  if (all === 0) return 'No member that knows the cluster is responding, so it is unknown whether the cluster can accept writes.'
   if (answering < needed)
-    return `The cluster cannot write: ${needed} of its ${all} voters must answer, but ${answering} of them can be reached.`
-  if (leader === undefined) return `The cluster cannot write: it has no leader, although ${answering} voters answer.`
+    return `The cluster cannot accept writes: it needs ${needed} of its ${all} voters, but ${answering} of them can be reached.`
+  if (leader === undefined)
+    return `The cluster cannot accept writes: it has no leader, although ${answering} voters are responding.`
   const { health } = reports.find(({ memberId }) => memberId === leader) ?? {}
   const codes = new Set(health?.problems.map(({ code }) => code))
   if (health?.isReady === true && codes.has('COPYCAT_QUOTA') && !codes.has('COPYCAT_OVERLOADED'))
-    return 'The cluster refuses what needs more space. It can still read and delete.'
-  return `The cluster cannot write now, although member ${leader} leads it.`
+    return 'The cluster is rejecting writes that need more space. Reads and deletes still work.'
+  return `The cluster cannot accept writes right now, although member ${leader} is its leader.`
 }
 
 function answered(report: MemberReport, address: Address, members: readonly ClusterMember[], commitIndex: number): MemberStatus {
@@ -234,8 +235,8 @@ function severalClusters(asked: readonly MemberReportResult[]): ClusterProblem[]
 function silence({ address, error, member, isReached }: Silent): ClusterProblem {
   const code = CopycatError.is(error) ? error.code : 'COPYCAT_NO_RESPONSE'
   const who = member === undefined ? formatAddress(address) : `member ${member.id}`
-  const reason = error?.message ?? 'no reason is known'
-  if (isReached === undefined) return withAdvice({ code, message: `${who} does not answer: ${reason}` })
+  const reason = error?.message ?? 'reason unknown'
+  if (isReached === undefined) return withAdvice({ code, message: `${who} is not responding: ${reason}` })
   if (!isReached) {
     const message = `neither this command nor the cluster can reach ${who}: ${reason}`
     return { ...withAdvice({ code: 'COPYCAT_MEMBER_MISSING', message }), code }
@@ -247,8 +248,8 @@ function silence({ address, error, member, isReached }: Silent): ClusterProblem 
 function noMember({ address }: Silent): ClusterProblem {
   return {
     code: 'COPYCAT_CONFIGURATION',
-    message: `${formatAddress(address)} does not answer, and no member has this address`,
-    advice: 'If its member was removed, take it out of --members or COPYCAT_MEMBERS.',
+    message: `${formatAddress(address)} is not responding, and no member has this address`,
+    advice: 'If its member was removed, remove the address from --members or COPYCAT_MEMBERS.',
   }
 }
 

@@ -8,5 +8,5 @@ export async function openResource<R extends Resource>(copycat: Copycat, path: s
 
 /** @throws {CommandFailure} always. */
 export function missing(path: string): never {
-  throw new CommandFailure(`There is no ${path}. \`copycat resources\` lists what there is.`)
+  throw new CommandFailure(`${path} does not exist. Run \`copycat resources\` to see what does.`)
 }

@@ -24,8 +24,8 @@ export function storedResourceTable(resources: readonly ResourceStatus[], column
 export function memoryText({ usedBytes, quotaBytes, isOverQuota, resources }: MemoryStatus, columns?: number): string {
   const percent = (bytes: number): number => Math.round((100 * bytes) / quotaBytes)
   const alarm = isOverQuota ? ' All resources are over quota.' : ''
-  const total = `The state takes ${bytesText(usedBytes)} of ${bytesText(quotaBytes)} (${percent(usedBytes)} %).${alarm}\n`
-  if (resources.length === 0) return `${total}No resource takes 1 % or more.\n`
+  const total = `The state uses ${bytesText(usedBytes)} of ${bytesText(quotaBytes)} (${percent(usedBytes)} %).${alarm}\n`
+  if (resources.length === 0) return `${total}No resource uses 1 % or more.\n`
   const rows = resources.map((resource) => [
     resource.path === '' ? '(table of resources)' : resource.path,
     sizeText(resource),

@@ -27,17 +27,17 @@ import { escapingTerminal, type Terminal } from './terminal.ts'
 /** The functions that add the subcommands, grouped and ordered as in the help. */
 const commands = {
   'The cluster:': [addStatus, addConsole, addMembers, addClients, addSessions, addResources, addLimits, addUpgrade],
-  'What it stores:': [addEntries, addJobs],
+  'Stored data:': [addEntries, addJobs],
   'Servers and their files:': [addServer, addBackup, addRestore, addRecover, addLog],
   'More:': [addCompletion],
 }
 
 const exitCodesHelp = `
 Exit codes:
-  0  done
-  1  not done, and nothing was changed; \`status\`: the cluster cannot write
-  2  the arguments are wrong
-  3  unknown: the change may have taken effect`
+  0  success
+  1  failed, and nothing was changed; for \`status\`: cannot accept writes
+  2  invalid arguments
+  3  outcome unknown: the change may have taken effect`
 
 /**
  * Runs one command.
@@ -64,7 +64,7 @@ export async function runCli(args: readonly string[], rawTerminal: Terminal): Pr
       writeErr: (text) => terminal.writeError(text),
       outputError: (text, write) => write(text.replace(/^error: /, 'copycat: ')),
     })
-    .showHelpAfterError('Add --help to see what is possible.')
+    .showHelpAfterError('Add --help for usage.')
     .addHelpText('after', exitCodesHelp)
     .exitOverride()
   addConnectionOptions(program)

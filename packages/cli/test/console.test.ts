@@ -42,14 +42,14 @@ describe('a command whose cluster does not answer', () => {
     '`%s` says once which cluster it is using, and why',
     async (command) => {
       const errors = await errorsOf(command.split(' '), { COPYCAT_MEMBERS: '127.0.0.1:1' })
-      expect(errors.split('is using the cluster at 127.0.0.1:1, which COPYCAT_MEMBERS names.')).toHaveLength(2)
+      expect(errors.split('is using the cluster at 127.0.0.1:1, as set by COPYCAT_MEMBERS.')).toHaveLength(2)
     },
     30_000,
   )
 
   it('names the option that overrides the variable', async () => {
     const errors = await errorsOf(['status', '--members', '127.0.0.1:2'], { COPYCAT_MEMBERS: '127.0.0.1:1' })
-    expect(errors).toContain('the cluster at 127.0.0.1:2, which --members names.')
+    expect(errors).toContain('the cluster at 127.0.0.1:2, as set by --members.')
   })
 
   it('names the folder of a local cluster, or where it looked for one', async () => {
@@ -58,6 +58,8 @@ describe('a command whose cluster does not answer', () => {
     mkdirSync(env.COPYCAT_DATA_DIR)
     writeFileSync(path.join(env.COPYCAT_DATA_DIR, 'local.json'), JSON.stringify({ secret: 'x'.repeat(32) }))
     expect(await errorsOf(['status'], env)).toContain(`the local cluster in ${env.COPYCAT_DATA_DIR}, because neither`)
-    expect(await errorsOf(['resources'], env)).toContain('Nobody will answer, because no process is running the local cluster')
+    expect(await errorsOf(['resources'], env)).toContain(
+      'The cluster cannot be reached because no process is running the local cluster',
+    )
   })
 })

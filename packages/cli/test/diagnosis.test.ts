@@ -52,7 +52,7 @@ describe('diagnose', () => {
   it('shows a healthy cluster in a table of at most 80 columns', () => {
     const text = statusText(diagnose([report(1), report(2, { lastApplied: 100 }), report(3)]), 0, 80)
     expect(`\n${text}`).toBe(`
-The cluster can write. Member 1 leads in term 5.
+The cluster can accept writes. Member 1 is the leader in term 5.
 
 MEMBER  ADDRESS        STATE     TERM  LAG     DISK  SESSIONS  HEALTH
      1  10.0.0.1:5001  leader       5    0  1.5 MiB         4  ready
@@ -72,7 +72,7 @@ MEMBER  ADDRESS        STATE     TERM  LAG     DISK  SESSIONS  HEALTH
     const rest = { members: members.slice(0, 2) }
     const status = diagnose([report(1, rest), report(2, rest), silent(3)])
     expect(status.members.map(({ health }) => health)).toEqual(['ready', 'ready'])
-    expect(status.problems).toMatchObject([{ message: '10.0.0.3:5001 does not answer, and no member has this address' }])
+    expect(status.problems).toMatchObject([{ message: '10.0.0.3:5001 is not responding, and no member has this address' }])
   })
 
   it('names the members that are missing for a majority, each once', () => {
@@ -87,8 +87,8 @@ MEMBER  ADDRESS        STATE     TERM  LAG     DISK  SESSIONS  HEALTH
     const status = diagnose([silent(1), { ...last, report: withoutLeader }, silent(3)])
     expect(status).toMatchObject({ canWrite: false, term: 7 })
     expect(`\n${statusText(status, since + 180_000, 80)}`).toBe(`
-The cluster cannot write: 2 of its 3 voters must answer, but 1 of them can be
-reached.
+The cluster cannot accept writes: it needs 2 of its 3 voters, but 1 of them can
+be reached.
 
 MEMBER  ADDRESS        STATE      TERM  LAG     DISK  SESSIONS  HEALTH
      1  10.0.0.1:5001                                           unreachable
@@ -100,7 +100,7 @@ MEMBER  ADDRESS        STATE      TERM  LAG     DISK  SESSIONS  HEALTH
 - neither this command nor the cluster can reach member 3: connection refused
   Check that it is running, and that the other members can reach it.
 - member 2 says: storage level MEMORY does not sync (for 3 min)
-  Give its storage a directory and the level DISK.
+  Configure its storage with a directory and level DISK.
 `)
   })
 
@@ -114,7 +114,7 @@ MEMBER  ADDRESS        STATE      TERM  LAG     DISK  SESSIONS  HEALTH
     )
     expect(diagnose(asked)).toMatchObject({
       canWrite: false,
-      summary: 'The cluster refuses what needs more space. It can still read and delete.',
+      summary: 'The cluster is rejecting writes that need more space. Reads and deletes still work.',
       problems: [
         { message: 'neither this command nor the cluster can reach member 3: connection refused' },
         { message: 'members 1 and 2 say: the disk of member 2 is nearly full' },
@@ -130,7 +130,7 @@ MEMBER  ADDRESS        STATE      TERM  LAG     DISK  SESSIONS  HEALTH
 
   it.each([1, 2])('does not call members unreachable that only it cannot reach, through a port forward to member %d', (id) => {
     const status = diagnose([1, 2, 3].map((each) => (each === id ? report(each) : silent(each))))
-    expect(status.summary).toBe('The cluster can write. Member 1 leads in term 5.')
+    expect(status.summary).toBe('The cluster can accept writes. Member 1 is the leader in term 5.')
     expect(status.members.map(({ health }) => health).sort()).toEqual(['ready', 'unknown', 'unknown'])
     expect(status.problems[1]!.message).toBe('this command cannot reach member 3, but the cluster can: connection refused')
     expect(statusText(status, 0)).not.toMatch(/remove|unreachable/)
@@ -163,7 +163,7 @@ MEMBER  ADDRESS        STATE      TERM  LAG     DISK  SESSIONS  HEALTH
   it('says that nothing answers, and how to start a cluster', () => {
     expect(diagnose([silent(1)])).toMatchObject({
       canWrite: false,
-      summary: 'Nothing answers at 10.0.0.1:5001.',
+      summary: 'Nothing is responding at 10.0.0.1:5001.',
       members: [{ address: '10.0.0.1:5001', health: 'unreachable' }],
       problems: [{ message: 'connection refused', advice: expect.stringContaining('`copycat server`') }],
     })
@@ -171,6 +171,6 @@ MEMBER  ADDRESS        STATE      TERM  LAG     DISK  SESSIONS  HEALTH
 
   it('does not suggest to start a cluster when one refuses the secret', () => {
     const error = new TransportError('COPYCAT_TRANSPORT_AUTHENTICATION', 'wrong secret')
-    expect(diagnose([silent(1), { ...silent(2), error }]).summary).toMatch(/^No member answers that knows the cluster/)
+    expect(diagnose([silent(1), { ...silent(2), error }]).summary).toMatch(/^No member that knows the cluster/)
   })
 })

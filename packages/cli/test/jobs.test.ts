@@ -32,7 +32,7 @@ describe('the commands for jobs', () => {
     expect(JSON.parse(await run('jobs', 'failed', '/mails', '--after', after!, '--json'))).toMatchObject({
       jobs: [{ id: Number(ids[0]), data: { to: 'ada' }, attempts: 1 }],
     })
-    expect(await fail('jobs', 'failed', '/letters')).toContain('There is no /letters.')
+    expect(await fail('jobs', 'failed', '/letters')).toContain('/letters does not exist.')
   })
 
   it('list retrying jobs with their last errors, which status reports too', async () => {
@@ -89,7 +89,7 @@ describe('the commands for jobs', () => {
     expect(await run('jobs', 'retry', '/mails', ids[0])).toBe('Retried 1 job.\n')
     expect(await run('jobs', 'waiting', '/mails')).toContain('{"to":"ada"}\n1 waiting job\n')
     expect(await run('jobs', 'remove', '/mails', ids[0], ids[1])).toBe(
-      `Job ${ids[0]} stays as it is: it is unknown, or has not ended.\nRemoved 1 job.\n`,
+      `Job ${ids[0]} was not changed: it does not exist or has not finished.\nRemoved 1 job.\n`,
     )
     expect(await run('jobs', 'cancel', '/mails', ids[0])).toBe('Cancelled 1 job.\n')
     expect(await mails.counts()).toMatchObject({ waiting: 0, cancelled: 1, failed: 1 })
@@ -105,7 +105,7 @@ describe('the commands for jobs', () => {
     expect(await one.mails.counts()).toMatchObject({ waiting: 3, failed: 0 })
     expect(await one.run('jobs', 'clean', '/mails', 'waiting', '--name', 'to ada', '--yes')).toBe('Cancelled 1 job.\n')
     expect(await other.run('jobs', 'clean', '/mails', 'failed', '--age', '1h', '--yes')).toBe('Removed 0 jobs.\n')
-    expect(await other.fail('jobs', 'clean', '/mails', 'failed')).toContain('This removes 3 failed jobs of /mails for good.')
+    expect(await other.fail('jobs', 'clean', '/mails', 'failed')).toContain('This permanently removes 3 failed jobs in /mails.')
     expect(await other.run('jobs', 'clean', '/mails', 'failed', '--yes')).toBe('Removed 3 jobs.\n')
     expect(await other.mails.counts()).toMatchObject({ waiting: 0, failed: 0 })
   })

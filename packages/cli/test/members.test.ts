@@ -39,14 +39,14 @@ describe('copycat members remove', { timeout: 60_000 }, () => {
     const third = await join(replica, 3, 'voter')
     await join(replica, 4, 'learner')
     expect(await fail('members', 'remove', '3')).toMatch(
-      /Member 3 is a voter, and is running\..* of which none may fail\..*--yes/,
+      /Member 3 is a voter, and is running\..* of which none can fail\..*--yes/,
     )
     expect(await runCli(['members', 'remove', '3'], new FakeTerminal(env, 'no'))).toBe(ExitCode.failed)
-    expect(await run('members', 'remove', '4')).toBe('Member 4 is removed.\n')
+    expect(await run('members', 'remove', '4')).toBe('Member 4 was removed.\n')
     await third.close()
     await expect.poll(() => run('members'), { timeout: 20_000 }).toMatch(/ 3 .* voter +unreachable/)
-    expect(await run('members', 'remove', '3')).toBe('Member 3 is removed.\n')
-    expect(await run('members', 'remove', '2', '--yes')).toBe('Member 2 is removed.\n')
+    expect(await run('members', 'remove', '3')).toBe('Member 3 was removed.\n')
+    expect(await run('members', 'remove', '2', '--yes')).toBe('Member 2 was removed.\n')
   })
 })
 
@@ -59,5 +59,5 @@ it('copycat status waits for a member that takes more than a second to accept a 
   onTestFinished(() => void slow.close())
   await once(slow, 'listening')
   const output = await run('status', '--members', `127.0.0.1:${(slow.address() as AddressInfo).port}`)
-  expect(output).toContain('The cluster can write')
+  expect(output).toContain('The cluster can accept writes')
 })

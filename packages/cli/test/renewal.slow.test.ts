@@ -41,7 +41,7 @@ it(
     await expect.poll(() => answers('next', nextSecret), { interval: 500 }).toBe(true)
     expect([await answers('former', nextSecret), await answers('next', formerSecret)]).toEqual([false, false])
 
-    const refusals = /could not reload its secrets.*could not reload its certificates.*has expired at/s
+    const refusals = /could not reload its secrets.*could not reload its certificates.*expired at/s
     write({ ...next.issue('server', 'localhost', -5_000), secret: '' })
     await expect.poll(() => log).toMatch(refusals)
     log = ''

@@ -15,22 +15,24 @@ import { openReplica } from './one-replica.ts'
 describe('the commands for resources', () => {
   it('write and read maps and atomic values', async () => {
     const { replica, run, fail } = await openReplica()
-    expect(await run('put', '/config', 'color', 'blue')).toBe('Stored. /config is new.\n')
+    expect(await run('put', '/config', 'color', 'blue')).toBe('Stored. /config was created.\n')
     expect(await run('put', '/config', 'color', 'red')).toBe('Stored.\n')
     await run('put', '/config', '--parse', '"limits"', '{ "users": 10 }')
     expect(await run('get', '/config', 'color')).toBe('red\n')
     expect(JSON.parse(await run('get', '/config', 'limits', '--json'))).toEqual({ users: 10 })
     expect((await run('get', '/config')).split('\n').sort()).toEqual(['', 'color  red', 'limits  { users: 10 }'])
     expect(await (await replica.get('/config', DistributedMap))!.get('limits')).toEqual({ users: 10 })
-    await expect(run('delete', '/config', 'color', '--yes')).rejects.toThrow('ended with 2: copycat: --yes is only for a whole')
+    await expect(run('delete', '/config', 'color', '--yes')).rejects.toThrow(
+      'ended with 2: copycat: --yes only applies when you delete a whole',
+    )
     expect(await run('delete', '/config', 'color')).toBe('Removed.\n')
     expect(await fail('get', '/config', 'color')).toBe('copycat: /config has no key color. ')
     await run('put', '/motto', 'once')
     expect(await run('get', '/motto')).toBe('once\n')
     expect(await fail('delete', '/motto', 'color')).toContain('/motto is an atomic value and has no keys.')
-    expect(await fail('delete', '/motto')).toContain('This deletes /motto with everything in it. copycat: Nothing was changed.')
+    expect(await fail('delete', '/motto')).toContain('This deletes /motto and everything in it. copycat: Nothing was changed.')
     await run('delete', '/motto', '--yes')
-    expect(await fail('get', '/motto')).toContain('There is no /motto.')
+    expect(await fail('get', '/motto')).toContain('/motto does not exist.')
   })
 
   it('show the memory of resources, and which one is over quota', { timeout: 60_000 }, async () => {
@@ -47,7 +49,7 @@ describe('the commands for resources', () => {
     expect(await run('resources', 'show', '/flooded')).toMatch(/^memory +1\d\.\d MiB\nalarm +over quota/m)
     expect(JSON.parse(await run('resources', 'show', '/flooded', '--json'))).toMatchObject({ isOverQuota: true })
     expect((await run('resources', 'top')).split('\n')).toEqual([
-      expect.stringMatching(/^The state takes 1\d\.\d MiB of 16\.0 MiB \(\d\d %\)\.$/),
+      expect.stringMatching(/^The state uses 1\d\.\d MiB of 16\.0 MiB \(\d\d %\)\.$/),
       '',
       expect.stringMatching(/^PATH +MEMORY +% +STATE$/),
       expect.stringMatching(/^\/flooded +1\d\.\d MiB +\d\d +OVER QUOTA$/),
@@ -90,7 +92,7 @@ describe('the commands for resources', () => {
       ready: 1,
       waiting: 0,
     })
-    expect(await fail('resources', 'show', '/jobs')).toContain('There is no /jobs.')
+    expect(await fail('resources', 'show', '/jobs')).toContain('/jobs does not exist.')
   })
 
   it('release a lock only when confirmed, and not if it has passed to another client meanwhile', async () => {
@@ -104,7 +106,7 @@ describe('the commands for resources', () => {
     const ask = async (): Promise<string> => (await Promise.all([first.release(), next]), 'yes')
     const slow = Object.assign(new FakeTerminal(env, 'yes'), { ask })
     expect(await runCli(['resources', 'release', '/lock'], slow)).toBe(ExitCode.failed)
-    expect(slow.errors).toContain('was released meanwhile')
+    expect(slow.errors).toContain('was released in the meantime')
     expect(await run('resources', 'release', '/lock', '--yes')).toMatch(/^Ended session \d+ of "other" .*\n\/lock is free/)
     const { signal } = await next
     await expect.poll(() => signal.aborted, { timeout: 5_000 }).toBe(true)
@@ -129,7 +131,7 @@ describe('the commands for resources', () => {
   it('show and change the limits of the cluster', async () => {
     const { run, fail } = await openReplica()
     expect(await run('limits')).toMatch(/^maxStateBytes +2\.0 GiB$/m)
-    expect(await run('limits', 'set', 'maxStateBytes', '4GiB')).toBe('maxStateBytes is 4294967296 now.\n')
+    expect(await run('limits', 'set', 'maxStateBytes', '4GiB')).toBe('maxStateBytes is now 4294967296.\n')
     expect(JSON.parse(await run('limits', '--json'))).toMatchObject({ maxStateBytes: 2 ** 32, maxSessions: 100_000 })
     expect(await fail('limits', 'set', 'maxSize', '1')).toContain('maxSize')
   })

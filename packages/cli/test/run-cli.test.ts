@@ -10,7 +10,7 @@ describe('runCli', () => {
     [['stat'], "copycat: unknown command 'stat'"],
     [['status', '--nonsense'], "copycat: unknown option '--nonsense'"],
     [['members', 'remove'], "copycat: missing required argument 'id'"],
-    [['members', 'remove', 'two'], 'It must be a whole number, 1 or more.'],
+    [['members', 'remove', 'two'], 'It must be a whole number of at least 1.'],
     [
       ['members', 'add', '4', 'host:5001', '--learner', '--replace', '2'],
       "'--learner' cannot be used with option '--replace <id>'",
@@ -51,6 +51,6 @@ describe('runCli', () => {
     expect(person.errors).toContain('Nothing was changed.')
     // Nobody was reached, so it is certain that nothing has changed.
     expect(await runCli(force, sure)).toBe(ExitCode.failed)
-    expect(sure.errors).toContain('No member answers')
+    expect(sure.errors).toContain('No member is responding')
   })
 })

@@ -73,7 +73,7 @@ describe('copycat backup', () => {
       .spyOn(NodeFileSystem.prototype, 'syncDirectory')
       .mockImplementation(async (path) => (path === folder ? Promise.reject(failure) : undefined))
     onTestFinished(() => sync.mockRestore())
-    await expect(run('backup', join(folder, 'backup'))).rejects.toThrow('The backup cannot be written: EIO')
+    await expect(run('backup', join(folder, 'backup'))).rejects.toThrow('The backup could not be written: EIO')
   })
 })
 
@@ -83,7 +83,7 @@ describe('copycat server', () => {
     const backup = join(folder, 'backup')
     const { run } = await openReplica()
     await run('put', '/config', 'color', 'blue')
-    expect(await run('backup', backup)).toContain('the state after entry')
+    expect(await run('backup', backup)).toContain('the state as of entry')
     expect(await readdir(folder)).toEqual(['backup'])
 
     const ending = new AbortController()
@@ -132,7 +132,7 @@ describe('copycat server without members', () => {
     const first = serve()
     await expect.poll(() => first.terminal.errors).toMatch(/is open at/)
     const second = serve()
-    await expect.poll(() => second.terminal.errors).toMatch(/takes over when it ends/)
+    await expect.poll(() => second.terminal.errors).toMatch(/will take over when it exits/)
     const [, id] = /Cluster id: (\w{32})/.exec(await run({}, 'status'))!
     expect(await first.stop()).toBe(ExitCode.done)
     await expect.poll(() => second.terminal.errors).toMatch(/is open at/)

@@ -184,7 +184,7 @@ function checkIsBound({ delivery, member: { state } }: ClientRequests, session: 
   // While a snapshot is installed, all sessions look ended, so the next check would let anybody use any session.
   if (state.isInstalling) throw new NotLeaderError(undefined)
   if (session <= state.lastApplied && state.sessions.get(session) === undefined) return
-  throw new ForbiddenError(`session ${session} is not used over this connection`)
+  throw new ForbiddenError(`session ${session} is not attached to this connection`)
 }
 
 /** The session id in a response to a registration, or undefined if the registration failed. */

@@ -337,7 +337,7 @@ export class ClientCore {
     const { context, openTimeout } = this.options
     const opening = (this.opening = new Opening(context, this.options, {
       timedOut: () => `no server registered a session within ${openTimeout} ms; ${this.connection.connectionErrors}`,
-      aborted: () => `the opening was aborted; ${this.connection.connectionErrors}`,
+      aborted: () => `opening the client was aborted; ${this.connection.connectionErrors}`,
     }))
     try {
       await opening.step(async () => this.connection.start())

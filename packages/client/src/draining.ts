@@ -139,7 +139,7 @@ export class Draining {
 
 function timeoutWarning(timeout: number): string {
   return (
-    `the drain has timed out after ${Math.round(timeout)} ms with work in progress, so a job may run again. `
-    + 'Let handlers stop when their signal fires, or give the drain more time'
+    `the drain timed out after ${Math.round(timeout)} ms with work still in progress, so a job may run again. `
+    + 'Make handlers stop when their signal fires, or give the drain more time'
   )
 }

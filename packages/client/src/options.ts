@@ -137,7 +137,7 @@ export function resolveRaftClientOptions(options: RaftClientOptions): ResolvedRa
   } as ResolvedRaftClientOptions
   const { members, transport, name, recovery, strategy, logger } = resolved
   if (!Array.isArray(members) || members.length === 0)
-    throw new ConfigurationError('members', members, 'must name at least one server')
+    throw new ConfigurationError('members', members, 'must list at least one server')
   for (const member of members as readonly MemberAddress[]) parseAddress(member)
   if (typeof transport !== 'object' || transport === null)
     throw new ConfigurationError('transport', transport, 'must be a Transport')

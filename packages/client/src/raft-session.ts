@@ -199,7 +199,7 @@ export class RaftSession {
     if (jump <= this.timeout * margin) return undefined
     const suspended = this.context.suspended?.()
     if (suspended === undefined)
-      return `the wall clock has jumped by ${Math.round(jump)} ms, which may mean that the machine was suspended`
+      return `the wall clock jumped by ${Math.round(jump)} ms, which may mean that the machine was suspended`
     const sinceLast = suspended - this.suspendedBefore
     this.suspendedBefore = suspended
     if (sinceLast > (this.timeout * margin) / 2) return `the machine was suspended for ${Math.round(sinceLast)} ms`

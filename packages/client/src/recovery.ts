@@ -51,7 +51,7 @@ export function decideRecovery(
     // The strategy was an async function by mistake. Prevent an unhandled rejection of its promise.
     if (action instanceof Promise) action.catch(() => undefined)
   } catch (error) {
-    logger.error('the recovery strategy threw', error)
+    logger.error('the recovery strategy threw an error', error)
   }
   return 'close'
 }

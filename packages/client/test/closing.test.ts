@@ -284,7 +284,7 @@ describe('RaftClient.drain', () => {
     void client.close(failure)
     await cluster.context.advance(1_100)
     await expect(client.submitCommand((out) => out.writeUint8(1), String)).rejects.toMatchObject({
-      message: 'the client was closed by a failure: on purpose',
+      message: 'the client was closed because of an error: on purpose',
       outcome: 'not-applied',
       cause: failure,
     })
@@ -292,7 +292,7 @@ describe('RaftClient.drain', () => {
 
   it.each([
     [100, []],
-    [250, [expect.stringContaining('the drain has timed out after 200 ms')]],
+    [250, [expect.stringContaining('the drain timed out after 200 ms')]],
   ])('warns only if work outlasts the timeout: work of %i ms', async (millis, expected) => {
     const cluster = new ScriptedCluster()
     const warnings: string[] = []

@@ -68,7 +68,7 @@ describe('RaftSession', () => {
     const doubted = inDoubt.lease.signal
     context.wallAhead += 300
     expect(inDoubt.state).toBe('SUSPENDED')
-    expect(doubted.reason).toMatchObject({ message: expect.stringMatching(/the wall clock has jumped by 300 ms/) as unknown })
+    expect(doubted.reason).toMatchObject({ message: expect.stringMatching(/the wall clock jumped by 300 ms/) as unknown })
   })
 
   it('P13: is not certain after the wall clock ran ahead, as on a suspended machine', () => {

@@ -14,10 +14,10 @@ const actions = {
 }
 
 const words = {
-  retry: { label: 'Retry', done: 'waits again' },
-  requeue: { label: 'Requeue', done: 'is stopped, and will run again', question: 'Stop job #, and run it again?' },
-  remove: { label: 'Remove', done: 'is removed', question: 'Remove job # for good?' },
-  cancel: { label: 'Cancel', done: 'is cancelled', question: 'Cancel job #?' },
+  retry: { label: 'Retry', done: 'was requeued' },
+  requeue: { label: 'Requeue', done: 'was stopped and will run again', question: 'Stop job # and run it again?' },
+  remove: { label: 'Remove', done: 'was removed', question: 'Permanently remove job #?' },
+  cancel: { label: 'Cancel', done: 'was cancelled', question: 'Cancel job #?' },
 }
 
 /** Milliseconds for which the outcome of an action is shown. */
@@ -48,7 +48,7 @@ export async function act({ action, path, id, count }) {
     const result = await request('jobs', isAll ? { path, action } : { path, action, id }, options)
     if (isAll) notify(`Retried ${counted(result, 'job')}.`)
     else if (result) notify(`Job ${id} ${words[action].done}.`)
-    else notify(`Job ${id} stays as it is. It has another state by now, or another job has its key.`)
+    else notify(`Job ${id} was not changed. Its state has changed since, or another job now has its key.`)
   } catch (error) {
     notify(`${isAll ? 'Retry all' : `Job ${id}`}: ${error.message}`)
   }

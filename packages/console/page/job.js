@@ -19,7 +19,7 @@ export function showJob(state, { path = '', id = '' }, isNew) {
     const job = await get('job', { path, id })
     const queue = h('a', { href: linkTo('queue', { path, tab: job?.state ?? 'failed' }) }, path)
     const trail = h('p.trail', {}, h('a', { href: '#queues' }, 'Jobs'), ' › ', queue)
-    const gone = h('section.card', {}, h('p.empty', {}, `The queue has no job ${id}. It was removed, or is no longer kept.`))
+    const gone = h('section.card', {}, h('p.empty', {}, `The queue has no job ${id}. It was removed or is no longer kept.`))
     render(target, trail, job === null ? gone : pageOf(path, job, state))
   })
 }

@@ -9,12 +9,12 @@ const maxRecent = 5
 export function verdictOf({ cluster, queues, isConnected }) {
   if (!isConnected) return { tone: 'bad', text: 'This page has lost its connection to the console' }
   if (cluster === undefined) return { tone: '', text: 'Connecting to the cluster …' }
-  if (cluster.members.every(({ state }) => state === undefined)) return { tone: 'bad', text: 'No member answers' }
-  if (cluster.leader === undefined) return { tone: 'bad', text: 'The cluster has no leader, and takes no writes' }
-  if (!cluster.canWrite) return { tone: 'bad', text: `Member ${cluster.leader} leads, but takes no writes` }
+  if (cluster.members.every(({ state }) => state === undefined)) return { tone: 'bad', text: 'No member is responding' }
+  if (cluster.leader === undefined) return { tone: 'bad', text: 'The cluster has no leader and cannot accept writes' }
+  if (!cluster.canWrite) return { tone: 'bad', text: `Member ${cluster.leader} is the leader, but cannot accept writes` }
   const problems = cluster.problems.length + queues.filter(hasFailedJobs).length
   if (problems === 0) return { tone: 'good', text: 'The cluster is healthy' }
-  return { tone: 'warning', text: `The cluster works, with ${counted(problems, 'problem')}` }
+  return { tone: 'warning', text: `The cluster is working, with ${counted(problems, 'problem')}` }
 }
 
 export function showOverview(state) {
@@ -27,7 +27,7 @@ export function showOverview(state) {
   render(element('problems'), problemsOf(state))
   showPlot('rate', count, points, cluster)
   showPlot('latency', duration, points, cluster)
-  render(element('members'), table(memberColumns, cluster.members, { empty: 'No member has answered yet.' }))
+  render(element('members'), table(memberColumns, cluster.members, { empty: 'No member has responded yet.' }))
   render(element('leaders'), table(leaderColumns, cluster.changes.slice(0, maxRecent)))
   element('overview-queues').parentElement.hidden = queues.length === 0
   render(element('overview-queues'), queueTable(state, queues.slice(0, maxRecent)))
@@ -46,7 +46,7 @@ function factsOf({ at, leader, term, members, sessions }) {
   const answering = members.filter(({ state }) => state !== undefined).length
   return [
     ...(members.length === 0 ? [] : [`${answering} of ${counted(members.length, 'member')} online`]),
-    ...(leader === undefined ? [] : [`member ${leader} leads in term ${term}`, counted(sessions, 'session')]),
+    ...(leader === undefined ? [] : [`member ${leader} is the leader in term ${term}`, counted(sessions, 'session')]),
     clock(at),
   ].join(' · ')
 }

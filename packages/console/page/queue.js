@@ -70,7 +70,7 @@ function showHead(latest) {
   })
   render(element('queue-tabs'), links)
   const { workers, oldestWaitingAge, isPaused, failed } = counts
-  const waiting = oldestWaitingAge >= 1_000 && ` · the first waiting job has waited for ${duration(oldestWaitingAge)}`
+  const waiting = oldestWaitingAge >= 1_000 && ` · the oldest waiting job has been waiting for ${duration(oldestWaitingAge)}`
   const facts = workers !== undefined && [counted(workers, 'worker'), waiting, ' ', isPaused && badge('paused', 'warning')]
   render(element('queue-facts'), facts)
   // Beside the results of a search, "all" would seem to mean only these.
@@ -148,7 +148,12 @@ function loadSchedules() {
     { head: 'Runs', style: 'wrap', cell: ({ schedule }) => rule(schedule) },
     { head: 'Next', style: 'wrap', cell: ({ next }) => [relative(next, state.cluster.at), detail(dateAndClock(next))] },
     { head: 'Last', style: 'wide', cell: (schedule) => (schedule.last === undefined ? '–' : last(schedule.last)) },
-    { head: 'Skipped', style: 'number.wide', hint: 'An earlier job had not ended', cell: ({ skipped }) => count(skipped) },
+    {
+      head: 'Skipped',
+      style: 'number.wide',
+      hint: 'Skipped because an earlier job had not finished',
+      cell: ({ skipped }) => count(skipped),
+    },
   ]
   return listRequests.run(element('jobs'), async (get) => {
     const { schedules, total } = await get('schedules', { path })

@@ -3,7 +3,7 @@ import { h, render } from './elements.js'
 /** Sends a request to the console. @returns its JSON. @throws (rejects) an error whose message is for display. */
 export async function request(name, parameters, options) {
   const response = await fetch(`${name}?${new URLSearchParams(parameters)}`, options).catch((cause) => {
-    throw new Error('The console does not answer.', { cause })
+    throw new Error('The console is not responding.', { cause })
   })
   if (!response.ok) throw new Error(await response.text())
   return response.json()

@@ -13,7 +13,7 @@ export function showResources(_state, _parameters, isNew) {
   const prefix = element('prefix').value
   void requests.run(element('resources'), async (get) => {
     const resources = await get('resources', { prefix })
-    const empty = prefix === '' ? 'This cluster has no resources yet.' : 'No path begins like this.'
+    const empty = prefix === '' ? 'This cluster has no resources yet.' : 'No path starts with this prefix.'
     const more = resources.length >= maxResources && h('p.note', {}, `These are the first ${maxResources}. Filter to see others.`)
     render(element('resources'), table(resourceColumns, resources, { empty }), more)
   })
@@ -35,10 +35,20 @@ const resourceColumns = [
 
 const sessionColumns = [
   { head: 'Id', style: 'number', cell: ({ id }) => id },
-  { head: 'Client', style: 'grow', hint: 'In quotes: what the client calls itself. Nobody has checked that.', cell: clientOf },
+  { head: 'Client', style: 'grow', hint: 'Names in quotes are self-reported and not verified', cell: clientOf },
   { head: 'Started', style: 'wide', cell: ({ startedAt }) => dateAndClock(startedAt) },
-  { head: 'Silent for', style: 'number', hint: 'Since the leader heard of the client', cell: ({ age }) => duration(age) },
-  { head: 'Timeout', style: 'number', hint: 'After so much silence the session ends', cell: ({ timeout }) => duration(timeout) },
+  {
+    head: 'Silent for',
+    style: 'number',
+    hint: 'Time since the leader last heard from the client',
+    cell: ({ age }) => duration(age),
+  },
+  {
+    head: 'Timeout',
+    style: 'number',
+    hint: 'The session expires after this much silence',
+    cell: ({ timeout }) => duration(timeout),
+  },
   { head: 'Events', style: 'number.wide', hint: 'Not yet acknowledged by the client', cell: ({ events }) => count(events) },
 ]
 

@@ -108,7 +108,7 @@ function silentView(asked: readonly MemberReportResult[], at: number, previous: 
     commitIndex: previous?.commitIndex ?? 0,
     sessions: previous?.sessions ?? 0,
     members: (previous?.members ?? []).map(({ id, address, type }) => ({ id, address, type })),
-    problems: [ownProblem('COPYCAT_NO_RESPONSE', `no member answers (${reasons.join('; ')})`, at, previous)],
+    problems: [ownProblem('COPYCAT_NO_RESPONSE', `no member is responding (${reasons.join('; ')})`, at, previous)],
     slow: previous?.slow ?? [],
   }
 }
@@ -147,7 +147,8 @@ function problemsOf(
   // The other members report a missing member too, but only after a delay.
   const silent = members.filter(({ state }) => state === undefined).map(({ id }) => id)
   if (silent.length === 0 || problems.some(({ code }) => code === 'COPYCAT_MEMBER_MISSING')) return problems
-  const message = silent.length === 1 ? `member ${silent[0]} does not answer` : `members ${silent.join(', ')} do not answer`
+  const message =
+    silent.length === 1 ? `member ${silent[0]} is not responding` : `members ${silent.join(', ')} are not responding`
   return [ownProblem('COPYCAT_NO_RESPONSE', message, at, previous), ...problems]
 }
 

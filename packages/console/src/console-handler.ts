@@ -107,7 +107,7 @@ class ConsoleServer {
     if (name === 'resources')
       return sendJson(response, this.watch.resources({ prefix: searchParams.get('prefix') ?? '', limit: maxResources }))
     if (jobRequests.has(name)) return this.serveJobs(name, request, searchParams, response)
-    return refuse(response, 404, 'there is no such page')
+    return refuse(response, 404, 'page not found')
   }
 
   /** The token comes in the body of a form: URLs appear in logs and in the history of browsers. */
@@ -127,7 +127,7 @@ class ConsoleServer {
   private sendEvents(response: ServerResponse): void {
     // The page may have left while the application's middleware ran. Then no `close` event would follow.
     if (response.destroyed) return
-    if (this.viewers >= maxViewers) return refuse(response, 503, `${maxViewers} pages are open already`)
+    if (this.viewers >= maxViewers) return refuse(response, 503, `${maxViewers} pages are already open`)
     response.writeHead(200, { 'content-type': 'text/event-stream' })
     this.viewers += 1
     const send: Viewer = (kind, data) => {
@@ -150,7 +150,7 @@ class ConsoleServer {
     response: ServerResponse,
   ): Promise<void> {
     const api = this.jobsApi
-    if (api === undefined) return refuse(response, 403, 'this console was started without the option manageJobs')
+    if (api === undefined) return refuse(response, 403, 'this console was started without the manageJobs option')
     if (this.viewers === 0) return refuse(response, 503, 'the console is not connected to the cluster: reload the page')
     const text = (parameter: string): string => query.get(parameter) ?? ''
     const [path, id] = [text('path'), Number(text('id'))]
@@ -159,7 +159,7 @@ class ConsoleServer {
     if (name === 'schedules') return sendJson(response, api.schedules(path))
     const after = query.has('after') ? Number(text('after')) : undefined
     if (method === 'GET') return sendJson(response, api.list(path, { state: text('state'), search: text('search'), after }))
-    if (headers[ownHeader] === undefined) return refuse(response, 403, 'jobs can only be changed from the page of the console')
+    if (headers[ownHeader] === undefined) return refuse(response, 403, "jobs can only be changed from the console's own page")
     return sendJson(response, api.change(path, text('action'), id))
   }
 }

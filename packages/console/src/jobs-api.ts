@@ -83,7 +83,7 @@ export class JobsApi {
 
   private async queue(path: string): Promise<DistributedJobQueue> {
     const queue = await (await (this.client ??= withoutAsyncContext(() => this.open()))).get(path, DistributedJobQueue)
-    if (queue === undefined) throw new ConfigurationError('path', path, 'must be that of a job queue')
+    if (queue === undefined) throw new ConfigurationError('path', path, 'must be the path of a job queue')
     return queue
   }
 

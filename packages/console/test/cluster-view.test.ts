@@ -56,7 +56,7 @@ describe('the view of a cluster', () => {
     const first = clusterView([answer(1, { state: 'leader' }), silence(2), answer(3)], 1_000)
     expect(first.members[1]).toEqual({ id: 2, address: 'host-2:5001', type: 'voter' })
     expect(first.problems).toEqual([
-      { members: [], code: 'COPYCAT_NO_RESPONSE', message: 'member 2 does not answer', since: 1_000 },
+      { members: [], code: 'COPYCAT_NO_RESPONSE', message: 'member 2 is not responding', since: 1_000 },
     ])
     const second = clusterView([answer(1, { state: 'leader' }), silence(2), answer(3)], 2_000, first)
     expect(second.problems).toEqual(first.problems)

@@ -50,7 +50,7 @@ async function openPage(url: string): Promise<{ page: Page; errors: string[] }> 
   await page.goto(url)
   await page.keyboard.type('not the token')
   await page.keyboard.press('Enter')
-  await page.getByText('This is not the token.').waitFor()
+  await page.getByText('That token is not valid.').waitFor()
   await page.locator('input').focus()
   await page.keyboard.type(token)
   await page.keyboard.press('Enter')
@@ -69,7 +69,7 @@ it.skipIf(executablePath === undefined)(
     await follower.create('/<b>bold</b>', DistributedMap)
     await (await follower.create('/lock', DistributedLock)).lock()
 
-    await page.getByText(`member ${memberId} leads in term`).waitFor()
+    await page.getByText(`member ${memberId} is the leader in term`).waitFor()
     await checkLayout(page, 'healthy')
     await page.getByRole('link', { name: 'Resources' }).click()
     await page
@@ -86,7 +86,7 @@ it.skipIf(executablePath === undefined)(
     await page.getByRole('link', { name: 'Overview' }).click()
     await cluster.kill(leader)
     await page.getByRole('row', { name: `${memberId} no answer` }).waitFor({ timeout: 2_000 })
-    await page.getByText(new RegExp(`2 of 3 members online · member [^${memberId}] leads`)).waitFor()
+    await page.getByText(new RegExp(`2 of 3 members online · member [^${memberId}] is the leader`)).waitFor()
     await checkLayout(page, 'member-gone')
     expect(errors).toEqual([])
   },

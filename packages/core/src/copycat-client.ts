@@ -186,7 +186,7 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
     const signal = given === undefined ? this.opening.signal : AbortSignal.any([given, this.opening.signal])
     const client = await ClientCore.open({ ...this.options, signal }).catch((cause: unknown) => {
       if (this.closing === undefined) throw cause
-      throw new ClosedError('the client was closed before it had opened', { outcome: 'not-applied', cause })
+      throw new ClosedError('the client was closed before it finished opening', { outcome: 'not-applied', cause })
     })
     this.parts = { client, resources: new ResourceClient(client, serializer, listenerLogger(logger, context)) }
     client.onStateChange((state) => {
@@ -194,7 +194,7 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
       this.states.notify(state)
       if (hasFailed)
         this.failures.notify(
-          new SessionExpiredError("the session has ended, and the option recovery is 'close': open a new client"),
+          new SessionExpiredError("the session has ended, and the recovery option is 'close': open a new client"),
         )
     })
     this.states.notify(client.session.state)

@@ -27,10 +27,14 @@ export class ResourceHeldError extends CopycatError {
   readonly path: string
 
   constructor(path: string, options: CopycatErrorOptions = {}) {
-    super('COPYCAT_RESOURCE_HELD', `a client holds the resource at '${path}', so it can only be deleted with { force: true }`, {
-      outcome: 'not-applied',
-      ...options,
-    })
+    super(
+      'COPYCAT_RESOURCE_HELD',
+      `the resource at '${path}' is held by a client, so it can only be deleted with { force: true }`,
+      {
+        outcome: 'not-applied',
+        ...options,
+      },
+    )
     this.path = path
   }
 }
@@ -46,7 +50,7 @@ export class ResourceTypeError extends CopycatError {
   readonly actual: string
 
   constructor(path: string, requested: string, actual: string) {
-    super('COPYCAT_RESOURCE_TYPE', `the resource at '${path}' has the type ${actual}, not ${requested}`, {
+    super('COPYCAT_RESOURCE_TYPE', `the resource at '${path}' is of type ${actual}, not ${requested}`, {
       outcome: 'not-applied',
     })
     this.path = path

@@ -125,7 +125,7 @@ export function writeForce(out: BufferOutput, force: boolean | undefined): void 
 /** Reads the optional `force` flag at the end of a delete command. @throws {RangeError} when it is malformed. */
 export function readForce(input: HeapBuffer): boolean {
   if (input.remaining === 0) return false
-  if (input.readUint8() !== 1) throw new RangeError('the flag of a forced deletion must be 1')
+  if (input.readUint8() !== 1) throw new RangeError('the force flag of a deletion must be 1')
   return true
 }
 

@@ -42,8 +42,8 @@ export class PendingCreation {
   /** Message that says why the resource does not exist yet, and what the user can do about it. */
   get reason(): string {
     return (
-      `'${this.path}' is not created yet: ${this.unavailableReason()}. Add the type to the \`resources\` of every member, `
-      + 'or let the update finish. `waitUntilCreated()` of the resource waits for that'
+      `'${this.path}' has not been created yet: ${this.unavailableReason()}. Add the type to the \`resources\` of every `
+      + 'member, or let the update finish. Call `waitUntilCreated()` on the resource to wait for it'
     )
   }
 

@@ -165,7 +165,10 @@ export class ResourceCreator {
       // a lost leader, an ended session, a full disk.
       if (CopycatError.is(error, 'COPYCAT_QUOTA')) pendingType.unavailableReason = error.message
       if (CopycatError.is(error) && ['COPYCAT_FORBIDDEN', 'COPYCAT_RESOURCE_TYPE'].includes(error.code)) {
-        this.events.logger.error(`'${path}' cannot be created; its calls fail, and its workers and listeners never start`, error)
+        this.events.logger.error(
+          `'${path}' cannot be created; its calls will fail, and its workers and listeners will never start`,
+          error,
+        )
         this.settle(key, path, error)
       }
     }

@@ -15,11 +15,15 @@ export function isResourcePath(path: unknown): path is string {
 /** @throws {ConfigurationError} when `path` is not a valid path. */
 export function checkResourcePath(path: unknown): asserts path is string {
   if (isResourcePath(path)) return
-  throw new ConfigurationError('path', path, `must start with '/' and have 1 to ${maxPathLength} characters of well-formed text`)
+  throw new ConfigurationError(
+    'path',
+    path,
+    `must start with '/' and be a well-formed string of 1 to ${maxPathLength} characters`,
+  )
 }
 
 /** @throws {ConfigurationError} when `prefix` is not well-formed text. */
 export function checkPathPrefix(prefix: unknown): asserts prefix is string {
   if (typeof prefix === 'string' && isWellFormed(prefix)) return
-  throw new ConfigurationError('prefix', prefix, 'must be well-formed text')
+  throw new ConfigurationError('prefix', prefix, 'must be a well-formed string')
 }

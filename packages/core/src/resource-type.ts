@@ -65,6 +65,6 @@ export function checkResourceType(type: unknown, option: string): asserts type i
   throw new ConfigurationError(
     `${option} ${name}.stateMachine`,
     stateMachine,
-    'must be a static method that makes a state machine',
+    'must be a static method that creates a state machine',
   )
 }

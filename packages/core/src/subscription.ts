@@ -186,7 +186,7 @@ export class Subscription {
   private forbidden(): void {
     if (this.isClosed) return
     const { logger, path } = this.ports.context
-    logger.warn(`a listener of '${path}' has ended, because this client may not read the resource any more`)
+    logger.warn(`a listener on '${path}' was closed because this client is no longer allowed to read the resource`)
     this.abandon(false)
     this.notify(this.options.onGap)
   }

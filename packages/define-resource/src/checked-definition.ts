@@ -46,7 +46,7 @@ export function checkDefinition(definition: AnyDefinition): CheckedDefinition {
   if (typeof name !== 'string' || !/^[\w.-]{1,64}$/.test(name))
     throw new ConfigurationError('name', name, 'must be 1 to 64 characters from a-z A-Z 0-9 . _ -')
   if (!isList(errors) || errors.some((code) => !/^(?!COPYCAT_).{1,64}$/.test(code)))
-    throw new ConfigurationError('errors', errors, 'must list codes of 1 to 64 characters that do not begin with COPYCAT_')
+    throw new ConfigurationError('errors', errors, 'must list codes of 1 to 64 characters that do not start with COPYCAT_')
   checkInteger('version', version, 1)
   const fields = entriesOf('state', definition.state)
   return {
@@ -64,7 +64,7 @@ export function checkDefinition(definition: AnyDefinition): CheckedDefinition {
 }
 
 function migrationsOf(migrations: unknown, version: number): CheckedDefinition['migrations'] {
-  const rule = 'must be an object whose keys are the versions to which they lead, from 2 up to the option version'
+  const rule = 'must be an object whose keys are the target versions, from 2 up to the version option'
   if (typeof migrations !== 'object' || migrations === null || Array.isArray(migrations))
     throw new ConfigurationError('migrations', migrations, rule)
   const entries = Object.entries(migrations).map(([to, handler]) => {
@@ -86,19 +86,19 @@ function operationsOf({
   for (const [option, handlers] of Object.entries({ commands, queries })) {
     for (const [name, handler] of handlersOf(option, handlers)) {
       if (name in Resource.prototype || reservedNames.includes(name) || operations.has(name))
-        throw new ConfigurationError(option, name, 'must not have a name that the resource has already')
+        throw new ConfigurationError(option, name, 'must not use a name that the resource already has')
       const isAllowed = isList(allowedOverQuota) && allowedOverQuota.includes(name)
       operations.set(name, { isQuery: option === 'queries', handler, schema: schemas.get(name), allowedOverQuota: isAllowed })
     }
   }
   for (const [name, schema] of schemas) {
     // A misspelled name would leave its operation without a schema.
-    if (!operations.has(name)) throw new ConfigurationError('input', name, 'must have only the names of commands and queries')
+    if (!operations.has(name)) throw new ConfigurationError('input', name, 'must contain only the names of commands and queries')
     if (typeof (Object(schema) as Partial<InputSchema>)['~standard']?.validate !== 'function')
-      throw new ConfigurationError(`input.${name}`, schema, 'must be a Standard Schema, such as one of zod or valibot')
+      throw new ConfigurationError(`input.${name}`, schema, 'must be a Standard Schema, such as a zod or valibot schema')
   }
   if (!isList(allowedOverQuota) || allowedOverQuota.some((name) => operations.get(name)?.isQuery !== false))
-    throw new ConfigurationError('allowedOverQuota', allowedOverQuota, 'must list names of commands')
+    throw new ConfigurationError('allowedOverQuota', allowedOverQuota, 'must list command names')
   return operations
 }
 
@@ -107,7 +107,10 @@ function initialValue(field: string, value: unknown): string {
     measure(value, maxSteps * stepBytes)
     return encodeValue(value)
   } catch (error) {
-    const rule = error instanceof InvalidValueError ? error.rule : 'is too large for an initial value: fill a table() by commands'
+    const rule =
+      error instanceof InvalidValueError
+        ? error.rule
+        : 'is too large for an initial value: use a table() and fill it with commands'
     throw new ConfigurationError(`state.${field}`, value, rule, `state.${field} ${rule}`)
   }
 }
@@ -134,7 +137,11 @@ function entriesOf(option: string, value: unknown): [string, unknown][] {
   const entries = Object.entries(value)
   for (const [name] of entries) {
     if (!namePattern.test(name) || name === '__proto__')
-      throw new ConfigurationError(option, name, 'must have names of up to 48 letters, digits and _ that begin with no digit')
+      throw new ConfigurationError(
+        option,
+        name,
+        'must have names of up to 48 letters, digits and _ that do not start with a digit',
+      )
   }
   return entries
 }

@@ -24,14 +24,15 @@ export class InvalidValueError extends TypeError {
  */
 export function measure(value: unknown, maxBytes: number, depth: number = 0): number {
   let bytes = partBytes + lengthOf(value)
-  if (bytes > maxBytes) throw new TooLargeError('a value is too large for one handler: split it')
+  if (bytes > maxBytes) throw new TooLargeError('a value is too large for one handler: split it up')
   if (typeof value !== 'object' || value === null) return bytes
   if (depth === maxDepth) throw new InvalidValueError(`must not be nested more than ${maxDepth} levels deep`)
   if (Array.isArray(value)) {
     // Only `Array.prototype` itself is an array, in whatever realm.
     if (!Array.isArray(Object.getPrototypeOf(value))) throw notPlainInstance(value)
     for (const item of value as unknown[]) bytes += measure(item, maxBytes - bytes, depth + 1)
-    if (hasNamedProperties(value)) throw new InvalidValueError('must not hold an array with named properties: use a plain object')
+    if (hasNamedProperties(value))
+      throw new InvalidValueError('must not contain an array with named properties: use a plain object')
   } else if (isPlainObject(value)) {
     for (const name of Object.keys(value)) bytes += name.length + measure(value[name as never], maxBytes - bytes, depth + 1)
   } else if (!isBytes(value) && !isDate(value)) throw notPlainInstance(value)
@@ -93,7 +94,9 @@ function notPlainInstance(value: object): TypeError {
 }
 
 function notPlain(kind: string): TypeError {
-  return new InvalidValueError(`must be plain data, bytes or a date, but holds ${kind}. Use arrays, plain objects or a table()`)
+  return new InvalidValueError(
+    `must be plain data, bytes or a date, but contains ${kind}. Use arrays, plain objects or a table()`,
+  )
 }
 
 // Test runners may run code in another realm with its own `Date` and `Object`, so these functions do not compare prototypes.

@@ -107,9 +107,13 @@ describe('a command that makes a mistake', () => {
       (c) => Object.assign(c.state.box, { list: new Set() }),
       /state\.box must be plain data.*instance of Set/,
     ],
-    ['a name as index', (c) => Object.assign(c.state.box.list, { a: 1 }), /state\.box must not hold an array with named/],
-    ['an index that no array has', (c) => (c.state.box.list[2 ** 32 - 1] = 1), /must not hold an array with named/],
-    ['a name as index, and a hole', (c) => Object.assign(c.state.box.list, { 2: 1, a: 1 }), /must not hold an array with named/],
+    ['a name as index', (c) => Object.assign(c.state.box.list, { a: 1 }), /state\.box must not contain an array with named/],
+    ['an index that no array has', (c) => (c.state.box.list[2 ** 32 - 1] = 1), /must not contain an array with named/],
+    [
+      'a name as index, and a hole',
+      (c) => Object.assign(c.state.box.list, { 2: 1, a: 1 }),
+      /must not contain an array with named/,
+    ],
     ['a long key of a row', (c) => c.state.rows.set('x'.repeat(2_049), 1), /at most 2048 characters/, 'COPYCAT_TOO_LARGE'],
     ['a long key of a timer', (c) => c.timers.ring.set('x'.repeat(2_049), { after: 1 }), /at most 2048/, 'COPYCAT_TOO_LARGE'],
     ['more than fits into an entry', (c) => c.state.rows.set('a', 'x'.repeat(9_000_000)), /maxEntrySize/, 'COPYCAT_TOO_LARGE'],
@@ -117,16 +121,16 @@ describe('a command that makes a mistake', () => {
     [
       'a Map',
       (c) => c.state.rows.set('a', { m: new Map() }),
-      /a row of state\.rows must be plain data.*holds an instance of Map/,
+      /a row of state\.rows must be plain data.*contains an instance of Map/,
     ],
     ['NaN', (c) => (c.state.n += Number(undefined)), /NaN/],
     ['a row that is undefined', (c) => c.state.rows.set('a', undefined), /delete it instead/],
-    ['a function as result', () => () => 1, /holds a function/],
-    ['a symbol as event', (c) => c.emit('note', Symbol()), /holds a symbol/],
-    ['an unknown event', (c) => c.emit('nose' as 'note', 1), /not in the events/],
-    ['an unknown code', (c) => c.fail('ON' as 'NO'), /not in the errors/],
+    ['a function as result', () => () => 1, /contains a function/],
+    ['a symbol as event', (c) => c.emit('note', Symbol()), /contains a symbol/],
+    ['an unknown event', (c) => c.emit('nose' as 'note', 1), /not listed in the definition's events/],
+    ['an unknown code', (c) => c.fail('ON' as 'NO'), /not listed in the definition's errors/],
     ['too much data in an error', (c) => c.fail('NO', 'no', 'x'.repeat(3_000)), /at most 2048 bytes/],
-    ['an await', async (c) => void (await Promise.resolve(), (c.state.n += 1)), /changeAndRun has returned a promise/],
+    ['an await', async (c) => void (await Promise.resolve(), (c.state.n += 1)), /changeAndRun returned a promise/],
     ['an unknown field', (c) => Object.assign(c.state, { m: 1 }), /state\.m cannot be added/],
     ['half a character as key', (c) => c.state.rows.set('😀'.slice(1), 1), /well-formed/],
     ['a row read as a property', (c) => Reflect.get(c.state.rows, 'old') as unknown, /rows is a table, not an object: use/],
@@ -194,7 +198,7 @@ describe('a query', () => {
     (c) => c.emit('note', 1),
     (c) => c.timers.ring.cancel('a'),
   ])('cannot change anything: %s', (run) => {
-    expect(() => machineOf(run).query('ask')).toThrow('a query must change nothing')
+    expect(() => machineOf(run).query('ask')).toThrow('a query must not change anything')
   })
 
   it('needs the permission to write if it runs commands on trial first', () => {
@@ -326,7 +330,7 @@ describe('a timer that throws', () => {
     machine.advance(3_600_000)
     machine.restart()
     expect([machine.errors.length, machine.problems]).toEqual([1, ['COPYCAT_TIMER_FAILED']])
-    expect(machine.manager.problems(Infinity)[0]!.message).toMatch(/the timer ring with the key .soon. keeps failing/)
+    expect(machine.manager.problems(Infinity)[0]!.message).toMatch(/the timer ring with key .soon. keeps failing/)
     machine.command('fill', { needed: 1 })
     machine.advance(300_000)
     expect([machine.problems, machine.counts]).toEqual([[], { n: 1, rows: 0 }])
@@ -386,7 +390,7 @@ describe('over quota', () => {
 
   it('a command that is allowed gives its session nothing to own', () => {
     const machine = machineOf((c) => c.timers.ring.set('a', { after: 1, orSessionEnd: true }))
-    expect(() => machine.command('free')).toThrow('not one that is allowedOverQuota')
+    expect(() => machine.command('free')).toThrow('a command that is not allowedOverQuota')
   })
 })
 

@@ -156,7 +156,7 @@ describe('a new version', () => {
   })
 
   it.each<[string, Parameters<typeof wallet>[0], RegExp]>([
-    ['throws', (state) => ((state.euros = 0), void JSON.parse('{')), /to version 2 failed.*SyntaxError.*Correct it/],
+    ['throws', (state) => ((state.euros = 0), void JSON.parse('{')), /to version 2 failed.*SyntaxError.*Fix it/],
     ['does not fit into an entry', (state) => Object.assign(state, { euros: 'x'.repeat(9e6) }), /maxEntrySize.*set a timer/],
   ])('whose migration %s changes nothing, and can be corrected in place or rolled back', (_name, migrate, message) => {
     const machine = new Machine(OldWallet)

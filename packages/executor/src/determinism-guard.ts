@@ -4,9 +4,9 @@ type Ambient = (this: unknown, ...values: unknown[]) => unknown
 
 const clock = 'Use commit.timeOfDay for dates, commit.time for durations.'
 const chance =
-  'Let the client draw the random value and send it in the command, or derive it from c.index (in a class: commit.index).'
+  'Generate the random value on the client and send it in the command, or derive it from c.index (in a class: commit.index).'
 const later = 'Use executor.schedule.'
-const outside = 'Handlers must not do I/O. Let the client do it and send the result in the command.'
+const outside = 'Handlers must not do I/O. Do it on the client and send the result in the command.'
 const locale = 'The result depends on the locale. Compare code units, or format on the client.'
 const zone = 'The result depends on the time zone. Use Date.UTC(), toISOString() and methods such as getUTCHours().'
 const collector = 'The garbage collector runs at different times on each server. Keep an ordinary reference.'

@@ -82,7 +82,7 @@ export function* readSnapshot(
   const iterator = chunks[Symbol.iterator]()
   const next = (): unknown => {
     const step = iterator.next()
-    if (step.done === true) throw new RangeError('the snapshot ends too early')
+    if (step.done === true) throw new RangeError('the snapshot is truncated')
     return serializer.readObject(step.value)
   }
   const [format, count, revision = 1] = next() as [number, number, number?]

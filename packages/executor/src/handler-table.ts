@@ -184,7 +184,7 @@ export class HandlerTable {
   findActive(revisions: ActiveOperations, sent: SentOperation, entry: LogIndex | undefined): Registration {
     const registration = this.findActivated(revisions, sent, entry)
     if (registration.isScheduled && registration.type.clientsMaySend !== true)
-      throw new ForbiddenError(`no client can send '${registration.type.operation}': only timers of the state machine run it`)
+      throw new ForbiddenError(`clients cannot send '${registration.type.operation}': only the state machine's timers can run it`)
     return registration
   }
 
@@ -247,7 +247,7 @@ export class HandlerTable {
 
   private unmatched(bytes: Uint8Array, start: number, end: number, isQuery: boolean): Registration {
     const name = operationNameAt(bytes, start, end)
-    if (name === undefined) throw new UnknownOperationError('the bytes of the operation end too early')
+    if (name === undefined) throw new UnknownOperationError('the operation is truncated')
     if (this.fallback === undefined) throw new UnknownOperationError(`this state machine has no operation '${name}'`)
     const type: AnyType = { prototype: UnmatchedOperation.prototype, name: 'UnmatchedOperation', operation: name }
     return {
@@ -302,5 +302,5 @@ export function isThenable(value: object): value is PromiseLike<unknown> {
 export function rejectPromise(operation: string, promise: PromiseLike<unknown>): never {
   // Handles a later rejection, which would otherwise end the process.
   promise.then(undefined, () => undefined)
-  throw new TypeError(`the handler of '${operation}' returned a promise; handlers are synchronous`)
+  throw new TypeError(`the handler of '${operation}' returned a promise; handlers must be synchronous`)
 }

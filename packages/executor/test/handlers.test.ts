@@ -252,7 +252,7 @@ describe('the command of a timer', () => {
       executor.register(Ring, () => void machine.state.calls.push('ring'))
       executor.register(Other, () => undefined)
     })
-    expect(() => submit(new Ring())).toThrow("no client can send 'ring'")
+    expect(() => submit(new Ring())).toThrow("clients cannot send 'ring'")
     machine.work = () => void machine.executor.schedule(5, new Other() as never)
     expect(() => submit(new Do())).toThrow('Other must extend ScheduledCommand')
     machine.work = () => void machine.executor.schedule(5, new Ring())

@@ -112,12 +112,12 @@ describe('the field `state`', () => {
   it('fails a snapshot while it holds something else, and names the property', () => {
     const tester = afterOneRun<{ n: number; owner?: unknown }>({ n: 0 }, ({ state }, { session }) => (state.owner = session))
     expect(() => tester.snapshot()).toThrow(CaptureError)
-    expect(() => tester.snapshot()).toThrow(/^Holder\.state\.owner cannot be written to a snapshot: .* the id of a session/)
+    expect(() => tester.snapshot()).toThrow(/^Holder\.state\.owner cannot be written to a snapshot: .* a session/)
   })
 
   it('must not be changed by a query, which fails in tests and in development', () => {
     const session = new StateMachineTester(new Holder({ n: 0 }, ({ state }) => state.n++)).register()
-    expect(() => session.submit(new Look())).toThrow('has changed the state of Holder, but queries must change nothing')
+    expect(() => session.submit(new Look())).toThrow('changed the state of Holder, but queries must not change anything')
   })
 
   it('is reported if its copy makes the server wait twice in a row', () => {

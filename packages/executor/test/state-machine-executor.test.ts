@@ -142,7 +142,7 @@ describe('StateMachineExecutor', () => {
   it('fails a handler that returns a promise, and handles the rejection of that promise', async () => {
     const { command, journal } = start()
     journal.work = () => Promise.reject(new Error('later'))
-    expect(() => command(new Do())).toThrow("the handler of 'do' returned a promise; handlers are synchronous")
+    expect(() => command(new Do())).toThrow("the handler of 'do' returned a promise; handlers must be synchronous")
     // An unhandled rejection would fail this run.
     await new Promise((resolve) => setImmediate(resolve))
   })

@@ -109,7 +109,9 @@ export class KeyvCopycat {
     const separator = 'namespace' in this ? ':' : '::'
     for await (const key of this.map.keys()) {
       if (!key.includes(separator)) continue
-      const rule = `must be set, or else the option noNamespaceAffectsAll: the map has keys with '${separator}', as namespaces do`
+      const rule =
+        `must be set, unless you set noNamespaceAffectsAll, because the map has keys containing '${separator}', which look `
+        + 'namespaced'
       throw new ConfigurationError('namespace', this.namespace, rule)
     }
     return this.map.clear()

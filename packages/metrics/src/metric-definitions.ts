@@ -85,22 +85,22 @@ export const gauges: readonly GaugeInstrument[] = [
   gauge(
     'copycat.member.ready',
     '{member}',
-    '1 when the member can serve requests and the cluster can count on it',
+    '1 when the member can serve requests and the cluster can rely on it',
     (s) => s.isReady,
   ),
-  gauge('copycat.member.writable', '{member}', '1 when a command that is submitted now would be committed', (s) => s.canWrite),
+  gauge('copycat.member.writable', '{member}', '1 when a command submitted now would be committed', (s) => s.canWrite),
   {
     name: 'copycat.member.info',
     unit: '{member}',
-    description: 'Always 1, with the version of Copycat that the member runs',
+    description: 'Always 1, labeled with the Copycat version that the member is running',
     attributes: ['copycat.version'],
     read: ({ version }) => [{ value: 1, attributes: { 'copycat.version': version } }],
   },
-  gauge('copycat.certificate.validity', 'd', 'Days until the certificate of the member expires', (s) => s.certificateDays),
+  gauge('copycat.certificate.validity', 'd', "Days until the member's certificate expires", (s) => s.certificateDays),
   {
     name: 'copycat.problem.count',
     unit: '{problem}',
-    description: 'Problems that health() of the member names, by their codes',
+    description: "Problems reported by the member's health(), by code",
     attributes: ['error.type'],
     read: ({ problems }) =>
       [...new Set(problems)].map((code) => ({
@@ -108,16 +108,21 @@ export const gauges: readonly GaugeInstrument[] = [
         attributes: { 'error.type': code },
       })),
   },
-  gauge('copycat.term', '{term}', 'Current term: it rises with each election', (s) => s.term),
-  gauge('copycat.log.length', '{entry}', 'Entries in the log, without those that are only in a snapshot', (s) => s.logEntries),
-  gauge('copycat.log.size', 'By', 'Disk space of the log, including preallocated space', (s) => s.logBytes),
-  gauge('copycat.snapshot.size', 'By', 'Disk space of the snapshots', (s) => s.snapshotBytes),
-  gauge('copycat.state.size', 'By', 'Replicated state, at most: the newest snapshot and the log since', (s) => s.stateBytes),
-  gauge('copycat.memory.usage', 'By', 'Memory that the replicated state takes', (s) => s.memory?.usedBytes),
+  gauge('copycat.term', '{term}', 'Current term, which increases with each election', (s) => s.term),
+  gauge('copycat.log.length', '{entry}', 'Entries in the log, excluding those that are only in a snapshot', (s) => s.logEntries),
+  gauge('copycat.log.size', 'By', 'Disk space used by the log, including preallocated space', (s) => s.logBytes),
+  gauge('copycat.snapshot.size', 'By', 'Disk space used by snapshots', (s) => s.snapshotBytes),
+  gauge(
+    'copycat.state.size',
+    'By',
+    'Upper bound on the size of the replicated state: the newest snapshot plus the log after it',
+    (s) => s.stateBytes,
+  ),
+  gauge('copycat.memory.usage', 'By', 'Memory used by the replicated state', (s) => s.memory?.usedBytes),
   gauge(
     'copycat.memory.limit',
     'By',
-    'The quota of the state: the memory of the smallest member, or maxStateBytes',
+    'Memory quota for the state: the memory of the smallest member, or maxStateBytes',
     (s) => s.memory?.quotaBytes,
   ),
   gauge(
@@ -129,33 +134,33 @@ export const gauges: readonly GaugeInstrument[] = [
   resourceGauge(
     'copycat.resource.memory.usage',
     'By',
-    'Memory of a resource that takes at least 1 % of the quota, or is over quota',
+    'Memory used by each resource that takes at least 1 % of the quota, or is over quota',
     (r) => r.sizeBytes,
   ),
   resourceGauge(
     'copycat.resource.over_quota',
     '{alarm}',
-    '1 when commands that can grow such a resource are refused',
+    '1 when commands that could grow the resource are being rejected',
     (r) => r.isOverQuota,
   ),
   {
     name: 'copycat.replication.lag',
     unit: '{entry}',
-    description: 'On the leader: entries of its log that another voter lacks',
+    description: 'On the leader: log entries that another voter does not have yet',
     attributes: ['copycat.peer.id'],
     read: ({ lags = [] }) => lags.map(({ member, entries }) => ({ value: entries, attributes: { 'copycat.peer.id': member } })),
   },
-  gauge('copycat.session.count', '{session}', 'Sessions of the cluster', (s) => s.sessions),
+  gauge('copycat.session.count', '{session}', 'Sessions in the cluster', (s) => s.sessions),
   clientGauge(
     'copycat.client.operation.rate',
     '{operation}',
-    'Commands and queries that a client sends to the member in a second',
+    'Commands and queries per second that a client sends to the member',
     (c) => c.operationsPerSecond,
   ),
   {
     name: 'copycat.session.operation.rate',
     unit: '{operation}',
-    description: 'Commands and queries in a second of the three busiest sessions of each client, by their self-reported names',
+    description: "Commands and queries per second from each client's three busiest sessions, by self-reported name",
     attributes: ['copycat.client.name', 'copycat.session.name'],
     read: ({ clients }) =>
       clients.flatMap(({ client, busiest }) =>
@@ -168,16 +173,21 @@ export const gauges: readonly GaugeInstrument[] = [
   clientGauge(
     'copycat.client.operation.limit',
     '{operation}',
-    'Commands and queries that a client may send to the member in a second, if an operator has limited it',
+    'Commands and queries per second that a client may send to the member, if an operator has limited it',
     (c) => c.limits.maxOperationsPerSecond,
   ),
-  clientGauge('copycat.client.connection.count', '{connection}', 'Connections of a client to the member', (c) => c.connections),
-  clientGauge('copycat.client.session.count', '{session}', 'Sessions of a client', (c) => c.sessions.used),
-  clientGauge('copycat.client.session.limit', '{session}', 'Sessions that a client may have now', (c) => c.sessions.limit),
+  clientGauge('copycat.client.connection.count', '{connection}', 'Connections from a client to the member', (c) => c.connections),
+  clientGauge('copycat.client.session.count', '{session}', 'Sessions that a client has open', (c) => c.sessions.used),
+  clientGauge(
+    'copycat.client.session.limit',
+    '{session}',
+    'Sessions that a client is currently allowed',
+    (c) => c.sessions.limit,
+  ),
   clientGauge('copycat.client.result.usage', 'By', 'Results that a client has not acknowledged', (c) => c.resultBytes.used),
-  clientGauge('copycat.client.result.limit', 'By', 'Results that may be kept for a client now', (c) => c.resultBytes.limit),
+  clientGauge('copycat.client.result.limit', 'By', 'Results that may currently be kept for a client', (c) => c.resultBytes.limit),
   clientGauge('copycat.client.event.usage', 'By', 'Events that a client has not acknowledged', (c) => c.eventBytes.used),
-  clientGauge('copycat.client.event.limit', 'By', 'Events that may be kept for a client now', (c) => c.eventBytes.limit),
+  clientGauge('copycat.client.event.limit', 'By', 'Events that may currently be kept for a client', (c) => c.eventBytes.limit),
   {
     name: 'copycat.resource.count',
     unit: '{resource}',
@@ -189,7 +199,7 @@ export const gauges: readonly GaugeInstrument[] = [
   {
     name: 'copycat.resource.stat',
     unit: '{item}',
-    description: 'What a resource counts, such as the items of a queue that are ready',
+    description: 'Counts reported by a resource, such as the number of ready items in a queue',
     attributes: ['copycat.resource.type', 'copycat.resource.path', 'copycat.stat'],
     read: ({ resourceTypes }) =>
       resourceTypes.flatMap(({ type, resources }) =>
@@ -201,22 +211,32 @@ export const gauges: readonly GaugeInstrument[] = [
         ),
       ),
   },
-  gauge('copycat.command.queue.length', '{command}', 'On the leader: commands that are not answered', (s) => s.waitingCommands),
-  gauge('copycat.command.queue.size', 'By', 'On the leader: bytes of the commands that are not answered', (s) => s.waitingBytes),
-  gauge('copycat.apply.queue.length', '{entry}', 'Entries that are committed and not applied', (s) => s.unappliedEntries),
+  gauge(
+    'copycat.command.queue.length',
+    '{command}',
+    'On the leader: commands that have not been answered yet',
+    (s) => s.waitingCommands,
+  ),
+  gauge(
+    'copycat.command.queue.size',
+    'By',
+    'On the leader: bytes of commands that have not been answered yet',
+    (s) => s.waitingBytes,
+  ),
+  gauge('copycat.apply.queue.length', '{entry}', 'Entries that are committed but not yet applied', (s) => s.unappliedEntries),
 ]
 
 export const leaderChanges: Instrument = {
   name: 'copycat.leader.changes',
   unit: '{change}',
-  description: 'Terms in which the member has learnt of a leader',
+  description: 'Terms in which the member has learned of a leader',
   attributes: [],
 }
 
 export const refusals: Instrument = {
   name: 'copycat.request.refusals',
   unit: '{request}',
-  description: 'Requests of clients that the member has answered with an error, by its code',
+  description: 'Client requests that the member answered with an error, by code',
   attributes: ['error.type'],
 }
 
@@ -224,25 +244,25 @@ export const durations: Readonly<Record<DurationMetrics, Instrument>> = {
   commit: {
     name: 'copycat.commit.duration',
     unit: 's',
-    description: 'On the leader: from adding commands to its log until a majority has them',
+    description: 'On the leader: time from adding commands to its log until a majority has them',
     attributes: [],
   },
   apply: {
     name: 'copycat.apply.duration',
     unit: 's',
-    description: 'From knowing that entries are committed until they are applied',
+    description: 'Time from learning that entries are committed until they are applied',
     attributes: [],
   },
   sync: {
     name: 'copycat.sync.duration',
     unit: 's',
-    description: 'From handing data to the disk until it is durable',
+    description: 'Time from handing data to the disk until it is durable',
     attributes: [],
   },
   eventLoopDelay: {
     name: 'copycat.event_loop.delay',
     unit: 's',
-    description: "How late a timer fires in the server's thread, about eight times a second",
+    description: "How late a timer fires in the server's thread, sampled about eight times a second",
     attributes: [],
   },
 }

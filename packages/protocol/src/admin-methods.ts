@@ -229,7 +229,7 @@ export function decodeAdminCall(bytes: Uint8Array): AdminCall {
   const call = decodeJson(bytes)
   const [head, ...args] = Array.isArray(call) ? (call as unknown[]) : []
   const [method, name] = Array.isArray(head) ? (head as unknown[]) : [head]
-  if (typeof method !== 'string') throw new ProtocolError('the call of an operator is malformed')
+  if (typeof method !== 'string') throw new ProtocolError('an admin call is malformed')
   return { method, args: args.map((arg) => arg ?? undefined), ...(typeof name === 'string' ? { name } : {}) }
 }
 
@@ -243,7 +243,7 @@ export function decodeJson(bytes: Uint8Array): unknown {
   try {
     return JSON.parse(new TextDecoder().decode(bytes))
   } catch (error) {
-    throw new ProtocolError('a message of or for an operator is malformed', { cause: error })
+    throw new ProtocolError('an admin message is malformed', { cause: error })
   }
 }
 

@@ -32,7 +32,7 @@ export function checkClientName(name: unknown): void {
     throw new ConfigurationError(
       'name',
       name,
-      `must be a text of at most ${maxNameLength} characters, without control characters`,
+      `must be a string of at most ${maxNameLength} characters, without control characters`,
     )
 }
 

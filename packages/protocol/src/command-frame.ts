@@ -30,7 +30,7 @@ export function encodeCommandFrameHeader(frame: CommandFrame): Uint8Array {
  * @throws {ProtocolError} when the frame does not contain what its header says.
  */
 export function checkCommandFrame(bytes: Uint8Array, view: DataView): CommandFrame {
-  if (bytes.length < commandFrameHeaderBytes) throw new ProtocolError('a frame of commands is cut short')
+  if (bytes.length < commandFrameHeaderBytes) throw new ProtocolError('a command frame is truncated')
   const session = readSafeInteger(view, 0)
   const firstSequence = readSafeInteger(view, 8)
   const count = view.getUint32(16, true)
@@ -41,11 +41,11 @@ export function checkCommandFrame(bytes: Uint8Array, view: DataView): CommandFra
       || recordSession(view, at) !== session
       || recordSequence(view, at) !== firstSequence + record
     ) {
-      throw new ProtocolError(`record ${record} of a frame of commands is malformed`)
+      throw new ProtocolError(`record ${record} of a command frame is malformed`)
     }
     at = recordEnd(view, at)
   }
   if (count === 0 || firstSequence === 0 || at !== bytes.length)
-    throw new ProtocolError('a frame of commands does not match its header')
+    throw new ProtocolError('a command frame does not match its header')
   return { session, firstSequence, count }
 }

@@ -17,7 +17,9 @@ export class NotLeaderError extends CopycatError {
   constructor(leader: MemberId | undefined, options: CopycatErrorOptions = {}) {
     super(
       'COPYCAT_NOT_LEADER',
-      leader === undefined ? 'this server does not lead and knows no leader' : `this server does not lead; member ${leader} does`,
+      leader === undefined
+        ? 'this server is not the leader and does not know of one'
+        : `this server is not the leader; member ${leader} is`,
       {
         outcome: 'not-applied',
         ...options,
@@ -105,7 +107,7 @@ export class ApplicationError extends CopycatError {
       const message = thrown instanceof Error ? `${thrown.name}: ${thrown.message}` : String(thrown)
       return new ApplicationError(message, { code: isApplicationCode(code) ? code : undefined, outcome, cause: thrown })
     } catch {
-      return new ApplicationError('the handler threw a value that has no text', { outcome, cause: thrown })
+      return new ApplicationError('the handler threw a value that cannot be converted to a string', { outcome, cause: thrown })
     }
   }
 }

@@ -69,10 +69,10 @@ export function eventsSession(bytes: Uint8Array): SessionId {
 /** @param bytes the decoded events are views of these bytes. @throws {ProtocolError} */
 export function decodeEvents(bytes: Uint8Array): EventsMessage {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
-  if (bytes.length < messageHeaderBytes) throw new ProtocolError('a message of events is cut short')
+  if (bytes.length < messageHeaderBytes) throw new ProtocolError('an event message is truncated')
   const batches: EventBatch[] = []
   for (let at = messageHeaderBytes; at < bytes.length;) {
-    if (at + batchHeaderBytes > bytes.length) throw new ProtocolError('a batch of events is cut short')
+    if (at + batchHeaderBytes > bytes.length) throw new ProtocolError('a batch of events is truncated')
     const index = readSafeInteger(view, at)
     const previousIndex = readSafeInteger(view, at + 8)
     const count = view.getUint32(at + 16, true)
@@ -80,7 +80,7 @@ export function decodeEvents(bytes: Uint8Array): EventsMessage {
     const events: Uint8Array[] = []
     while (events.length < count) {
       const end = at + 4 > bytes.length ? Infinity : at + 4 + view.getUint32(at, true)
-      if (end > bytes.length) throw new ProtocolError('an event is cut short')
+      if (end > bytes.length) throw new ProtocolError('an event is truncated')
       events.push(bytes.subarray(at + 4, end))
       at = end
     }

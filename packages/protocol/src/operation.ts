@@ -146,7 +146,7 @@ export function writeOperation<O extends Operation<unknown>>(operation: O, out: 
 /** Reads the name of the operation at `start`. @throws {RangeError} when it is cut short. */
 export function readOperationName(bytes: Uint8Array, start: number, end: number): string {
   const length = bytes[start]
-  if (length === undefined || start + 1 + length > end) throw new RangeError('an operation is cut short')
+  if (length === undefined || start + 1 + length > end) throw new RangeError('an operation is truncated')
   return latin1FromBytes(bytes, start + 1, start + 1 + length)
 }
 

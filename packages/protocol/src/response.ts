@@ -74,7 +74,7 @@ export class ResultsWriter {
     this.count += 1
     this.write(
       size > maxResultBytes
-        ? new ResultTooLargeError(`a result of ${size} bytes is too large: an answer holds at most ${maxResultBytes}`)
+        ? new ResultTooLargeError(`a result of ${size} bytes is too large: a response can hold at most ${maxResultBytes}`)
         : result,
     )
     return true
@@ -171,7 +171,7 @@ export function decodeResults(bytes: Uint8Array, expected: number, sink: ResultS
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   const count = bytes.length < resultsHeaderBytes ? 0 : view.getUint32(17, true)
   if (count === 0 || count > expected || !isSound(bytes, view, count))
-    throw new ProtocolError('a frame of results is malformed', { outcome: 'unknown' })
+    throw new ProtocolError('a result frame is malformed', { outcome: 'unknown' })
   let at = resultsHeaderBytes
   for (let position = 0; position < count; position++) {
     const kind = bytes[at]

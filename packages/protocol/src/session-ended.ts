@@ -23,7 +23,7 @@ export function encodeSessionEnded({ session, error }: SessionEndedMessage): Uin
 
 /** @throws {ProtocolError} */
 export function decodeSessionEnded(bytes: Uint8Array): SessionEndedMessage {
-  if (bytes.length < 8) throw new ProtocolError('the end of a session is cut short')
+  if (bytes.length < 8) throw new ProtocolError('a session-ended message is truncated')
   return {
     session: readSafeInteger(new DataView(bytes.buffer, bytes.byteOffset, bytes.length), 0),
     error: decodeError(bytes.subarray(8)),

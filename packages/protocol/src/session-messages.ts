@@ -145,7 +145,7 @@ export function decodeKeepAliveResponse(bytes: Uint8Array): KeepAliveResponse {
  * @throws {ProtocolError}
  */
 export function requestSession(bytes: Uint8Array): SessionId {
-  if (bytes.length < 8) throw new ProtocolError('a request is cut short')
+  if (bytes.length < 8) throw new ProtocolError('a request is truncated')
   return readSafeInteger(new DataView(bytes.buffer, bytes.byteOffset, 8), 0)
 }
 

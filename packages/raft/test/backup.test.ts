@@ -119,7 +119,7 @@ describe('a backup', () => {
     // Member 2 gives up first, while member 1 is still there to be asked.
     const openings = await Promise.allSettled([restored.open(1, 3_500), withoutBackup.open(2, 3_000)])
     expect(openings.map(({ status }) => status)).toEqual(['rejected', 'rejected'])
-    expect(String((openings[1] as PromiseRejectedResult).reason)).toMatch('only one of them begins with the state of a backup')
+    expect(String((openings[1] as PromiseRejectedResult).reason)).toMatch('only one of them is restoring a backup')
   })
 
   it('is refused when it is corrupt', async () => {

@@ -168,7 +168,7 @@ describe("bootstrap: 'majority'", () => {
     fresh(3)
     await expect(cluster.open(1, 300)).rejects.toMatchObject({
       code: 'COPYCAT_TIMEOUT',
-      message: expect.stringContaining('member 1 waits for 1 of member 2, member 3') as unknown,
+      message: expect.stringContaining('member 1 is waiting for 1 of member 2, member 3') as unknown,
     })
   })
 

@@ -28,7 +28,9 @@ it('D9: a server votes while its log waits for a full disk, and catches up when 
     sum += 50
     await cluster.time.sleep(10)
   }
-  expect(messagesOf(full)).toMatch(/a write has waited for \d+ ms: the disk of member \d is nearly full \(.* free, .* needed\)/)
+  expect(messagesOf(full)).toMatch(
+    /a write has been waiting for \d+ ms: the disk of member \d is nearly full \(.* free, .* needed\)/,
+  )
   await leader.close()
   cluster.servers.delete(leader.memberId)
   expect((await cluster.leader()).memberId).toBe(6 - leader.memberId - full.memberId)
@@ -95,7 +97,7 @@ it('names the full disk of a joining member that cannot store the log', async ()
   const storage = new Storage({ directory: 'data', fileSystem, maxSegmentSize: 16_384 })
   const message = await cluster.join(2, 1, { storage, openTimeout: 2_500 }).then(() => 'opened', String)
   expect(message).toMatch(/the change is in progress; the disk of member 2 is nearly full \(.* free, .* needed\)/)
-  expect(message).not.toMatch(/has not answered|entries/)
+  expect(message).not.toMatch(/has not responded|entries/)
 })
 
 it('names the full disk of a server that cannot begin its term', async () => {

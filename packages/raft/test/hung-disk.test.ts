@@ -54,7 +54,7 @@ it.each(['data/meta', 'data/log'])('fails to open within its timeout when a disk
   fileSystem.open = (path, options) => (path.startsWith(place) ? new Promise(() => {}) : open(path, options))
   await expect(cluster.open(1, 100)).rejects.toMatchObject({
     code: 'COPYCAT_TIMEOUT',
-    message: expect.stringContaining('its disk has not answered') as unknown,
+    message: expect.stringContaining('its disk has not responded') as unknown,
   })
 })
 

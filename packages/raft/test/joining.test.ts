@@ -41,7 +41,7 @@ describe('join: true', () => {
     for (const opening of openings)
       await expect(opening).rejects.toMatchObject({
         code: 'COPYCAT_TIMEOUT',
-        message: expect.stringContaining('waits for a member of the cluster to join') as unknown,
+        message: expect.stringContaining('is waiting to reach a member of the cluster it should join') as unknown,
       })
     expect(await clusterIdOf(fileSystems[0]!, 1)).toBeUndefined()
   })

@@ -20,7 +20,7 @@ describe('the limits of a cluster', () => {
     await cluster.openAll()
     await cluster.client()
     await cluster.client()
-    await expect(cluster.client({ openTimeout: 2_000 })).rejects.toThrow('the cluster has 2 sessions, as many as it may')
+    await expect(cluster.client({ openTimeout: 2_000 })).rejects.toThrow('the cluster has 2 sessions, which is the limit')
     const limits = { ...defaultLimits, maxSessions: 2 }
     await cluster.time.until(() => [...cluster.servers.values()].every((server) => server.cluster.limits.maxSessions === 2))
     expect(limitsOfAll()).toEqual([limits, limits, limits])
@@ -56,7 +56,7 @@ describe('the limits of a cluster', () => {
     const again = await cluster.open(1)
     expect(again.cluster.limits).toEqual({ ...defaultLimits, maxEntrySize: 3 })
     await cluster.time.until(() => lines.length > 0)
-    expect(lines.join()).toContain('maxEntrySize is 3, not 1000; cluster.setLimits changes them')
+    expect(lines.join()).toContain('maxEntrySize is 3, not 1000; to change them, call cluster.setLimits')
     await again.cluster.setLimits({ maxEntrySize: 1_000 })
     expect(await client.submit(new Add(1))).toBe(1)
   })

@@ -141,14 +141,14 @@ describe('members', () => {
   })
 
   it.each([
-    ['learner', 'voter', ["is a learner, so its option type: 'voter' has no effect; call cluster.promote(2)"]],
-    ['voter', 'learner', ["is a voter, so its option type: 'learner' has no effect; call cluster.demote(2)"]],
+    ['learner', 'voter', ["is a learner, so its type option ('voter') has no effect; call cluster.promote(2)"]],
+    ['voter', 'learner', ["is a voter, so its type option ('learner') has no effect; call cluster.demote(2)"]],
     ['voter', 'voter', []],
     ['learner', undefined, []],
   ] as const)('that joined as a %s and restart with the type %s warn once if these differ', async (joined, type, expected) => {
     await fresh(1)
     const warnings: string[] = []
-    const logger = { warn: (message: string) => void (message.includes('option type') && warnings.push(message)) }
+    const logger = { warn: (message: string) => void (message.includes('type option') && warnings.push(message)) }
     const first = await cluster.join(2, 1, { type: joined, logger })
     await cluster.time.sleep(3_000)
     await first.close()
@@ -174,7 +174,7 @@ describe('members', () => {
       cluster.servers.get(1)!.cluster.join({ id: 2, host: 'nowhere', port: 5001 }, { timeout: 200 }),
     ).rejects.toMatchObject({
       code: 'COPYCAT_TIMEOUT',
-      message: expect.stringContaining('member 2 does not answer at nowhere:5001') as unknown,
+      message: expect.stringContaining('member 2 is not responding at nowhere:5001') as unknown,
     })
     expect(idsAt(1)).toEqual([1])
   })
@@ -188,7 +188,7 @@ describe('the remaining one of two voters', () => {
     const survivor = cluster.servers.get(1)!
     await expect(survivor.cluster.remove(2, { force: true })).rejects.toMatchObject({
       code: 'COPYCAT_CONFIGURATION',
-      message: expect.stringContaining('is not for a member that answers, as member 2 does') as unknown,
+      message: expect.stringContaining('is not allowed while member 2 is still responding') as unknown,
     })
     await cluster.servers.get(2)!.close()
     // Until it has been without a leader for an election timeout.

@@ -68,14 +68,14 @@ function recorded(lines: string[]): LoggerTarget {
 }
 
 const reason =
-  /^member 3: member 3 has acknowledged entry \d+ of term \d+, but its log ends with entry \d+ of term \d+: its directory/
+  /^member 3: member 3 acknowledged entry \d+ of term \d+, but its log ends with entry \d+ of term \d+: its directory/
 
 /** All members are there again, and 3 is a new server: its files are aside, and one line says why. */
 async function expectNothingLost(three: RaftServer, lines: readonly string[]): Promise<void> {
   await cluster.time.waitFor(() => expect(three.health.isReady).toBe(true), 5_000)
   const client = await cluster.client()
   expect(await client.submit(new Get())).toBe(25)
-  expect(lines.filter((line) => line.includes('rejoins without them'))).toEqual([expect.stringMatching(reason)])
+  expect(lines.filter((line) => line.includes('is rejoining without them'))).toEqual([expect.stringMatching(reason)])
   expect(await disks[2]!.list('data/quarantine')).toContain('identity')
   expect(three.status.failure).toBeUndefined()
 }
@@ -87,7 +87,7 @@ describe('D15: a member that was restored from an old copy of its directory', ()
     const lines: string[] = []
     const opening = cluster.open(3, 20_000, { logger: recorded(lines) })
     await cluster.time.waitFor(() => expect(lines.length).toBeGreaterThan(0))
-    expect(lines[0]).toContain('still opening; member 3 has acknowledged entry')
+    expect(lines[0]).toContain('still opening; member 3 acknowledged entry')
     const [two, three] = await Promise.all([cluster.open(2, 20_000), opening])
     expect(two.status.failure).toBeUndefined()
     await expectNothingLost(three, lines)
@@ -114,9 +114,7 @@ describe('D15: a member that was restored from an old copy of its directory', ()
     await restore(disks[2]!, copy)
     await expect(cluster.open(3, 20_000, { rejoin: 'manual' })).rejects.toMatchObject({
       code: 'COPYCAT_LOST_WRITES',
-      message: expect.stringMatching(
-        /^member 3 has acknowledged entry .*; .*empty the directory and call cluster\.join/,
-      ) as unknown,
+      message: expect.stringMatching(/^member 3 acknowledged entry .*; .*empty the directory and call cluster\.join/) as unknown,
     })
   })
 })

@@ -37,7 +37,7 @@ it('a server that applies its log for longer than openTimeout still opens, and s
   const server = await cluster.open(1, 1_000)
   expect(cluster.time.now() - start).toBeGreaterThan(5_900)
   expect(server.status.lastApplied).toBeGreaterThan(600)
-  expect(lines.join('\n')).toMatch(/still opening; it applies its log: \d+ of 6\d\d entries are done/)
+  expect(lines.join('\n')).toMatch(/still opening; it is applying its log: \d+ of 6\d\d entries are done/)
 })
 
 it('a member that the others cannot reach at its address says that it waits for them to connect', async () => {
@@ -48,5 +48,5 @@ it('a member that the others cannot reach at its address says that it waits for 
   // It listens elsewhere, as a replaced pod does while the others still have its old address in their DNS cache.
   const moved = { listen: { host: 'elsewhere' }, logger: { info: (line: string) => void lines.push(line) } }
   await expect(cluster.open(3, 6_000, moved)).rejects.toThrow('to connect back to host3:5001')
-  expect(lines.join('\n')).toMatch(/still opening; it waits for members 1 and 2 to connect back to host3:5001.*DNS/)
+  expect(lines.join('\n')).toMatch(/still opening; it is waiting for members 1 and 2 to connect back to host3:5001.*DNS/)
 })

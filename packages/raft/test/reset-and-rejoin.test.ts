@@ -56,7 +56,7 @@ const damages: readonly (readonly [string, RegExp, (disk: MemoryFileSystem) => P
   ['no log', /data\/log is corrupt at offset 0, entry 1: the log is missing/, async (disk) => disk.unlink(await segmentOf(disk))],
   [
     'both copies of term and vote corrupt',
-    /data\/meta is corrupt at offset 0: term and vote are corrupt/,
+    /data\/meta is corrupt at offset 0: the term and vote are corrupt/,
     async (disk) => disk.overwrite('data/meta', new Uint8Array(8_192).fill(7)),
   ],
   [
@@ -74,7 +74,7 @@ describe('a member with corrupt files', () => {
     const again = await cluster.open(3, 10_000, { logger: recorded(lines) })
     const about = lines.filter((line) => line.includes('is corrupt'))
     expect(about).toEqual([expect.stringMatching(reason)])
-    expect(about[0]).toMatch(/^member 3: .*moved its files to data\/quarantine, and rejoins without them$/)
+    expect(about[0]).toMatch(/^member 3: .*moved its files to data\/quarantine and is rejoining without them$/)
     expect(await disks[2]!.list('data/quarantine')).toContain('identity')
     // Its vote counts again, and it has everything.
     await cluster.time.waitFor(() => expect(again.health.isReady).toBe(true))

@@ -253,7 +253,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
 
   private sessionProblem({ session }: CopycatClient): HealthProblem | undefined {
     if (session.state === 'CONNECTED') return undefined
-    const message = `the session of the replica's own client is ${session.state}`
+    const message = `the replica's own session is ${session.state}`
     // Date the problem from when the last acknowledged message was sent.
     return { code: `COPYCAT_SESSION_${session.state}`, message, since: Math.floor(this.context.wall() - session.age) }
   }
@@ -267,7 +267,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
       await this.run(this.opening.signal)
     } catch (error) {
       if (this.lifecycle.state === 'closing')
-        throw new ClosedError('the replica was closed before it had opened', { outcome: 'not-applied', cause: error })
+        throw new ClosedError('the replica was closed before it finished opening', { outcome: 'not-applied', cause: error })
       throw error
     } finally {
       given?.removeEventListener('abort', abort)
@@ -313,9 +313,11 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
   private failed(): void {
     this.opening.abort()
     if (this.host === undefined) return
-    const failure = this.host.server.status.failure ?? new Error('the server of the replica has failed')
+    const failure = this.host.server.status.failure ?? new Error("the replica's server failed")
     const wasOpen = this.lifecycle.isOpen
-    this.end(failure).catch((error: unknown) => this.logger.error('the replica of a failed server could not be closed', error))
+    this.end(failure).catch((error: unknown) =>
+      this.logger.error('the replica could not be closed after its server failed', error),
+    )
     if (wasOpen) this.failures.notify(failure)
   }
 

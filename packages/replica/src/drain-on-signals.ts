@@ -115,7 +115,7 @@ class Shutdown {
   failed(failure: Error): void {
     // Do not exit after a removal: a supervisor would restart the member, which would then rejoin or crash in a loop.
     if (CopycatError.is(failure, 'COPYCAT_REMOVED')) return
-    this.report('Copycat has failed and cannot recover, so the process exits', failure)
+    this.report('Copycat has failed and cannot recover, so the process is exiting', failure)
     void this.begin()
   }
 
@@ -129,10 +129,10 @@ class Shutdown {
     const { timeout } = this.options
     drainsInFlight += 1
     const closing = setInterval(() => this.idleConnections.close(), idleInterval).unref()
-    await this.before().catch((error: unknown) => this.report('the function `before` has failed', error))
+    await this.before().catch((error: unknown) => this.report('the `before` function failed', error))
     await this.copycat
       .drain(timeout === undefined ? {} : { timeout })
-      .catch((error: unknown) => this.report('the drain has failed', error))
+      .catch((error: unknown) => this.report('the drain failed', error))
     // This timer fires only if something else keeps the process alive.
     setTimeout(() => {
       clearInterval(closing)
@@ -146,7 +146,7 @@ class Shutdown {
     let timer: Timer | undefined
     const late = new Promise<void>((resolve) => {
       timer = this.context.timer(this.context.monotonic() + beforeTimeout, () => {
-        this.logger.warn(`the function \`before\` has not ended within ${beforeTimeout} ms, so the drain begins without it`)
+        this.logger.warn(`the \`before\` function did not finish within ${beforeTimeout} ms, so the drain is starting without it`)
         resolve()
       })
     })
@@ -159,7 +159,7 @@ class Shutdown {
 
   private end(): void {
     const { exit = true } = this.options
-    this.logger.warn(`the drain is done, but the process is kept alive by ${holders()}${exit ? '; it exits now' : ''}`)
+    this.logger.warn(`the drain finished, but the process is being kept alive by ${holders()}${exit ? '; exiting now' : ''}`)
     if (exit) process.exit()
   }
 

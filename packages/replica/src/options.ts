@@ -99,7 +99,7 @@ export function checkReplicaOptions(options: AnyReplicaOptions): void {
   if (name !== undefined) checkClientName(name)
   if (callTimeout !== undefined) checkDuration('callTimeout', callTimeout, { allowInfinity: true })
   if (!Array.isArray(resources) || resources.length === 0) {
-    throw new ConfigurationError('resources', resources, 'must list the types of resources that the replica can run')
+    throw new ConfigurationError('resources', resources, 'must list the resource types that the replica can run')
   }
   if (thread === 'worker') return
   if (thread !== undefined && thread !== 'main') throw new ConfigurationError('thread', thread, "must be 'main' or 'worker'")

@@ -62,22 +62,22 @@ export async function restoreResource(copycat: Copycat, options: RestoreResource
     throw new ConfigurationError(
       'path',
       path,
-      'must name a resource with data',
-      `'${path}' is a ${type.type}, which has no data that can be restored alone`,
+      'must name a resource that holds data',
+      `'${path}' is a ${type.type}, which has no data that can be restored on its own`,
     )
   if (lacksDefinition(type) && (await copycat.exists(to)))
     throw new ConfigurationError(
       'to',
       to,
-      'must be a free path',
-      `'${to}' exists already, and a defined resource cannot be merged: delete it first, or restore to another path`,
+      'must be an unused path',
+      `'${to}' already exists, and a defined resource cannot be merged: delete it first, or restore to another path`,
     )
   if (!merge && (await copycat.exists(to)))
     throw new ConfigurationError(
       'merge',
       merge,
       'must be true',
-      `'${to}' exists already: pass merge: true to add to it, or choose another path with the option to`,
+      `'${to}' already exists: pass merge: true to add to it, or choose another path with the \`to\` option`,
     )
   const resource = await copycat.create(to, type)
   return { type: type.type, commands: await submitAll(resource, commands), timeOfDay }

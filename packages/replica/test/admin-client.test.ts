@@ -25,7 +25,7 @@ it('refuses over the network what only the application of a server may call', as
   onTestFinished(() => connection.close())
   for (const method of ['backup', 'setLeaseReads', 'constructor']) {
     const answer = await connection.request(MessageType.admin, [encodeAdminCall({ method, args: [] })], { timeout: 5_000 })
-    expect(() => decodeResponse(answer)).toThrow(`no method '${method}'`)
+    expect(() => decodeResponse(answer)).toThrow(`no admin method '${method}'`)
   }
 })
 
@@ -142,7 +142,7 @@ describe('AdminClient', () => {
     expect(await members!.sessions()).toHaveLength(1)
     const forbidden = {
       code: 'COPYCAT_FORBIDDEN',
-      message: "client 'web' may not administer the cluster: no permission allows it",
+      message: "client 'web' may not administer the cluster: no entry in the permissions option allows it",
     }
     await expect(web!.sessions()).rejects.toMatchObject(forbidden)
     expect((await web!.reports())[0]!.error).toMatchObject(forbidden)

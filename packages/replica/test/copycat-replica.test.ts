@@ -485,10 +485,10 @@ describe('CopycatReplica', () => {
     const opening = replica.open()
     await time().waitFor(async () =>
       expect((await replica.health()).problems.slice(0, 1)).toMatchObject([
-        { code: 'COPYCAT_STARTING', message: expect.stringMatching(/waits for member 2 to bootstrap the cluster/) as unknown },
+        { code: 'COPYCAT_STARTING', message: expect.stringMatching(/waiting for member 2 to bootstrap the cluster/) as unknown },
       ]),
     )
-    const waiting = /^member 1: still opening; member 1 waits for member 2 to bootstrap the cluster/
+    const waiting = /^member 1: still opening; member 1 is waiting for member 2 to bootstrap the cluster/
     await time().waitFor(() => expect(lines).toContainEqual(expect.stringMatching(waiting)))
     expect(warnings.filter((line) => line.includes('still opening'))).toEqual([])
     const [problem] = (await replica.health()).problems

@@ -49,6 +49,6 @@ export class AuditLog {
     if (omitted === undefined) return
     const what = path === '' ? `${action}(${details})` : `${action} ${JSON.stringify(path)} (${details})`
     const who = `${session === 0 ? '' : `session ${session} of `}${originText(origin)}`
-    logger.info?.(`audit: ${what} by ${who}${omitted === 0 ? '' : `; ${omitted} lines of this client were left out`}`)
+    logger.info?.(`audit: ${what} by ${who}${omitted === 0 ? '' : `; ${omitted} lines from this client were omitted`}`)
   }
 }

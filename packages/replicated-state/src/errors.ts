@@ -22,7 +22,7 @@ export class DivergenceError extends CopycatError {
       'nothing is lost: roll back, or complete the deploy if an updated member was leading.',
       'If no code was changed, restart this member. If all members stop again, the leader itself was wrong (faulty memory, or a',
       'handler that is not deterministic). To accept the state that the log now produces, restart all members with',
-      'COPYCAT_IGNORE_HASHES_BEFORE=$(date -u +%FT%TZ) (or the option ignoreHashesBefore).',
+      'COPYCAT_IGNORE_HASHES_BEFORE=$(date -u +%FT%TZ) (or the ignoreHashesBefore option).',
       'See "A member has diverged" in the manual.',
     ]
     super('COPYCAT_DIVERGED', sentences.join(' '), { outcome: 'unknown' })

@@ -76,7 +76,7 @@ export class SlowCommands {
       const sender = origin === undefined ? '' : `; it came from session ${session} of ${originText(origin)}`
       logger.warn(
         `${which} at entry ${index} blocked the event loop for ${Math.round(millis)} ms${sender}. `
-          + 'Send less in one call or, if the handler is your own, split its work',
+          + 'Send less data per call or, if the handler is your own, split its work',
       )
     }
     if (this.channel.hasSubscribers)
@@ -88,7 +88,7 @@ export class SlowCommands {
     if (!this.isWorthWarning('', millis)) return
     this.options.logger.warn(
       `the timers that were due at entry ${index} blocked the event loop for ${Math.round(millis)} ms. `
-        + 'Spread out what is due at the same time or, if the handler is your own, split its work',
+        + 'Stagger their due times or, if the handler is your own, split its work',
     )
   }
 

@@ -108,7 +108,7 @@ export function* readState(chunks: Iterable<Uint8Array>): SnapshotInstallation<R
   const iterator = chunks[Symbol.iterator]()
   const next = (): HeapBuffer => {
     const step = iterator.next()
-    if (step.done === true) throw new RangeError('a snapshot ends before its sessions do')
+    if (step.done === true) throw new RangeError('a snapshot ends in the middle of its sessions')
     return HeapBuffer.wrap(step.value)
   }
   let input = next()

@@ -303,7 +303,7 @@ describe('ReplicatedState', () => {
 
   it('refuses chunks that are no snapshot, or one that is cut short', () => {
     const chunks = [...start().state.snapshot()]
-    expect(() => start().state.install([])).toThrow(/ends before/)
+    expect(() => start().state.install([])).toThrow(/ends in the middle of/)
     expect(() => start().state.install([Uint8Array.of(9)])).toThrow(/format 9/)
     expect(() => start().state.install([chunks[0]!.subarray(0, -1)])).toThrow()
   })

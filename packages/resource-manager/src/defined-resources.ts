@@ -151,10 +151,11 @@ export class DefinedResources {
     const definition = this.usableDefinition(resource, version)
     if (definition !== undefined) return definition
     if (version === 0)
-      throw new UnknownResourceError('this resource is being restored. If its restore was interrupted, delete it and start again')
+      throw new UnknownResourceError('this resource is being restored. If its restore was interrupted, delete it and start over')
     throw new UnknownResourceError(
-      `this resource needs version ${version} or later of the definition '${resource.type.type}', but no member that could serve `
-        + 'it has that in its option `resources`. Start a member with such a release; a migration cannot be rolled back',
+      `this resource needs version ${version} or later of the definition '${resource.type.type}', but no member that could `
+        + 'serve it has that in its `resources` option. Start a member with a release that does; a migration cannot be rolled '
+        + 'back',
     )
   }
 

@@ -49,6 +49,8 @@ describe('a resource without code for snapshots', () => {
   })
 
   it('is refused when the replica opens, if it does not name its state', () => {
-    expect(() => new ResourceManager([Hidden])).toThrow(/HiddenStateMachine\.state must be a field with all that handlers change/)
+    expect(() => new ResourceManager([Hidden])).toThrow(
+      /HiddenStateMachine\.state must be a field that holds everything the handlers change/,
+    )
   })
 })

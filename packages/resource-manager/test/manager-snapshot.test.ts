@@ -181,7 +181,7 @@ describe('a snapshot of the resource manager', () => {
       [Uint8Array.of(99)],
       [new Uint8Array(10).fill(9)],
     ])
-      expect(() => new ResourceManager(types).install(chunks)).toThrow(/too early|passes the limit|format|kind/)
+      expect(() => new ResourceManager(types).install(chunks)).toThrow(/is truncated|exceeds the limit|format|kind/)
   })
 
   it('ends without a trace when its writer aborts', () => {

@@ -190,7 +190,7 @@ describe('ResourceManager', () => {
         requested: 'other/1',
         actual: 'counter/1',
       })
-      expect((error as Error).message).toBe("the resource at '/a' has the type counter/1, not other/1")
+      expect((error as Error).message).toBe("the resource at '/a' is of type counter/1, not other/1")
     }
     expect(await (await copycat.get('/a', Counter))?.value()).toBe(0)
   })

@@ -91,5 +91,5 @@ it('a list of resources includes one whose summarize() throws, and the log names
     { path: '/broken', type: 'lines/1', counts: {} },
     { path: '/sound', type: 'lines/1', counts: { lines: 0 } },
   ])
-  expect(warnings).toEqual([expect.stringMatching(/summarize\(\) of Lines has thrown "a mistake".*'\/broken'/)])
+  expect(warnings).toEqual([expect.stringMatching(/summarize\(\) of Lines threw "a mistake".*'\/broken'/)])
 })

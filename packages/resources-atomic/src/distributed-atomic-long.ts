@@ -108,6 +108,6 @@ function long(option: string, value: bigint | number): bigint {
   if (typeof value === 'number' && !Number.isSafeInteger(value))
     throw new ConfigurationError(option, value, 'must be a bigint or a safe integer')
   const digits = BigInt(value)
-  if (BigInt.asIntN(64, digits) !== digits) throw new ConfigurationError(option, value, 'must fit into 64 bits')
+  if (BigInt.asIntN(64, digits) !== digits) throw new ConfigurationError(option, value, 'must fit in 64 bits')
   return digits
 }

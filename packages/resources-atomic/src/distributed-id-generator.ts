@@ -36,7 +36,7 @@ export class IdStateMachine extends StateMachine implements Snapshottable {
   configure(executor: Executor): void {
     this.executor = executor
     executor.register(TakeBlock, ({ operation: { input: count }, index }) => {
-      if (count < 1 || count > maxBlockSize) throw new RangeError(`a block has 1 to ${maxBlockSize} ids, not ${count}`)
+      if (count < 1 || count > maxBlockSize) throw new RangeError(`a block must have 1 to ${maxBlockSize} ids, not ${count}`)
       // Start at the log index or above. A restore from backup raises the index, so ids never repeat after it.
       const first = Math.max(this.next, index)
       if (!Number.isSafeInteger(first + count)) throw new RangeError('there are no more ids')

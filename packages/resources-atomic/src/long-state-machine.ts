@@ -66,5 +66,5 @@ export class LongStateMachine extends StateMachine implements Snapshottable {
 
 function checkFits(value: bigint): void {
   // The error message omits the number: converting a `bigint` of 8 MB to decimal digits takes ten seconds.
-  if (BigInt.asIntN(64, value) !== value) throw new RangeError('the number does not fit into 64 bits')
+  if (BigInt.asIntN(64, value) !== value) throw new RangeError('the number does not fit in 64 bits')
 }

@@ -57,7 +57,7 @@ describe('DistributedAtomicLong', () => {
 
   it('refuses a huge number without converting it to digits', () => {
     const session = new StateMachineTester(new LongStateMachine()).register()
-    expect(() => session.submit(new SetLong(1n << 10_000n))).toThrow(/^the number does not fit into 64 bits$/)
+    expect(() => session.submit(new SetLong(1n << 10_000n))).toThrow(/^the number does not fit in 64 bits$/)
   })
 
   it('accepts safe integers, and refuses numbers that are not exact', async () => {

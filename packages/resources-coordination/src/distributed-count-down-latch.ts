@@ -69,7 +69,7 @@ export class LatchStateMachine extends StateMachine implements Snapshottable {
     this.executor = executor
     this.waiting.configure(executor)
     executor.register(TrySetCount, ({ operation: { input: count } }) => {
-      if (count < 1) throw new RangeError('the count of a latch is at least 1')
+      if (count < 1) throw new RangeError('the count of a latch must be at least 1')
       if (this.count > 0) return false
       this.count = count
       return true

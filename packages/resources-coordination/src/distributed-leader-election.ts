@@ -152,7 +152,7 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
   async resign(options?: CallOptions): Promise<void> {
     checkOptions(options, callRules)
     const leading = [...this.candidacies].filter((candidacy) => candidacy.leads)
-    if (leading.length === 0) throw new NotHeldError(`this instance of '${this.path}' does not lead`)
+    if (leading.length === 0) throw new NotHeldError(`this instance of '${this.path}' is not the leader`)
     await Promise.all(leading.map((candidacy) => candidacy.resign(options)))
   }
 

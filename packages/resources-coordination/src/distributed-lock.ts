@@ -77,7 +77,7 @@ export class DistributedLock extends PermitResource {
     this.lost = this.lost.filter(({ isMissed }) => isMissed)
     if (this.lost.shift() !== undefined) {
       throw new NotHeldError(
-        `the lock '${this.path}' was lost, and another task has it now: call release() on the handle from lock()`,
+        `the lock '${this.path}' was lost, and another task now holds it: call release() on the handle from lock()`,
       )
     }
     if (handle === undefined || handle.isOver) {

@@ -11,7 +11,7 @@ export function limitedList<T extends { readonly data: string }>(items: Iterable
   for (const item of items) {
     bytes += item.data.length
     if (list.push(item) > maxItems || bytes > maxBytes)
-      throw new ResultTooLargeError(`an answer lists at most ${maxItems} items with ${maxBytes} bytes`, {
+      throw new ResultTooLargeError(`a response can list at most ${maxItems} items totaling ${maxBytes} bytes`, {
         outcome: 'not-applied',
       })
   }

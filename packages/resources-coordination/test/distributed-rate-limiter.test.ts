@@ -102,9 +102,9 @@ describe('DistributedRateLimiter', () => {
   })
 
   it.each([
-    [undefined, { allowed: true, remaining: 99, retryAfter: 0 }, 'counts calls only in this instance'],
-    ['allow', { allowed: true, remaining: 0, retryAfter: 0 }, 'allows calls without counting them'],
-    ['deny', { allowed: false, remaining: 0, retryAfter: 1_000 }, 'refuses all calls'],
+    [undefined, { allowed: true, remaining: 99, retryAfter: 0 }, 'is counting calls only on this instance'],
+    ['allow', { allowed: true, remaining: 0, retryAfter: 0 }, 'is allowing calls without counting them'],
+    ['deny', { allowed: false, remaining: 0, retryAfter: 1_000 }, 'is rejecting all calls'],
   ] as const)('follows onUnreachable: %s, and waits only once for a silent cluster', async (onUnreachable, result, warning) => {
     const { client, one, pass } = await open({ onUnreachable })
     const unreachable = { ...result, isUnreachable: true }

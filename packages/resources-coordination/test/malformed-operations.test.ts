@@ -128,7 +128,7 @@ describe('Malformed operations of other software', () => {
     const [holder, waiting, hostile] = [tester.register(), tester.register(), tester.register()]
     holder.submit(new Acquire({ request: 1, permits: 1, wait: -1, data: '' }))
     const token = (waiting.submit(new Acquire({ request: 1, permits: 1, wait: 60_000, data: '' }))! - 0) / 2
-    expect(() => hostile.submit(new WaitOver(token))).toThrow('no client can send')
+    expect(() => hostile.submit(new WaitOver(token))).toThrow('clients cannot send')
     holder.submit(new Release(1))
     expect(waiting.events).toMatchObject([['waitEnded', { request: 1, token }]])
   })

@@ -91,7 +91,7 @@ describe('DistributedLock', () => {
     const next = other!.resource.lock()
     one!.client.suspend()
     expect(handle.signal.reason).toMatchObject({ code: 'COPYCAT_LOCK_LOST' })
-    expect(() => handle.token).toThrow('may be lost')
+    expect(() => handle.token).toThrow('may have been lost')
     expect((await next).token).toBeGreaterThan(0)
     await handle.release()
   })
@@ -297,7 +297,9 @@ describe('DistributedLock', () => {
     const handle = await one!.resource.lock()
     const refused = copycat.delete('/it', { force: false })
     await expect(refused).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_HELD', path: '/it' })
-    await expect(refused).rejects.toThrow("a client holds the resource at '/it', so it can only be deleted with { force: true }")
+    await expect(refused).rejects.toThrow(
+      "the resource at '/it' is held by a client, so it can only be deleted with { force: true }",
+    )
     await handle.release()
     expect(await copycat.delete('/it')).toBe(true)
     await copycat.create('/it', DistributedLock)

@@ -22,8 +22,8 @@ export class JobFailedError extends CopycatError {
 
   constructor(path: string, id: number, state: 'failed' | 'cancelled', error: JobError | undefined) {
     const reason = error === undefined ? '' : textOf(error)
-    const what = state === 'failed' ? `has failed: ${reason}` : 'was cancelled'
-    super('COPYCAT_JOB_FAILED', `job ${id} of '${path}' ${what}`, { outcome: 'applied', ...(error && { cause: error }) })
+    const what = state === 'failed' ? `failed: ${reason}` : 'was cancelled'
+    super('COPYCAT_JOB_FAILED', `job ${id} in '${path}' ${what}`, { outcome: 'applied', ...(error && { cause: error }) })
     this.id = id
     this.state = state
     this.reason = reason
@@ -42,10 +42,10 @@ export class JobNotFoundError extends CopycatError {
     const what =
       lostResult === undefined
         ? 'never existed, or is no longer kept'
-        : `is completed, but its result was not kept (${textOf(lostResult)})`
+        : `completed, but its result was not kept (${textOf(lostResult)})`
     super(
       'COPYCAT_JOB_NOT_FOUND',
-      typeof job === 'number' ? `job ${job} of '${path}' ${what}` : `no job of '${path}' has the key '${job.key}'`,
+      typeof job === 'number' ? `job ${job} in '${path}' ${what}` : `no job in '${path}' has the key '${job.key}'`,
     )
     this.id = typeof job === 'number' ? job : undefined
   }

@@ -50,7 +50,7 @@ describe('attemptTimeout', () => {
     shop.cluster.advance(5)
     const { id } = await adding
     await settled()
-    expect(warnings).toEqual([expect.stringMatching(`^job ${id} of '/jobs' goes back to the queue: its attemptTimeout`)])
+    expect(warnings).toEqual([expect.stringMatching(`^job ${id} in '/jobs' was returned to the queue: its attemptTimeout`)])
     expect(runs.map(({ job }) => job.attempt)).toEqual([1])
   })
 })
@@ -103,7 +103,7 @@ describe('health names a job that waits behind one that hangs,', () => {
     await hand(10)
     for (const data of ['hangs', 'next']) await queue.add(data, { key: 'k', onDuplicate: 'replace' })
     await shop.pass(10 * minute)
-    expect(problemsOf(shop)).toEqual([expect.stringContaining('an earlier job with its key is still active')])
+    expect(problemsOf(shop)).toEqual([expect.stringContaining('an earlier job with the same key is still active')])
   })
 })
 

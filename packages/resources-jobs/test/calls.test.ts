@@ -16,7 +16,7 @@ describe('by key', () => {
     expect(await queue.get({ key: 'k' })).toMatchObject({ id, name: 'mail', traceContext: 'trace' })
     await (await hand()).runs[0]!.succeed('done')
     expect([await result, await queue.get({ key: 'k' })]).toEqual(['done', undefined])
-    await expect(queue.result({ key: 'k' })).rejects.toThrow("no job of '/jobs' has the key 'k'")
+    await expect(queue.result({ key: 'k' })).rejects.toThrow("no job in '/jobs' has the key 'k'")
     await expect(queue.get({ key: undefined as never })).rejects.toThrow(/key/)
   })
 

@@ -118,7 +118,7 @@ describe('a job', () => {
     expect(shop.cluster.index).toBe(index)
     await shop.pass(1_000)
     expect([shop.cluster.index - index, (await queue.get(id))!.progress]).toEqual([2, { sent: 10 }])
-    expect(() => runs[0]!.job.updateProgress('x'.repeat(5_000))).toThrow('at most 4096')
+    expect(() => runs[0]!.job.updateProgress('x'.repeat(5_000))).toThrow('the limit is 4096')
   })
 
   it('that a worker cannot decode fails like any other, and operators still see it', async () => {

@@ -237,7 +237,7 @@ describe('The end of a session hands its jobs out', () => {
 describe('Full disks and memory', () => {
   it.each([
     ['a quota refuses its result', 'small', 'the disks are full'],
-    ['its result is above 64 KiB', 'x'.repeat(65_537), 'at most 65536'],
+    ['its result is above 64 KiB', 'x'.repeat(65_537), 'the limit is 65536'],
   ])('a job is done without its result if %s', async (_, result, reason) => {
     const { client, queue, hand, warnings } = await openShop()
     const { runs } = await hand()
@@ -247,7 +247,7 @@ describe('Full disks and memory', () => {
     await runs[0]!.succeed(result)
     expect(await queue.get(id)).toMatchObject({ state: 'completed', result: undefined })
     await expect(queue.result(id)).rejects.toThrow(reason)
-    expect(warnings).toEqual([expect.stringMatching(`its result is lost.*${reason}`)])
+    expect(warnings).toEqual([expect.stringMatching(`its result was lost.*${reason}`)])
   })
 
   it('a transaction refuses a result above 64 KiB, and error texts are cut at 4 KiB', async () => {

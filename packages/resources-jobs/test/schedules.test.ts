@@ -72,7 +72,7 @@ describe('a schedule', () => {
     await queue.schedule('report', { every: minute }, 'data')
     await queue.schedule('report', { cron: '0 3 * * *' }, 'other')
     expect(warnings).toEqual([
-      expect.stringMatching(/'report' of '\/jobs' is replaced: it was .*60000.* now .*0 3 \* \* \*.*other data/),
+      expect.stringMatching(/'report' of '\/jobs' was replaced: it was .*60000.* now .*0 3 \* \* \*.*different data/),
     ])
   })
 

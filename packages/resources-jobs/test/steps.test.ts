@@ -128,7 +128,7 @@ describe('a step that a quota rejects', () => {
 
   it('waits, with one warning, until it is stored', async () => {
     const { shop, queue, run, returned, warnings } = await withRejectedStep()
-    expect([returned, warnings]).toEqual([[], [expect.stringMatching(/step 'charge' .* waits: the disks are full/)]])
+    expect([returned, warnings]).toEqual([[], [expect.stringMatching(/step 'charge' .* is waiting: the disks are full/)]])
     await shop.pass(1_000)
     expect([returned, (await queue.get(run.job.id))!.steps]).toEqual([[7], [{ name: 'charge', value: 7 }]])
   })

@@ -92,7 +92,7 @@ describe('a worker whose session ends', () => {
     expect([second.started(), await job()]).toMatchObject([[], { state: 'active', session: undefined }])
     await shop.pass(1)
     expect([second.started(), await job()]).toMatchObject([['job'], { attempts: 1, interruptions: 1 }])
-    expect(shop.cluster.warnings).toEqual([expect.stringContaining(`'/jobs': job ${id} (mail) has stalled`)])
+    expect(shop.cluster.warnings).toEqual([expect.stringContaining(`'/jobs': job ${id} (mail) stalled`)])
   })
 
   it('Z23: keeps its jobs when the time of day jumps ahead', async () => {
@@ -432,7 +432,7 @@ describe('a failed attempt', () => {
     await queue.add('one more')
     await settled()
     expect(warnings[0]).toMatch(
-      new RegExp(`^job ${first!.id} \\(welcome\\) of '/jobs' has failed in attempt 1 of 1.*\n.*renderGreeting`),
+      new RegExp(`^job ${first!.id} \\(welcome\\) in '/jobs' failed \\(attempt 1 of 1.*\n.*renderGreeting`),
     )
     expect([warnings.length, warnings[20]]).toEqual([21, expect.stringContaining('80 earlier warnings')])
   })
@@ -495,5 +495,5 @@ it("a client's second worker of a queue logs a warning, unless the first one is 
   await hand()
   expect(warnings).toEqual([])
   await (await copycat.create('/jobs', DistributedJobQueue)).work(() => {})
-  expect(warnings).toEqual([expect.stringContaining("already has a worker of '/jobs'")])
+  expect(warnings).toEqual([expect.stringContaining("already has a worker for '/jobs'")])
 })

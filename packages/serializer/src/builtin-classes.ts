@@ -31,7 +31,8 @@ const map: BuiltinType = {
   fill: (result: Map<unknown, unknown>, parts) => {
     checkHashes(parts, 2)
     for (let i = 1; i < parts.length; i += 2) result.set(parts[i], parts[i + 1])
-    if (result.size !== (parts.length - 1) / 2) throw new SerializationError('a map has a key twice, or a key without a value')
+    if (result.size !== (parts.length - 1) / 2)
+      throw new SerializationError('a map has a duplicate key, or a key without a value')
   },
 }
 
@@ -48,7 +49,7 @@ const set: BuiltinType = {
   fill: (result: Set<unknown>, parts) => {
     checkHashes(parts, 1)
     for (let i = 1; i < parts.length; i++) result.add(parts[i])
-    if (result.size !== parts.length - 1) throw new SerializationError('a set has a value twice')
+    if (result.size !== parts.length - 1) throw new SerializationError('a set has a duplicate value')
   },
 }
 
@@ -109,9 +110,12 @@ const regExp: BuiltinType = {
   takeApart: (value: RegExp, parts) => void parts.push(value.source, value.flags),
   check: ([, source, flags]) => {
     // With the flag `v`, compiling a pattern of 256 characters can take the JavaScript engine a second.
-    if (textOf(flags).includes('v')) throw new SerializationError('a regular expression must not have the flag v: store its text')
+    if (textOf(flags).includes('v'))
+      throw new SerializationError('a regular expression must not have the v flag: store it as a string instead')
     if (textOf(source).length > maxSourceLength)
-      throw new SerializationError(`a regular expression must not have more than ${maxSourceLength} characters: store its text`)
+      throw new SerializationError(
+        `a regular expression must not have more than ${maxSourceLength} characters: store it as a string instead`,
+      )
     return (textOf(source).match(/\\p\{/gi)?.length ?? 0) * costs.unicodeProperty
   },
   make: ([, source, flags]) => new RegExp(textOf(source), textOf(flags)),

@@ -107,7 +107,7 @@ export class FormChecker {
       case 0xdb:
         return at + 1 + lengthAfter(bytes, at + 1, 1 << (token - 0xd9), end)
       case 0xc1:
-        throw new SerializationError('no value starts with the byte 0xc1')
+        throw new SerializationError('no valid value starts with the byte 0xc1')
       default:
         return this.#endOfExtension(bytes, at + 1, 1 << (token - 0xd4))
     }
@@ -152,5 +152,5 @@ function unknownExtension(type: number): SerializationError {
 }
 
 export function tooShort(): SerializationError {
-  return new SerializationError('the bytes end before the value does')
+  return new SerializationError('the value is truncated')
 }

@@ -32,11 +32,11 @@ export function registeredClass(type: Type, options: TypeOptions, builtinPrototy
   const isError = prototype instanceof Error
   if (serializer === undefined && methods === undefined) checkFields(type, options, builtinPrototypes)
   else if (options.fields !== undefined)
-    throw new RegistrationError(`class ${name} is not written by its fields, so it must not have the option fields`)
+    throw new RegistrationError(`class ${name} is not serialized field by field, so it cannot have the fields option`)
   const pool = serializer === undefined ? (options.pool ?? staticPool(type)) : undefined
   if (serializer !== undefined && (options.factory !== undefined || options.pool !== undefined)) {
     throw new RegistrationError(
-      `class ${name} has a serializer, which creates the instances, so it must not have the options factory and pool`,
+      `class ${name} has a serializer, which creates the instances, so it cannot have the factory or pool option`,
     )
   }
   return {
@@ -89,7 +89,7 @@ function checkFields(type: Type, { fields }: TypeOptions, builtinPrototypes: Rea
   if (hidden !== undefined) {
     throw new RegistrationError(
       `class ${type.name} has the private field ${hidden}, which would be lost: add writeObject and readObject, or use a `
-        + 'TypeSerializer. To leave it out on purpose, pass the options fields and factory',
+        + 'TypeSerializer. To leave it out on purpose, pass the fields and factory options',
     )
   }
   if (fields?.includes('__proto__') === true) throw new RegistrationError(`class ${type.name} cannot have a field __proto__`)

@@ -127,14 +127,14 @@ export class ValueReader {
 
   #readValue(bytes: Uint8Array, start: number, end: number, isWhole: boolean | 'part'): unknown {
     if (isWhole === true && end - start > this.#maxSize)
-      throw new SerializationError(`the value has ${end - start} bytes, more than ${this.#maxSize} (option maxSize)`)
+      throw new SerializationError(`the value is ${end - start} bytes, more than the maxSize of ${this.#maxSize}`)
     const valueEnd = this.#form.check(bytes, start, Math.min(end, start + this.#maxSize), this.#depth)
     this.#charge(this.#form.cost)
     this.#partsLeft -= this.#form.parts
     if (this.#partsLeft < 0) throw new SerializationError(`an operation has more than ${maxOperationParts} parts`)
     // A nested value has no padding: the bytes after it belong to the custom serializer of the enclosing class.
     const next = isWhole === 'part' ? valueEnd : endOfPadding(bytes, valueEnd, end)
-    if (isWhole === true && next < end) throw new SerializationError(`there are ${end - next} more bytes after the value`)
+    if (isWhole === true && next < end) throw new SerializationError(`there are ${end - next} extra bytes after the value`)
     try {
       const marksBefore = marksRead.count
       const value = unpack(bytes, start, valueEnd)
@@ -223,7 +223,7 @@ export class ValueReader {
     if (registered !== undefined) return registered
     throw new SerializationError(
       typeof type === 'string'
-        ? `the name ${JSON.stringify(type)} is not registered; a class that a minifier renames needs the option id or name`
+        ? `the name ${JSON.stringify(type)} is not registered; a class that a minifier renames needs the id or name option`
         : `the id ${String(type)} is not registered`,
     )
   }
@@ -266,7 +266,7 @@ export class ValueReader {
   #readBody<T>([, objectCount, body]: unknown[], read: (input: BufferInput) => T): T {
     const isCount = typeof objectCount === 'number' && objectCount >= 0
     if (!isCount || !(body instanceof RawBytes) || objectCount > body.bytes.length)
-      throw new SerializationError('an instance is not what its class has written')
+      throw new SerializationError('an instance does not match what its class wrote')
     this.#charge(costs.binary)
     const outer = this.#input
     const objectsEnd = this.#objects.length + objectCount

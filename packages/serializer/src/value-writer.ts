@@ -347,7 +347,7 @@ export class ValueWriter {
   }
 
   #tooLarge(): SerializationError {
-    return new SerializationError(`the value has more than ${this.#maxSize} bytes (option maxSize)`)
+    return new SerializationError(`the value is larger than the maxSize of ${this.#maxSize} bytes`)
   }
 }
 
@@ -373,7 +373,7 @@ function dataFields(value: object): Record<string, unknown> {
 /** Rejects a Map or Set in which `toJSON` has made two keys equal, because a reader would refuse the duplicate keys. */
 function checkDistinct(parts: readonly unknown[], step: number): void {
   const keys = parts.slice(1).filter((_, at) => at % step === 0)
-  if (new Set(keys).size < keys.length) throw new SerializationError('toJSON returns the same for two keys of a Map or Set')
+  if (new Set(keys).size < keys.length) throw new SerializationError('toJSON returns the same value for two keys of a Map or Set')
 }
 
 /** Copies the fields of a plain object that come before the key `end` in iteration order. */
@@ -395,7 +395,7 @@ function keysOf({ fields, isError }: RegisteredClass, value: object): readonly s
 
 function notRegistered(prototype: object): SerializationError {
   const name = nameOf(prototype)
-  if ('then' in prototype) return new SerializationError('a promise cannot be stored or sent: forgotten await?')
+  if ('then' in prototype) return new SerializationError('a promise cannot be stored or sent: did you forget an await?')
   return new SerializationError(
     `class ${name} is not registered: call serializer.register(${name}) or `
       + `serializer.register(${name}, id) on every client and server before it is used`,

@@ -23,7 +23,7 @@ describe('a value of another program', () => {
   })
 
   it.each([
-    ['the flag v', new RegExp('a', 'v'), [builtinIds.regExp, 'a', 'v']],
+    ['the v flag', new RegExp('a', 'v'), [builtinIds.regExp, 'a', 'v']],
     ['8192 characters', new RegExp('a'.repeat(8_193)), [builtinIds.regExp, 'a'.repeat(8_193), '']],
     ['DNS', new URL(`http://${'a'.repeat(300)}/`), [builtinIds.url, `http://${'a'.repeat(300)}/`]],
   ])('is neither written nor read if it could keep the engine busy: %s', (reason, value, parts) => {

@@ -60,8 +60,8 @@ describe.each([false, true])('encodeLenient (keepReferences: %s)', (keepReferenc
 
   it.each<[string, unknown]>([
     ['class Secret has no enumerable fields and no toJSON', { secret: new Secret() }],
-    ['forgotten await', Object.assign(Promise.resolve(), { field: 1 })],
-    ['the same for two keys', new Set([new Id(), new Id()])],
+    ['did you forget an await', Object.assign(Promise.resolve(), { field: 1 })],
+    ['the same value for two keys', new Set([new Id(), new Id()])],
     ['cannot serialize a function', { run: () => 1 }],
   ])('refuses what would not arrive: %s', (message, value) => {
     expect(() => serializer.encodeLenient(value)).toThrow(message)

@@ -238,7 +238,7 @@ describe('a serializer that does not keep references', () => {
     expect(copy[0]).not.toBe(copy[1])
     let doubled: unknown = 'some text that is a little long'
     for (let i = 0; i < 60; i++) doubled = [doubled, doubled]
-    expect(() => new Serializer({ maxSize: 1 << 20 }).encode(doubled)).toThrow(/more than 1048576 bytes \(option maxSize\)/)
+    expect(() => new Serializer({ maxSize: 1 << 20 }).encode(doubled)).toThrow(/larger than the maxSize of 1048576 bytes/)
     expect(() => new Serializer({ maxSize: 1 << 20 }).encode(new Array(1e9))).toThrow(/maxSize/)
   })
 })

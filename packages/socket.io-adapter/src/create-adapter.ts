@@ -48,7 +48,7 @@ export async function createAdapter(
         adapters.get(message.nsp)?.receive(message)
       } catch (error) {
         // Log and continue, because the other messages of the batch may be for other rooms and users.
-        log.error('a message of another server cannot be read or delivered', error)
+        log.error('a message from another server cannot be read or delivered', error)
       }
     }
   }

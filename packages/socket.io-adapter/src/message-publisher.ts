@@ -49,7 +49,7 @@ export class MessagePublisher {
       const bytes = encode()
       if (this.waitingBytes >= maxWaitingBytes)
         throw new OverloadedError(
-          `${this.waitingBytes} bytes of messages wait for the cluster, which is too slow or has no majority`,
+          `${this.waitingBytes} bytes of messages are waiting for the cluster, which is too slow or has no majority`,
         )
       this.waitingBytes += bytes.length + overheadBytes
       await new Promise<void>((resolve, reject) => {
@@ -58,7 +58,7 @@ export class MessagePublisher {
       })
     } catch (error) {
       // No warning for `ClosedError`: at shutdown, the application may close its Copycat client before its Socket.IO servers.
-      if (!(error instanceof ClosedError)) this.logger.warn('a message of Socket.IO has not reached the other servers', error)
+      if (!(error instanceof ClosedError)) this.logger.warn('a Socket.IO message did not reach the other servers', error)
       throw error
     }
   }

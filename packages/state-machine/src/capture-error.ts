@@ -19,8 +19,8 @@ export class CaptureError extends Error {
     machine: string,
     path: string,
     cause: unknown,
-    remedy: string = 'Keep only plain data there, such as the id of a session in place of the session. '
-      + `Or give ${machine} a snapshot() and an install()`,
+    remedy: string = "Keep only plain data there, such as a session's id instead of the session, "
+      + `or give ${machine} a snapshot() and an install()`,
   ) {
     const reason = cause instanceof Error ? cause.message : String(cause)
     super(`${machine}.${path} cannot be written to a snapshot: ${reason}. ${remedy}`, { cause })

@@ -11,7 +11,7 @@ export function checkFormatVersion(path: string, version: number): void {
   if (version > formatVersion) throw new StorageMismatchError(`${path} was written by a newer version (format ${version})`)
   if (version < oldestReadable)
     throw new StorageMismatchError(
-      `${path} was written by Copycat 0.3.0 or earlier (format ${version}), and this release cannot read it. Nothing is changed. `
-        + 'Run the old release to copy the data out, or start with an empty directory',
+      `${path} was written by Copycat 0.3.0 or earlier (format ${version}), and this release cannot read it. `
+        + 'Nothing was changed. Run the old release to copy the data out, or start with an empty directory',
     )
 }

@@ -143,7 +143,7 @@ class Inspection {
       const slots = contents.map((bytes) => decodeMetaSlot(path, bytes, checksum))
       for (const [at, slot] of slots.entries())
         if (slot === undefined)
-          this.corruption.push(new StorageCorruptionError(path, offsets[at]!, 0, 'this copy of term and vote is corrupt'))
+          this.corruption.push(new StorageCorruptionError(path, offsets[at]!, 0, 'this copy of the term and vote is corrupt'))
       return newestOf(slots)?.hardState
     } finally {
       await file.close()

@@ -131,7 +131,7 @@ export class TestCluster implements AsyncDisposable {
       const leader = this.knownLeader()
       if (leader !== undefined) return leader
       const left = start + timeout - this.time.context.monotonic()
-      if (left <= 0) throw new TimeoutError(`no leader is known to a majority of the members after ${timeout} ms`)
+      if (left <= 0) throw new TimeoutError(`a majority of the members still has no leader after ${timeout} ms`)
       await this.time.advance(Math.min(left, 10))
     }
   }
@@ -203,7 +203,7 @@ export class TestCluster implements AsyncDisposable {
   async restart(...ids: readonly MemberId[]): Promise<void> {
     for (const id of ids) {
       if (!this.members.includes(id)) throw new ConfigurationError('member', id, `must be one of ${this.members.join(', ')}`)
-      if (this.lives.has(id)) throw new ConfigurationError('member', id, 'must be a member that does not run')
+      if (this.lives.has(id)) throw new ConfigurationError('member', id, 'must be a member that is not running')
     }
     await this.start(ids)
   }

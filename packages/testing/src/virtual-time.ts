@@ -146,7 +146,7 @@ export class VirtualTime extends VirtualClock implements PassingTime, Context {
 
 function lateError(timeout: number): TimeoutError {
   return new TimeoutError(
-    `the promise is still pending after ${timeout} ms of virtual time. If it waits longer for the cluster, pass a longer timeout `
-      + "to until(). If it waits for real I/O, raise ioTimeout, or open the TestCluster with time: 'real'",
+    `the promise is still pending after ${timeout} ms of virtual time. If the cluster needs more time, pass a longer timeout `
+      + "to until(). If the promise is waiting for real I/O, raise ioTimeout, or open the TestCluster with time: 'real'",
   )
 }

@@ -109,7 +109,7 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
     await cluster.advance(40 * second)
     expect(times['signal']! - start).toSatisfy((after: number) => after > 20 * second && after <= 22_500)
     expect(times['elsewhere']! - start).toSatisfy((after: number) => after > 33 * second && after < 37 * second)
-    expect(lines.filter((line) => line.includes('has stalled'))).toHaveLength(1)
+    expect(lines.filter((line) => line.includes('stalled'))).toHaveLength(1)
   })
 
   it('a job whose handler hangs in each attempt occupies no slot permanently, and health and the log say so', async () => {
@@ -120,7 +120,7 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
     await queue.addBulk(Array.from({ length: 20 }, () => ({ data: 'good' })))
     await cluster.advance(second)
     expect(await queue.counts()).toMatchObject({ completed: 20, failed: 1, abandoned: 4 })
-    expect([await problems(), lines.join()]).toEqual([['COPYCAT_JOBS_ABANDONED'], expect.stringContaining('is abandoned')])
+    expect([await problems(), lines.join()]).toEqual([['COPYCAT_JOBS_ABANDONED'], expect.stringContaining('was abandoned')])
   })
 
   it('a typing mistake in a handler is logged at once, and the job keeps the stack', async () => {
@@ -129,7 +129,7 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
     await queue.work(({ data }) => renderGreeting(data))
     const { id } = await queue.add('order')
     await cluster.advance(100)
-    expect(lines.join()).toMatch(/of '\/jobs' has failed in attempt 1 of 15[^]*renderGreeting/)
+    expect(lines.join()).toMatch(/in '\/jobs' failed \(attempt 1 of 15[^]*renderGreeting/)
     expect((await queue.get(id))!.error).toMatchObject({ name: 'TypeError', stack: expect.stringContaining('renderGreeting') })
   })
 

@@ -104,7 +104,7 @@ describe('the option clusterId', () => {
     await loseDisks(machines, old)
     const giveUp = new AbortController()
     expect(await waits(machines, start(machines, [1, 2, 3], 3, { clusterId, signal: giveUp.signal }))).toBe(true)
-    expect(machines.warnings).toContainEqual(expect.stringContaining(`waits for a member of cluster ${clusterId}`))
+    expect(machines.warnings).toContainEqual(expect.stringContaining(`is waiting for a member of cluster ${clusterId}`))
     giveUp.abort()
     await machines.time.advance(1_000)
     for (const [id, volume] of volumes) machines.disks.set(id, volume)

@@ -43,7 +43,7 @@ describe('a single-member bootstrap', () => {
     await using machines = new Machines([DistributedMap])
     const [first, second] = await grown(machines)
     const warning =
-      'if member 1 loses its disk, it begins a second cluster: '
+      'if member 1 loses its disk, it will start a second cluster: '
       + 'add members 2 and 3 to its options, or set COPYCAT_CLUSTER_ID (option clusterId)'
     expect([await problemsOf(first), await problemsOf(second)]).toEqual([[warning], []])
     expect(machines.warnings).toContainEqual(expect.stringContaining(warning))

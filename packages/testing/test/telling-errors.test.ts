@@ -87,7 +87,7 @@ it('calls that wait by design take their callTimeout also when the cluster has b
 it('a promise as a key, as a value or inside of one is a missing await', async () => {
   const { map } = await open(1)
   const promise = Promise.resolve(1)
-  await expect(map.set('a', promise)).rejects.toThrow('forgotten await?')
-  await expect(map.set('a', { list: [promise] })).rejects.toThrow('forgotten await?')
-  await expect(map.get(promise as never)).rejects.toThrow('forgotten await?')
+  await expect(map.set('a', promise)).rejects.toThrow('did you forget an await?')
+  await expect(map.set('a', { list: [promise] })).rejects.toThrow('did you forget an await?')
+  await expect(map.get(promise as never)).rejects.toThrow('did you forget an await?')
 })

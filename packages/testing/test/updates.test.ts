@@ -80,7 +80,7 @@ describe('a new revision', () => {
   it('waits for all members and for upgradeAfter, which a rollback starts anew', async () => {
     const { cluster, counter, add, update, problems, upgrade } = await open({ upgradeAfter: 10_000 })
     await update([1, 3], second)
-    expect(await problems(1)).toBe('counter/1: revision 2 waits for member 2, which has an older release')
+    expect(await problems(1)).toBe('counter/1: revision 2 is waiting for member 2, which is running an older release')
     await expect(upgrade()).rejects.toMatchObject({ code: 'COPYCAT_VERSION' })
     await update([2], second)
     await cluster.advance(7_000)
@@ -101,7 +101,7 @@ describe('a new revision', () => {
     await update([1, 2, 3], second)
     await cluster.kill(3)
     await cluster.advance(2_000)
-    await expect(upgrade()).rejects.toThrow('waits for member 3, which is not connected')
+    await expect(upgrade()).rejects.toThrow('is waiting for member 3, which is not connected')
   })
 
   it('is that of new resources at once, and stops old code after the upgrade', async () => {

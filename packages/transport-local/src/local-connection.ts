@@ -102,7 +102,7 @@ export class LocalConnection extends BaseConnection {
     if (peer.inboxBytes > queuedBytesHigh && peer.inboxBytes + message.bytes.length > maxQueuedBytesOf(this.end)) {
       const error = new TransportError(
         'COPYCAT_TRANSPORT_OVERFLOW',
-        `the peer reads too slowly: ${peer.inboxBytes} bytes are queued`,
+        `the peer is reading too slowly: ${peer.inboxBytes} bytes are queued`,
       )
       peer.inbox = []
       peer.inboxBytes = 0

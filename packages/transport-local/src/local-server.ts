@@ -26,7 +26,7 @@ export class LocalServer implements TransportServer, LocalListener {
     try {
       this.onConnection(connection)
     } catch (error) {
-      this.end.logger.error('the callback for a new connection threw', error)
+      this.end.logger.error('the connection callback threw an error', error)
       connection.close()
     }
   }

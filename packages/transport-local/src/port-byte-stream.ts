@@ -155,7 +155,7 @@ export class PortByteStream implements ByteStream {
     if (error === undefined && this.isClosing) this.ended({})
     else {
       this.isLost = error === undefined
-      this.ended({ error: error ?? new Error('the other thread has ended') })
+      this.ended({ error: error ?? new Error('the other thread has exited') })
     }
   }
 

@@ -164,5 +164,5 @@ export class ThreadTransport implements Transport {
 }
 
 function threadEndedError(place: string, cause?: Error): TransportError {
-  return new TransportError('COPYCAT_TRANSPORT_CONNECT_FAILED', `the thread with the server ${place} has ended`, { cause })
+  return new TransportError('COPYCAT_TRANSPORT_CONNECT_FAILED', `the thread with the server ${place} has exited`, { cause })
 }

@@ -38,7 +38,7 @@ describe('ThreadTransport', () => {
     const connection = await client.connect({ host: 'a', port: 1 }, { timeout: 10_000 })
     const closed = new Promise<CloseReason>((resolve) => connection.onClose(resolve))
     await worker.terminate()
-    expect((await closed).error?.message).toMatch(/the other thread has ended|connection/)
+    expect((await closed).error?.message).toMatch(/the other thread has exited|connection/)
     await expect(client.connect({ host: 'a', port: 1 })).rejects.toMatchObject({
       code: 'COPYCAT_TRANSPORT_CONNECT_FAILED',
       outcome: 'not-applied',

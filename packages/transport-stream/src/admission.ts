@@ -98,7 +98,7 @@ export class Admission {
   admit(address: string, dismiss: () => void): AdmittedConnection | undefined {
     const { maxConnections } = this.limits
     const maxHandshakes = Math.min(maxPendingHandshakes, Math.ceil(maxConnections / 2))
-    if (this.holders.size >= maxConnections) return this.refuse(address, `${maxConnections} connections are open`)
+    if (this.holders.size >= maxConnections) return this.refuse(address, `${maxConnections} connections are already open`)
     if (this.handshaking.size >= maxHandshakes) {
       const [oldest] = this.handshaking
       this.logger.warn(
@@ -131,7 +131,7 @@ export class Admission {
   }
 
   private refuse(address: string, reason: string): undefined {
-    this.logger.warn(`refused ${address}: ${reason}`)
+    this.logger.warn(`rejected ${address}: ${reason}`)
     return undefined
   }
 }

@@ -61,7 +61,7 @@ export abstract class BaseConnection implements Connection {
 
   request(type: number, parts: Parts, { timeout }: RequestOptions): Promise<Uint8Array> {
     this.checkAlive?.()
-    assert(timeout >= 0, 'timeout must be a number and not negative')
+    assert(timeout >= 0, 'timeout must be a non-negative number')
     return new Promise((resolve, reject) => {
       const bodyBytes = messageLength(type, parts)
       if (this.state !== 'open') return reject(this.closedError())
@@ -189,7 +189,7 @@ export abstract class BaseConnection implements Connection {
       handler(body, undefined)
     } catch (error) {
       this.checkAlive?.()
-      this.logger.error(`the handler of messages of type ${type} threw`, error)
+      this.logger.error(`the handler for messages of type ${type} threw an error`, error)
     }
   }
 
@@ -208,11 +208,11 @@ export abstract class BaseConnection implements Connection {
       handler(body, respond)
     } catch (error) {
       this.checkAlive?.()
-      this.logger.error(`the handler of messages of type ${type} threw`, error)
+      this.logger.error(`the handler for messages of type ${type} threw an error`, error)
       if (isAnswered) return
       isAnswered = true
       const text = (error as Error | undefined)?.message ?? String(error)
-      this.respondFailure(correlation, FailureReason.handlerThrew, `the handler of type ${type} threw: ${text}`)
+      this.respondFailure(correlation, FailureReason.handlerThrew, `the handler for type ${type} threw: ${text}`)
     }
   }
 
@@ -221,7 +221,7 @@ export abstract class BaseConnection implements Connection {
     let bodyBytes = 0
     for (const part of parts) bodyBytes += part.length
     if (bodyBytes <= this.maxMessageBytes) return this.queue(FrameKind.response, type, correlation, parts, bodyBytes)
-    this.logger.error(`the response to a message of type ${type} has ${bodyBytes} bytes, more than ${this.maxMessageBytes}`)
+    this.logger.error(`the response to a message of type ${type} is ${bodyBytes} bytes, more than ${this.maxMessageBytes}`)
     this.respondFailure(correlation, FailureReason.responseTooLarge, `the response is larger than ${this.maxMessageBytes} bytes`)
   }
 
@@ -249,7 +249,7 @@ export abstract class BaseConnection implements Connection {
   private tooLargeError(bytes: number): TransportError {
     return new TransportError(
       'COPYCAT_TRANSPORT_FRAME_TOO_LARGE',
-      `the message has ${bytes} bytes, but both sides accept only ${this.maxMessageBytes}`,
+      `the message is ${bytes} bytes, but the limit for this connection is ${this.maxMessageBytes}`,
       { outcome: 'not-applied' },
     )
   }

@@ -78,7 +78,7 @@ export class ClientConnections {
     const own = this.quota.usageOf(account).bytes
     if (own <= this.quota.fairShare(account, 'bytes')) return
     this.report(
-      `client '${account}' makes this server hold ${own} bytes of incomplete frames and unread answers`,
+      `client '${account}' is making this server hold ${own} bytes of incomplete frames and unread responses`,
       'maxBufferedBytes',
     )
     const [oldest] = holders.keys()

@@ -73,7 +73,7 @@ export class PausingListener {
   private pause(listener: BoundListener, error: Error): void {
     if (this.listener !== listener) return
     this.logger.warn(
-      `accepts no connections at ${this.bound.host}:${this.bound.port} for ${acceptPause} ms: ${error.message}`,
+      `not accepting connections at ${this.bound.host}:${this.bound.port} for ${acceptPause} ms: ${error.message}`,
       error,
     )
     this.listener = undefined

@@ -75,7 +75,7 @@ export class PendingRequests {
     if (due.length > 0) cover('pending-requests.timed-out')
     for (const request of due.sort((a, b) => a.deadline - b.deadline)) {
       request.reject(
-        new TransportError('COPYCAT_TRANSPORT_REQUEST_TIMEOUT', `no response to the request of type ${request.type} in time`),
+        new TransportError('COPYCAT_TRANSPORT_REQUEST_TIMEOUT', `the request of type ${request.type} got no response in time`),
       )
     }
   }

@@ -139,7 +139,7 @@ export class StreamConnection extends BaseConnection {
   protected queue(kind: FrameKind, type: number, correlation: number, parts: Parts, bodyBytes: number): void {
     if (this.isOverfull(bodyBytes)) {
       const sizes = `${this.queuedBytes} bytes are queued, and ${bodyBytes} more would exceed ${maxQueuedBytesOf(this.limits)}`
-      this.fail(new TransportError('COPYCAT_TRANSPORT_OVERFLOW', `the peer reads too slowly: ${sizes}`))
+      this.fail(new TransportError('COPYCAT_TRANSPORT_OVERFLOW', `the peer is reading too slowly: ${sizes}`))
       return
     }
     this.outgoing.add(kind, type, correlation, parts, bodyBytes)

@@ -38,8 +38,8 @@ describe('StreamConnection handshake', () => {
   })
 
   it.each([
-    ['another transport', { transportName: 'ws/1' }, '"pipe/1", the peer uses "ws/1"'],
-    ['no common version', { minVersion: 4, maxVersion: 9 }, '1 to 1, the peer 4 to 9'],
+    ['another transport', { transportName: 'ws/1' }, '"pipe/1", but the peer uses "ws/1"'],
+    ['no common version', { minVersion: 4, maxVersion: 9 }, '1 to 1, but the peer supports 4 to 9'],
   ])('refuses a peer with %s, naming both', (_, difference, text) => {
     const { context, wire, connection, opened, lines } = single()
     wire.deliver(encodePreface({ ...preface, ...difference }, checksumTable))

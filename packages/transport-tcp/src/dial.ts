@@ -30,7 +30,9 @@ export function dial(
     // A member must not present a client's certificate. Otherwise a client could listen in place of a stopped member and get the
     // log.
     if (memberId !== undefined && authentication === undefined && tls?.identityOf(socket)?.role === 'client')
-      return failed(new TransportError('COPYCAT_TRANSPORT_HANDSHAKE', `tls.members lists no name of the certificate of ${place}`))
+      return failed(
+        new TransportError('COPYCAT_TRANSPORT_HANDSHAKE', `tls.members does not list any name in the certificate of ${place}`),
+      )
     stage = 'handshake'
     // The timeout of `connect` covers the handshake.
     const start = { remoteAddress: place, role: 'dialing', handshakeTimeout: Infinity, authentication, memberId } as const

@@ -43,7 +43,7 @@ export class TcpServer extends SocketServer<ResolvedTcpOptions> {
     const accepted = this.admit(socket)
     if (accepted === undefined) return
     const expiry = this.options.tls?.expiry
-    if (expiry !== undefined) this.options.logger.warn(`${peerOf(socket)} connects, but ${expiry}`)
+    if (expiry !== undefined) this.options.logger.warn(`${peerOf(socket)} is connecting, but ${expiry}`)
     if (this.tlsServer === undefined) this.startHandshake(socket, accepted)
     else this.tlsServer.emit('connection', socket)
   }

@@ -43,7 +43,7 @@ export class TlsSettings {
 
   /** @throws {ConfigurationError} */
   constructor({ requestCert = false, servername, members = [], ...credentials }: TlsOptions, clock: Pick<Context, 'wall'>) {
-    if (members.length > 0 && !requestCert) throw new ConfigurationError('tls.members', members, 'needs requestCert: true')
+    if (members.length > 0 && !requestCert) throw new ConfigurationError('tls.members', members, 'requires requestCert: true')
     this.members = members
     this.requestCert = requestCert
     this.servername = servername
@@ -98,7 +98,7 @@ export class TlsSettings {
   }
 
   private expiryAt(end = Infinity): string | undefined {
-    return end > this.clock.wall() ? undefined : `the certificate of this side has expired at ${new Date(end).toISOString()}`
+    return end > this.clock.wall() ? undefined : `this side's certificate expired at ${new Date(end).toISOString()}`
   }
 }
 
@@ -121,7 +121,8 @@ function namesOf(socket: TLSSocket): readonly string[] {
 function checkListening({ key, cert, ca }: TlsCredentials, requestCert: boolean): void {
   if (key === undefined || cert === undefined) throw new ConfigurationError('tls', '(hidden)', 'must have key and cert to listen')
   if (requestCert && ca === undefined) {
-    const rule = 'must have ca with requestCert, because otherwise anybody with a certificate of a public authority gets in'
+    const rule =
+      'must have ca with requestCert, because otherwise anyone with a certificate from a public authority could connect'
     throw new ConfigurationError('tls', '(hidden)', rule)
   }
 }
@@ -134,7 +135,7 @@ function secureContext(credentials: TlsCredentials): SecureContext {
     return createSecureContext(contextOptions(credentials))
   } catch (cause) {
     // The error must not contain the value, because that is a private key.
-    throw new ConfigurationError('tls', '(hidden)', `must have valid PEM texts that belong together: ${(cause as Error).message}`)
+    throw new ConfigurationError('tls', '(hidden)', `must have valid, matching PEM data: ${(cause as Error).message}`)
   }
 }
 

@@ -74,5 +74,5 @@ it('a client with a certificate for the host of a member is not taken for that m
     create({ tls: { ...authority.issue(name, name), ca: authority.ca, requestCert: true, members: ['member'] } })
   const [honest, impostor] = [await as('member').listen(anyPort, () => {}), await as('web').listen(anyPort, () => {})]
   expect((await as('member').connect(honest.address, { memberId: 2 })).isOpen).toBe(true)
-  await expect(as('member').connect(impostor.address, { memberId: 2 })).rejects.toThrow('tls.members lists no name')
+  await expect(as('member').connect(impostor.address, { memberId: 2 })).rejects.toThrow('tls.members does not list any name')
 })

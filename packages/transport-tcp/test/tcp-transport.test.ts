@@ -26,7 +26,7 @@ describe('TcpTransport', () => {
     const server = await transport.listen({ host: '127.0.0.1', port: 0 }, () => {})
     const [first] = [await transport.connect(server.address), await transport.connect(server.address)]
     await ended(await rawSocket(server.address))
-    expect(lines).toEqual([expect.stringContaining('2 connections are open')])
+    expect(lines).toEqual([expect.stringContaining('2 connections are already open')])
     const closed = new Promise((resolve) => first.onClose(resolve))
     first.close()
     await closed

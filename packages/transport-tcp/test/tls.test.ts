@@ -108,8 +108,8 @@ describe('TcpTransport with TLS', () => {
   it.each(['server', 'client'])('reports to both sides that the certificate of the %s has expired', async (side) => {
     const issue = (name: string): object => authority.issue(name, 'localhost', name === side ? -5_000 : 3_600_000)
     const { server } = await listen({ tls: { ...issue('server'), ca, requestCert: true } })
-    await expect(create({ tls: { ...issue('client'), ca } }, []).connect(server.address)).rejects.toThrow('has expired')
-    await expect.poll(() => lines.join()).toContain('has expired')
+    await expect(create({ tls: { ...issue('client'), ca } }, []).connect(server.address)).rejects.toThrow('expired')
+    await expect.poll(() => lines.join()).toContain('expired')
   })
 
   it('knows when its certificate ends, and keeps it when the new one or an intermediate one has expired', async () => {
@@ -117,7 +117,7 @@ describe('TcpTransport with TLS', () => {
     const [expired, renewed] = [authority.issue('server', 'localhost', -5_000), authority.issue('server', 'localhost', 7_200_000)]
     const hours = (): number => Math.round((server.certificateEnd! - Date.now()) / 3_600_000)
     for (const refused of [expired, { ...renewed, cert: renewed.cert + expired.cert }])
-      expect(() => transport.reloadCertificates(refused)).toThrow('has expired at')
+      expect(() => transport.reloadCertificates(refused)).toThrow('expired at')
     expect([hours(), await outcome(create({ tls: { ca } }), server)]).toEqual([24, 'answered'])
     transport.reloadCertificates(renewed)
     expect(hours()).toBe(2)

@@ -62,7 +62,7 @@ export class WebSocketListener extends SocketServer<ResolvedWebSocketOptions> {
     const timer = context.timer(accepted.deadline, () => {
       // Once the framed connection exists, it enforces the handshake deadline itself.
       if (accepted.connection !== undefined) return
-      logger.warn(`closed the connection with ${peer}: it opened no WebSocket within ${limits.handshakeTimeout} ms`)
+      logger.warn(`closed the connection with ${peer}: it did not open a WebSocket within ${limits.handshakeTimeout} ms`)
       socket.destroy()
     })
     socket.on('close', () => timer.cancel())
@@ -75,7 +75,7 @@ export class WebSocketListener extends SocketServer<ResolvedWebSocketOptions> {
     if (accepted === undefined) socket.destroy()
     else if (request.url !== path) this.refuse(socket, 404, `the path ${request.url} is wrong`)
     else if (origin !== undefined && origins !== '*' && !origins.has(origin))
-      this.refuse(socket, 403, `pages of ${origin} may not connect`)
+      this.refuse(socket, 403, `pages from ${origin} may not connect`)
     else this.webSockets.handleUpgrade(request, socket, head, (webSocket) => this.startHandshake(webSocket, socket, accepted))
   }
 
@@ -97,7 +97,7 @@ export class WebSocketListener extends SocketServer<ResolvedWebSocketOptions> {
   }
 
   private refuse(socket: Socket, status: number, reason: string): void {
-    this.options.logger.warn(`refused a WebSocket to ${peerOf(socket)}: ${reason.slice(0, 200)}`)
+    this.options.logger.warn(`rejected a WebSocket from ${peerOf(socket)}: ${reason.slice(0, 200)}`)
     socket.end(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`)
   }
 
@@ -106,7 +106,7 @@ export class WebSocketListener extends SocketServer<ResolvedWebSocketOptions> {
     const from = socket.remoteAddress === undefined ? 'an unknown peer' : peerOf(socket)
     // A peer that closes without sending anything is a health check or a port scan. That is no reason for a warning.
     if (error.code === 'ECONNRESET') logger.debug(`connection with ${from} ended before it became a WebSocket`)
-    else logger.warn(`connection with ${from} ended: it is no valid WebSocket: ${error.message}`)
+    else logger.warn(`connection with ${from} ended: it is not a valid WebSocket: ${error.message}`)
     socket.destroy()
   }
 }

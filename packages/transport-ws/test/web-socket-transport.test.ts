@@ -71,14 +71,14 @@ describe('WebSocketTransport', () => {
     const webSocket = new WebSocket(`ws://127.0.0.1:${server.address.port}/copycat`, origin === undefined ? {} : { origin })
     const opened = await new Promise((resolve) => webSocket.on('open', () => resolve(true)).on('error', () => resolve(false)))
     expect(opened).toBe(isTaken)
-    expect(lines).toEqual(isTaken ? [] : [expect.stringContaining(`pages of ${origin} may not connect`)])
+    expect(lines).toEqual(isTaken ? [] : [expect.stringContaining(`pages from ${origin} may not connect`)])
     webSocket.terminate()
   })
 
   it('T9: limits the number of connections', async () => {
     const { server, transport } = await listen({ maxConnections: 1 })
     await expect(transport.connect(server.address)).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_HANDSHAKE' })
-    expect(lines).toEqual([expect.stringContaining('1 connections are open')])
+    expect(lines).toEqual([expect.stringContaining('1 connections are already open')])
   })
 
   it('T9: accepts clients while others never complete the handshake', async () => {

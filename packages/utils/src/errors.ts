@@ -98,7 +98,7 @@ export class ClosedError extends CopycatError {
 
 /** The error thrown when a test installed fake timers before importing Copycat, so that the real timers cannot be found. */
 export function fakeTimersError(): CopycatError {
-  const message = 'fake timers were installed before Copycat was imported, so no call would end: import Copycat first'
+  const message = 'fake timers were installed before Copycat was imported, so no call would ever finish: import Copycat first'
   return new CopycatError('COPYCAT_FAKE_TIMERS', message, { outcome: 'not-applied' })
 }
 

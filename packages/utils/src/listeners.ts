@@ -58,9 +58,10 @@ export class Listeners<T> {
     try {
       const result: unknown = callback(value)
       // An async function is a valid listener, and no other code would handle its rejection.
-      if (result instanceof Promise) result.catch((error: unknown) => this.logger.error('a listener rejected', error))
+      if (result instanceof Promise)
+        result.catch((error: unknown) => this.logger.error('a listener returned a rejected promise', error))
     } catch (error) {
-      this.logger.error('a listener threw', error)
+      this.logger.error('a listener threw an error', error)
     }
   }
 }

@@ -29,6 +29,6 @@ export class LogLimit {
   line(message: string, now: number): string | undefined {
     const omitted = this.admit(now)
     if (omitted === undefined) return undefined
-    return omitted === 0 ? message : `${message} (${omitted} earlier warnings were left out)`
+    return omitted === 0 ? message : `${message} (${omitted} earlier warnings were omitted)`
   }
 }

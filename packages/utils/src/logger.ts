@@ -40,7 +40,7 @@ export function warningLogger(options: WarningLoggerOptions = {}): Logger {
   const write = (message: string, details?: unknown): void => {
     const omitted = limit.admit(now())
     if (omitted === undefined) return
-    const note = omitted === 0 ? '' : ` (${omitted} lines left out before this one)`
+    const note = omitted === 0 ? '' : ` (${omitted} lines omitted before this one)`
     emit(`${message}${details === undefined ? '' : `: ${detailText(details)}`}${note}`)
   }
   const drop = (): void => {}

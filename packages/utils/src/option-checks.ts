@@ -53,8 +53,8 @@ export function checkOptions(options: unknown, rules: Readonly<Record<string, Op
     const rule = Object.hasOwn(rules, option) ? rules[option] : undefined
     if (rule === undefined) {
       const known = Object.keys(rules).join(', ')
-      const message = `unknown option ${option}; the options of this call are: ${known}`
-      throw new ConfigurationError(option, value, `must be absent (known options: ${known})`, message)
+      const message = `unknown option ${option}; the valid options for this call are: ${known}`
+      throw new ConfigurationError(option, value, `must not be set (known options: ${known})`, message)
     }
     if (rule !== true) rule(option, value)
   }

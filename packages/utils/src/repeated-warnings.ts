@@ -36,7 +36,7 @@ export class RepeatedWarnings {
     repetition.count += 1
     const { count, limit } = repetition
     if (limit.admit(now) === undefined && !/^100+$/.test(String(count))) return undefined
-    return count < writtenAtFirst ? message : `${message} (${count} warnings like this so far; further ones are counted)`
+    return count < writtenAtFirst ? message : `${message} (${count} warnings like this so far; further ones will only be counted)`
   }
 
   private repetitionOf(kind: string, now: number): Repetition {

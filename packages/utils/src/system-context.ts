@@ -126,7 +126,7 @@ export class SystemContext implements Context {
     try {
       callback()
     } catch (error) {
-      this.logger.error('a callback threw', error)
+      this.logger.error('a callback threw an error', error)
     }
   }
 }

@@ -75,7 +75,7 @@ describe('Listeners', () => {
     listeners.add((news) => calls.push(news))
     listeners.notify(1)
     expect(calls).toEqual([1])
-    expect(logger.lines).toEqual([['error', 'a listener threw', error]])
+    expect(logger.lines).toEqual([['error', 'a listener threw an error', error]])
   })
 
   it('X16: what a listener throws is published on a diagnostics channel too, where somebody listens there', () => {
@@ -101,10 +101,10 @@ describe('Listeners', () => {
     expect(told).toEqual([])
     hasSubscribers = true
     listeners.notify(2)
-    expect(told).toEqual([{ message: 'a listener threw', error }])
+    expect(told).toEqual([{ message: 'a listener threw an error', error }])
     expect(logger.lines).toEqual([
-      ['error', 'a listener threw', error],
-      ['error', 'a listener threw', error],
+      ['error', 'a listener threw an error', error],
+      ['error', 'a listener threw an error', error],
     ])
   })
 
@@ -116,7 +116,7 @@ describe('Listeners', () => {
     listeners.add(callback)
     listeners.notify(1)
     await Promise.resolve()
-    expect(logger.lines).toEqual([['error', 'a listener rejected', error]])
+    expect(logger.lines).toEqual([['error', 'a listener returned a rejected promise', error]])
   })
 
   it('forgets all at clear', () => {

@@ -81,7 +81,7 @@ describe('warningLogger', () => {
     clock.now = 4_000
     logger.warn('later')
     logger.warn('and again')
-    expect(lines.slice(29)).toEqual(['line 30', 'later (4 lines left out before this one)', 'and again'])
+    expect(lines.slice(29)).toEqual(['line 30', 'later (4 lines omitted before this one)', 'and again'])
   })
 
   it('writes to process.emitWarning where nothing else is given', () => {

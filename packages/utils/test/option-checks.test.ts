@@ -89,8 +89,8 @@ describe('checkOptions', () => {
   )
 
   it.each(['TTL', 'timeToLive', 'toString', '__proto__'])('refuses the unknown option %s', (option) => {
-    const rule = 'must be absent (known options: ttl, force, signal, onGap)'
-    const message = `unknown option ${option}; the options of this call are: ttl, force, signal, onGap`
+    const rule = 'must not be set (known options: ttl, force, signal, onGap)'
+    const message = `unknown option ${option}; the valid options for this call are: ttl, force, signal, onGap`
     const error = new ConfigurationError(option, 300, rule, message)
     expect(() => checkOptions(Object.fromEntries([[option, 300]]), rules)).toThrow(error)
   })

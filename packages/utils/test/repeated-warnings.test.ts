@@ -11,7 +11,8 @@ it('counts warnings that differ only in numbers, and writes them again after a q
   logger.warn('port 7001')
   now += 300_000
   logger.warn('port 1')
-  const counted = (count: number): string => `port ${count} (${count} warnings like this so far; further ones are counted)`
+  const counted = (count: number): string =>
+    `port ${count} (${count} warnings like this so far; further ones will only be counted)`
   expect(lines).toEqual([
     'port 1',
     'port 2',

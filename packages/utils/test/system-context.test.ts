@@ -110,7 +110,7 @@ describe('SystemContext', () => {
       })
       context.timer(context.monotonic() + 5, resolve)
     })
-    expect(logger.lines).toEqual(Array.from({ length: 3 }, () => ['error', 'a callback threw', error]))
+    expect(logger.lines).toEqual(Array.from({ length: 3 }, () => ['error', 'a callback threw an error', error]))
   })
 
   it('draws numbers within their bounds', () => {

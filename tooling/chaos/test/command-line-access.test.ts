@@ -39,9 +39,9 @@ it('the command copycat proves who it is, and trusts only the certificates that 
   for (const [args, reason] of [
     [[...asWeb, 'put', '/other', 'x'], /may not|COPYCAT_SECRET/],
     [[...asWeb, 'resources'], /COPYCAT_SECRET/],
-    [['--tls-ca', ca, 'status'], /Check that you give the secret/],
+    [['--tls-ca', ca, 'status'], /Check that you passed the secret/],
     [['--tls', '--secret-file', members, 'status'], /certificate/],
-    [['--secret-file', members, 'status'], /both sides use TLS/],
+    [['--secret-file', members, 'status'], /both sides agree on whether to use TLS/],
   ] as const) {
     const { code, output, errors } = await cluster.run(...args)
     expect(code, args.join(' ')).toBe(ExitCode.failed)

@@ -60,9 +60,9 @@ async function expectNothingLost(): Promise<void> {
 
 function expectMessage(): void {
   const log = cluster.logOf(restored)
-  expect(log).toMatch(new RegExp(`member ${restored} has acknowledged entry \\d+ of term \\d+, but its log ends with entry \\d+`))
+  expect(log).toMatch(new RegExp(`member ${restored} acknowledged entry \\d+ of term \\d+, but its log ends with entry \\d+`))
   expect(log).toContain('its directory is an old copy')
-  expect(log).toContain('rejoins without them')
+  expect(log).toContain('is rejoining without them')
 }
 
 describe('D15: a member that was restored from an old copy of its directory', () => {

@@ -85,7 +85,7 @@ describe('an operator with the manual and the command', { timeout: 240_000 }, ()
     await startMembers()
 
     expect(copycat(`log ${path.join(cluster.directory, '3')} --limit 20`)).toMatch(/ ops +\d+ +delete \/carts /)
-    expect(fromManual('restore monday.backup --path /carts')).toMatch(/The map \/carts is restored as of 20\S+Z: 2 values/)
+    expect(fromManual('restore monday.backup --path /carts')).toMatch(/The map \/carts was restored as of 20\S+Z: 2 values/)
     copycat('put /carts ann pears')
     copycat('delete /carts bob')
     expect(fromManual('restore monday.backup --path /carts', 1)).toContain('Add --merge')

@@ -61,15 +61,15 @@ it.each(['all members', 'one member away', 'a learner that joins'])(
       await expect(ledger.audit()).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION', outcome: 'not-applied' })
     }
     if (late !== undefined) {
-      expect(await copycat('upgrade')).toContain(`revision 2 waits for member ${late}`)
+      expect(await copycat('upgrade')).toContain(`revision 2 is waiting for member ${late}`)
       if (late === 3) await cluster.start(3, 1)
       await expect
         .poll(() => copycat('status'), patience)
-        .toContain(`revision 2 waits for member ${late}, which has an older release`)
+        .toContain(`revision 2 is waiting for member ${late}, which is running an older release`)
       await cluster.start(late, 2)
     }
     expect(load.noted).toBe(0)
-    expect(await copycat('upgrade')).toBe('Revision 2 of copycat is active now. Revision 2 of ledger/1 is active now. ')
+    expect(await copycat('upgrade')).toBe('Revision 2 of copycat is now active. Revision 2 of ledger/1 is now active. ')
     await ledger.audit()
     await cluster.takeSnapshots()
     await cluster.start(1, 2)
@@ -80,7 +80,7 @@ it.each(['all members', 'one member away', 'a learner that joins'])(
     expect([...cluster.hashes].filter(([, all]) => all.some(({ hash }) => hash !== all[0]!.hash))).toEqual([])
     expect(cluster.stops).toEqual(new Map())
     console.log(`${variant}: ${bookings} bookings, ${noted} after the switch; equal hashes at ${cluster.hashes.size} entries`)
-    if (late === undefined) await expect(cluster.start(4, 1, 5_000)).rejects.toThrow('member 4 has an older release')
+    if (late === undefined) await expect(cluster.start(4, 1, 5_000)).rejects.toThrow('member 4 is running an older release')
   },
 )
 

@@ -28,11 +28,11 @@ export async function checkDirectoryMember(
   const { sources } = settings
   const isUnused = identity.bootstrap === undefined && !identity.hasOtherVoters
   const stored = isUnused
-    ? `It has never been part of a cluster, so you may delete it if it is meant for member ${memberId}`
+    ? `It has never been part of a cluster, so you can delete it if you want to use it for member ${memberId}`
     : 'Do not delete it: it has been part of a cluster'
   throw new StorageMismatchError(
-    `${dataDir} belongs to member ${identity.memberId}, not to member ${memberId}. Check ${sources.memberId} and `
-      + `${sources.dataDir}: each member needs a directory of its own. `
-      + (owner === undefined ? stored : `Process ${owner} runs member ${identity.memberId} in this one`),
+    `${dataDir} belongs to member ${identity.memberId}, not to member ${memberId}. `
+      + `Check ${sources.memberId} and ${sources.dataDir}: each member needs its own directory. `
+      + (owner === undefined ? stored : `Process ${owner} is running member ${identity.memberId} in this one`),
   )
 }

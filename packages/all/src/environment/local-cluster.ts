@@ -44,8 +44,9 @@ export function unreachableReason(directory: string, owner: LockOwner | undefine
     return `no process is running the local cluster in ${directory}. Start your application or \`copycat server\` first`
   if (owner.sharesLoopback) return undefined
   return (
-    `process ${owner.pid} runs the local cluster in ${directory} from another container or machine (${owner.host}), where it `
-    + 'only listens on 127.0.0.1. Stop that process, give this one its own dataDir, or connect both with COPYCAT_MEMBERS'
+    `process ${owner.pid} is running the local cluster in ${directory} from another container or machine (${owner.host}), `
+    + 'where it only listens on 127.0.0.1. Stop that process, give this one its own dataDir, or connect both with '
+    + 'COPYCAT_MEMBERS'
   )
 }
 
@@ -69,7 +70,7 @@ export function readLocalCluster(directory: string): LocalCluster | undefined {
   if (!existsSync(file)) return undefined
   const { secret } = parsed(readFileSync(file, 'utf8'))
   if (typeof secret === 'string') return { secret }
-  const rule = 'must have a file local.json like { "secret": "at least 16 random bytes" }'
+  const rule = 'must contain a local.json file such as { "secret": "at least 16 random bytes" }'
   throw new ConfigurationError('dataDir', directory, rule)
 }
 
@@ -85,7 +86,7 @@ export async function ensureLocalCluster(directory: string): Promise<LocalCluste
     const known = readLocalCluster(directory)
     if (known !== undefined) return known
     if (hasData) {
-      const rule = `must list the members, because ${directory} has the data of a member of a configured cluster`
+      const rule = `must list the members, because ${directory} holds data from a member of a configured cluster`
       throw new ConfigurationError('COPYCAT_MEMBERS', undefined, rule)
     }
     try {
@@ -93,7 +94,7 @@ export async function ensureLocalCluster(directory: string): Promise<LocalCluste
     } catch (error) {
       if (error instanceof ConfigurationError) throw error
       if (!CopycatError.is(error, 'COPYCAT_STORAGE_LOCKED'))
-        throw new ConfigurationError('dataDir', directory, `must be a directory that can be written (${String(error)})`)
+        throw new ConfigurationError('dataDir', directory, `must be a writable directory (${String(error)})`)
       await delay(20)
     }
   }

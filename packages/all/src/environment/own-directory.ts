@@ -43,13 +43,13 @@ function checkOwner(directory: string, path: string, stats: Pick<Stats, 'uid'> |
   if (stats === undefined || user === undefined || stats.uid === user) return
   refuse(
     directory,
-    `${path} belongs to another user (uid ${stats.uid}, while this process has uid ${user}), so its cluster cannot be trusted. `
-      + 'Run as that user, start in another folder, or change the owner if the data is yours',
+    `${path} belongs to another user (uid ${stats.uid}, while this process has uid ${user}), so the cluster in it cannot be `
+      + 'trusted. Run as that user, start in another folder, or change the owner if the data is yours',
   )
 }
 
 function refuse(directory: string, message: string): never {
-  throw new ConfigurationError('dataDir', directory, 'must belong to this user, and contain no links', message)
+  throw new ConfigurationError('dataDir', directory, 'must belong to this user and contain no links', message)
 }
 
 /** A running member renames and removes files at any time, and it reports the ones it cannot read by itself. */

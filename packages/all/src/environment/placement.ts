@@ -85,24 +85,24 @@ function testRunnerOf(env: Environment): string | undefined {
 export function placementOf(settings: Settings, { env, role, hostname = systemHostname() }: ProcessFacts): Placement {
   const { members, memberId, dataDir, client, sources } = settings
   if (members === undefined) return localPlacement(settings, env)
-  if (role === 'client') return { kind: 'client', members, reason: "its option role is 'client'" }
+  if (role === 'client') return { kind: 'client', members, reason: "its role option is 'client'" }
   const own = ownEntry(settings, members, hostname)
   if (own === undefined) {
     const reason = `its host name ${hostname} is not in ${sources.members}, and ${variables.memberId} is not set`
     if (dataDir === undefined || !hasMemberData(dataDir)) return { kind: 'client', members, reason }
     // Do not fall back to a client: the process would seem to work, while the cluster silently lacks a voter.
     const rule =
-      `must say which member this is (${idsOf(members)}), because ${resolve(dataDir)} has the data of a member `
-      + `and the host name ${hostname} is not in ${sources.members}`
+      `must say which member this is (${idsOf(members)}), because ${resolve(dataDir)} holds a member's data and the host `
+      + `name ${hostname} is not in ${sources.members}`
     throw new ConfigurationError(sources.memberId, undefined, rule)
   }
-  const reason = memberId === undefined ? `its host name ${hostname} is in ${sources.members}` : `${sources.memberId} says so`
+  const reason = memberId === undefined ? `its host name ${hostname} is in ${sources.members}` : `${sources.memberId} is set`
   const because = `because this process is member ${own.id} (${reason})`
   if (dataDir === undefined) {
     const rule = `must name a directory that outlives the process, such as /var/lib/copycat, ${because}`
     throw new ConfigurationError(sources.dataDir, undefined, rule)
   }
-  if (client !== undefined) throw new ConfigurationError(sources.client, client, `must be absent, ${because}`)
+  if (client !== undefined) throw new ConfigurationError(sources.client, client, `must not be set, ${because}`)
   const listen = { ...defaultListen(own), ...settings.listen }
   return { kind: 'member', members, memberId: own.id, dataDir: resolve(dataDir), listen, reason }
 }
@@ -116,9 +116,9 @@ function localPlacement(settings: Settings, env: Environment): Placement {
   const sign = signOfDeployment(settings, env, dataDir)
   if (sign === undefined) return { kind: 'local', dataDir }
   const advice =
-    'Set COPYCAT_MEMBERS (such as shop-{0..2}.shop), COPYCAT_SECRET and COPYCAT_DATA_DIR. '
-    + 'For a single instance, set COPYCAT_MEMBERS=127.0.0.1:5001, COPYCAT_ID=1, COPYCAT_SECRET and COPYCAT_DATA_DIR. '
-    + 'For development, set none of these, and NODE_ENV=development'
+    'Set COPYCAT_MEMBERS (such as shop-{0..2}.shop), COPYCAT_SECRET and COPYCAT_DATA_DIR. For a single instance, set '
+    + 'COPYCAT_MEMBERS=127.0.0.1:5001, COPYCAT_ID=1, COPYCAT_SECRET and COPYCAT_DATA_DIR. For development, set '
+    + 'NODE_ENV=development and none of the others'
   const rule = `must list the voters because ${sign}`
   throw new ConfigurationError(variables.members, undefined, rule, `variable ${variables.members} ${rule}. ${advice}`)
 }
@@ -149,7 +149,7 @@ function ownEntry({ memberId, sources }: Settings, members: readonly Member[], h
   }
   const named = membersNamed(hostname, members)
   if (named.length <= 1) return named[0]
-  const rule = `must say which member this is (${idsOf(named)}), because all of these have the host name ${hostname}`
+  const rule = `must say which member this is (${idsOf(named)}), because they all have the host name ${hostname}`
   throw new ConfigurationError(sources.memberId, undefined, rule)
 }
 

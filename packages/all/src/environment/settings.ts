@@ -142,7 +142,7 @@ function membersOf(value: unknown, source: string): readonly Member[] {
   if (typeof value === 'string') return parseMembers(value, source)
   if (Array.isArray(value) && value.length > 0 && value.every((member) => typeof (member as Member | null)?.host === 'string'))
     return value as Member[]
-  throw new ConfigurationError(source, value, 'must be a text such as a:5001,b:5001,c:5001, or a list of { id, host, port }')
+  throw new ConfigurationError(source, value, 'must be a string such as a:5001,b:5001,c:5001, or a list of { id, host, port }')
 }
 
 function memberIdOf(value: unknown, source: string): number {
@@ -153,12 +153,12 @@ function memberIdOf(value: unknown, source: string): number {
 
 function textOf(value: unknown, source: string): string {
   if (typeof value === 'string' && value !== '') return value
-  throw new ConfigurationError(source, value, 'must be a text that is not empty')
+  throw new ConfigurationError(source, value, 'must be a non-empty string')
 }
 
 function secretOf(value: unknown, source: string): string {
   if (typeof value === 'string' && Buffer.byteLength(value) >= 16) return value
-  throw new ConfigurationError(source, '(hidden)', 'must have at least 16 bytes, such as the output of `openssl rand -hex 32`')
+  throw new ConfigurationError(source, '(hidden)', 'must be at least 16 bytes long, such as the output of `openssl rand -hex 32`')
 }
 
 function clusterIdOf(value: unknown, source: string): string {

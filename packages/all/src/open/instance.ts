@@ -71,7 +71,7 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
     this.removeSignalListeners = handleStopSignals({
       isRequested: false,
       quiesce: () => this.quiesce(),
-      drain: () => this.drain().catch((error: unknown) => this.logger.error('the drain has failed', error)),
+      drain: () => this.drain().catch((error: unknown) => this.logger.error('the drain failed', error)),
     })
   }
 
@@ -134,7 +134,7 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
       return down(false, CopycatError.is(error) ? error.code : 'COPYCAT_FAILED', error.message, since)
     }
     if (this.closed !== undefined) return down(false, 'COPYCAT_CLOSED', 'Copycat was closed')
-    if (this.isQuiesced) return down(true, 'COPYCAT_CLOSED', 'Copycat drains')
+    if (this.isQuiesced) return down(true, 'COPYCAT_CLOSED', 'Copycat is draining')
     const health = await runner?.health()
     if (health !== undefined && (this.opened !== undefined || health.isLive)) return health
     return down(true, 'COPYCAT_STARTING', 'Copycat has not found its cluster yet')
@@ -167,7 +167,7 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
     this.changedAt = this.closed === undefined ? Math.round(this.context.wall()) : this.changedAt
     this.closed ??= withoutAsyncContext(async () => {
       await this.checked.catch(() => undefined)
-      await this.runner?.close().catch((error: unknown) => this.logger.error('cannot be closed cleanly', error))
+      await this.runner?.close().catch((error: unknown) => this.logger.error('failed to close cleanly', error))
       this.removeSignalListeners?.()
     })
     return this.closed
@@ -189,7 +189,8 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
 
   private async open(runner: RoleRunner): Promise<Opened> {
     const opened = await runner.open()
-    if (this.closed !== undefined) throw new ClosedError('Copycat was closed before it had opened', { outcome: 'not-applied' })
+    if (this.closed !== undefined)
+      throw new ClosedError('Copycat was closed before it finished opening', { outcome: 'not-applied' })
     this.opened = opened
     if (this.isQuiesced) runner.quiesce()
     opened.onStateChange((state) => this.states.notify(state))
@@ -202,7 +203,7 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
   private notOpened(error: unknown): void {
     if (this.closed !== undefined) return
     // With `waitForCluster: false`, possibly nobody awaits the opening, so log the error.
-    if (this.runner !== undefined && this.request.options.waitForCluster === false) this.logger.error('cannot open', error)
+    if (this.runner !== undefined && this.request.options.waitForCluster === false) this.logger.error('failed to open', error)
     this.failed(error instanceof Error ? error : new Error(String(error)))
   }
 

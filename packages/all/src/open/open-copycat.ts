@@ -46,7 +46,7 @@ export async function openCopycat(options: OpenCopycatOptions = {}): Promise<Cop
   const key = clusterKey(request)
   let known = registry.get(key)
   if (known !== undefined && known.version !== copycatVersion) {
-    const rule = `must be ${known.version}, the version with which this process has opened the cluster: install only one version`
+    const rule = `must be ${known.version}, the version this process already opened the cluster with: install only one version`
     throw new ConfigurationError('@copycat/all', copycatVersion, rule)
   }
   // An instance that is being closed still holds the directory and the port, so wait for it.
@@ -71,9 +71,9 @@ function requestOf(options: OpenCopycatOptions): Request {
   // The build would bootstrap a cluster on the build machine, or run jobs there, and would bake their data into static pages.
   if (env['NEXT_PHASE'] === 'phase-production-build') {
     const message =
-      'Copycat cannot open during `next build`. Call openCopycat() inside a function and not at the top of a module, '
-      + "and in a page only after `await connection()` of 'next/server'"
-    throw new ConfigurationError('NEXT_PHASE', env['NEXT_PHASE'], 'must not be that of `next build`', message)
+      'Copycat cannot open during `next build`. Call openCopycat() inside a function, not at the top level of a module. '
+      + "In a page, call it only after `await connection()` from 'next/server'"
+    throw new ConfigurationError('NEXT_PHASE', env['NEXT_PHASE'], 'must not be the `next build` phase', message)
   }
   const settings = readSettings(options, env)
   const placement = temporaryPlacementOf(settings, env) ?? placementOf(settings, { env, role: options.role })
@@ -91,15 +91,17 @@ function reuse({ instance, options, code }: Registered, request: Request): Insta
   const wanted = optionFingerprints(request)
   const other = [...options.keys(), ...wanted.keys()].find((name) => options.get(name) !== wanted.get(name))
   if (other !== undefined) {
-    const advice = 'Call openCopycat() in one module, and import that. If you have just changed the option, restart the process'
-    const rule = 'must be the same in all calls of openCopycat() for one cluster'
+    const advice =
+      'Call openCopycat() in one module, and import the result from there. '
+      + 'If you have just changed the option, restart the process'
+    const rule = 'must be the same in every openCopycat() call for the same cluster'
     throw new ConfigurationError(other, undefined, rule, `option ${other} ${rule}. ${advice}`)
   }
   for (const [type, fingerprint] of comparableCode(request)) {
     // Warn only once about each changed definition.
     if (code.get(type) === fingerprint || code.has(fingerprint)) continue
     code.set(fingerprint, type)
-    instance.logger.warn(`the definition of ${type} has changed, but the old one still runs: restart the process`)
+    instance.logger.warn(`the definition of ${type} has changed, but the old one is still running: restart the process`)
   }
   instance.retain()
   return instance

@@ -72,7 +72,7 @@ const rules: OptionRules<OpenCopycatOptions> = {
   secrets: true,
   insecure: true,
   resources: (option, value) => {
-    if (!Array.isArray(value)) throw new ConfigurationError(option, value, 'must be a list of types of resources, or of URLs')
+    if (!Array.isArray(value)) throw new ConfigurationError(option, value, 'must be a list of resource types or URLs')
   },
   role: oneOf('auto', 'client'),
   thread: oneOf('main', 'worker'),

@@ -97,7 +97,7 @@ function transportOf(
   const secrets = { ...options.secrets, ...secretsOf(settings) }
   const hasSecrets = Object.keys(secrets).length > 0
   if (!hasSecrets && tls === undefined && insecure !== true && !members.every(({ host }) => isLoopback(host))) {
-    const rule = 'must be the same random text on all instances, such as the output of `openssl rand -hex 32`'
+    const rule = 'must be the same random string on all instances, such as the output of `openssl rand -hex 32`'
     throw new ConfigurationError(variables.secret, undefined, rule)
   }
   return new TcpTransport({
@@ -120,19 +120,22 @@ async function resourcesOf({ resources = [], thread }: OpenCopycatOptions): Prom
 export function describePlace({ options, placement }: Request, owner?: string): string {
   if (placement.kind === 'client') return `is a client, because ${placement.reason}`
   if (placement.kind === 'temporary')
-    return `runs a temporary cluster in memory, because ${placement.variable} is set; to keep or share its data, set dataDir`
+    return `is running a temporary in-memory cluster because ${placement.variable} is set; to keep or share its data, set dataDir`
   const { dataDir } = placement
   if (owner !== undefined) {
     const member = placement.kind === 'member' ? `member ${placement.memberId}` : 'the member'
     const role =
       options.role === 'client'
-        ? `is a client of ${owner}, which runs the local cluster in ${dataDir}, because its option role is 'client'`
-        : `is a client, because ${owner} runs ${member} in ${dataDir}; it adds no member, but can take over later`
+        ? `is a client of ${owner}, which runs the local cluster in ${dataDir}, because its role option is 'client'`
+        : `is a client, because ${owner} is running ${member} in ${dataDir}; it does not add a member, but can take over later`
     if ((options.resources ?? []).length === 0) return role
-    return `${role}. The handlers of your resources run in ${owner}, so edits to them only apply once that process restarts`
+    return `${role}. Your resource handlers run in ${owner}, so edits to them only apply once that process restarts`
   }
-  if (options.role === 'client') return `is a client of the local cluster in ${dataDir}, because its option role is 'client'`
+  if (options.role === 'client') return `is a client of the local cluster in ${dataDir}, because its role option is 'client'`
   if (placement.kind === 'member')
     return `is member ${placement.memberId}, because ${placement.reason}; its data is in ${dataDir}`
-  return `runs alone, with its data in ${dataDir}; to add instances, set COPYCAT_MEMBERS, COPYCAT_SECRET and COPYCAT_DATA_DIR`
+  return (
+    `is running alone, with its data in ${dataDir}; `
+    + 'to add instances, set COPYCAT_MEMBERS, COPYCAT_SECRET and COPYCAT_DATA_DIR'
+  )
 }

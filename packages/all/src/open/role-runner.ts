@@ -179,7 +179,7 @@ export class RoleRunner {
     const health = await replica.health().catch(() => undefined)
     const { message = '' } = health?.problems[0] ?? {}
     // While the others are simply not started yet, the errors of connecting to them are noise.
-    const reason = /member \d+ waits for [^;]* to bootstrap the cluster/.exec(message)?.[0] ?? message.replace(/^.*?: /, '')
+    const reason = /member \d+ is waiting for [^;]* to bootstrap the cluster/.exec(message)?.[0] ?? message.replace(/^.*?: /, '')
     const kind = reason.replace(/\d+/g, '')
     if (reason === '' || replica.isOpen || announced.has(kind)) return
     announced.add(kind)
@@ -192,7 +192,7 @@ export class RoleRunner {
     const { openTimeout = mayWait ? Infinity : clientOpenTimeout } = request.options
     this.events.announce(describePlace(request, owner))
     for (let left = openTimeout; ; left -= clientOpenTimeout) {
-      if (this.isClosing) throw new ClosedError('Copycat was closed before it had opened', { outcome: 'not-applied' })
+      if (this.isClosing) throw new ClosedError('Copycat was closed before it finished opening', { outcome: 'not-applied' })
       if (plan.member !== undefined) this.standby ??= this.standBy(plan.member, plan.directory!)
       this.current = new CopycatClient({ ...plan.client, openTimeout: Math.min(left, clientOpenTimeout) })
       try {
@@ -210,10 +210,10 @@ export class RoleRunner {
   private get adviceForClient(): string {
     const { placement, settings } = this.request
     if (placement.kind === 'local' || placement.kind === 'temporary')
-      return 'Check that the application that runs the local cluster is running, and not paused in a debugger'
+      return 'Check that the application hosting the local cluster is running and is not paused in a debugger'
     const { members, secret, clusterId } = settings.sources
     const names = settings.clusterId === undefined ? `${members} and ${secret}` : `${members}, ${secret} and ${clusterId}`
-    const advice = `Check that a majority of the members runs, and that ${names} are the same as theirs`
+    const advice = `Check that a majority of the members are running, and that ${names} match their settings`
     // A data directory suggests that it was meant to be a member.
     return settings.dataDir === undefined ? advice : `${advice}. This process is a client, because ${placement.reason}`
   }
@@ -223,7 +223,7 @@ export class RoleRunner {
       isStarting: () => !this.hasOpened,
       open: (signal) => CopycatReplica.open({ ...options, signal }),
       tookOver: (replica) => {
-        this.logger.info(`has taken over the member in ${directory.path}`)
+        this.logger.info(`took over the member in ${directory.path}`)
         void this.run(replica)
       },
       failed: (error) => {
@@ -250,15 +250,15 @@ export class RoleRunner {
     if (placement.kind === 'member' && CopycatError.is(error, 'COPYCAT_TRANSPORT_ADDRESS_IN_USE')) {
       const { memberId, members } = settings.sources
       const message =
-        `the port of member ${placement.memberId} is in use. Does another process run with ${memberId}=${placement.memberId}? `
-        + `Each member needs an id of its own. If not, end the program that has the port, or choose another port in ${members}. `
-        + `Cause: ${error.message}`
+        `the port of member ${placement.memberId} is in use. Is another process running with `
+        + `${memberId}=${placement.memberId}? Each member needs its own id. If not, stop the program that is using the port, `
+        + `or choose another port in ${members}. Cause: ${error.message}`
       return new ConfigurationError(memberId, placement.memberId, 'must be a member whose port is free', message)
     }
     if (placement.kind !== 'local') return withSource(error, settings)
     if (isOutdatedCode(error)) {
-      const rule = `must have the code that has written the data in ${placement.dataDir}`
-      const advice = `Put that code back, or delete ${placement.dataDir} to begin without its data`
+      const rule = `must include the code that wrote the data in ${placement.dataDir}`
+      const advice = `Restore that code, or delete ${placement.dataDir} to start over without its data`
       return new ConfigurationError('resources', undefined, rule, `option resources ${rule}. ${advice}. Cause: ${error.message}`)
     }
     return withSource(error, settings)

@@ -66,12 +66,12 @@ export class Standby {
         if (CopycatError.is(error, 'COPYCAT_STORAGE_LOCKED')) continue
         // This process lacks a type or code revision that the log needs, but another one may have it.
         if (isOutdatedCode(error))
-          return logger.warn(`does not take over the member in ${directory.path}, and stays a client`, error)
+          return logger.warn(`will not take over the member in ${directory.path} and remains a client`, error)
         directory.recordFailure(error)
         failures += 1
         if (ports.isStarting() && failures >= maxOpeningAttempts) return ports.failed(error)
         // A killed process may release its directory a moment before its port, so a single failure is not worth a warning.
-        if (failures === 2) logger.warn(`cannot take over the member in ${directory.path} yet, and keeps trying`, error)
+        if (failures === 2) logger.warn(`cannot take over the member in ${directory.path} yet, and will keep trying`, error)
       }
     }
   }
@@ -83,7 +83,7 @@ export class Standby {
     if (!signal.aborted && missing === undefined) return this.ports.tookOver(replica)
     await replica.close()
     if (missing !== undefined)
-      this.logger.warn(`does not take over the member in ${this.directory.path}, and stays a client: ${missing}`)
+      this.logger.warn(`will not take over the member in ${this.directory.path} and remains a client: ${missing}`)
   }
 }
 

@@ -59,7 +59,7 @@ it('a member that led with a corrupted state is back with the variable that its 
   vi.stubEnv(variable!, new Date(second).toISOString().replace('.000', ''))
   const [copycat, value, warnings] = await add(dataDir, () => 1)
   await copycat.close()
-  expect([value, warnings]).toEqual([2, [expect.stringContaining('This server continues')]])
+  expect([value, warnings]).toEqual([2, [expect.stringContaining('This server is continuing')]])
 
   vi.stubEnv(variable!, 'yesterday')
   await expect(add(dataDir, () => 1)).rejects.toThrow(/COPYCAT_IGNORE_HASHES_BEFORE.* must be a date with a time zone/)

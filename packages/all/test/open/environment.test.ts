@@ -110,8 +110,8 @@ describe('a process', () => {
     [{ COPYCAT_ID: '4' }, /COPYCAT_ID must be one of the ids .*1, 2, 3/],
     [{ COPYCAT_MEMBERS: 'shop-0:1,shop-0:2' }, /COPYCAT_ID must say which member this is \(1, 2\)/],
     [{ COPYCAT_DATA_DIR: '' }, /COPYCAT_DATA_DIR must name a directory .* such as \/var\/lib\/copycat/],
-    [{ COPYCAT_SECRET: 'hunter2' }, /^(?!.*hunter2).*COPYCAT_SECRET must have at least 16 bytes/],
-    [{ COPYCAT_CLIENT: 'web' }, /COPYCAT_CLIENT must be absent/],
+    [{ COPYCAT_SECRET: 'hunter2' }, /^(?!.*hunter2).*COPYCAT_SECRET must be at least 16 bytes/],
+    [{ COPYCAT_CLIENT: 'web' }, /COPYCAT_CLIENT must not be set/],
     [{ COPYCAT_CLUSTER_ID: 'shop' }, /COPYCAT_CLUSTER_ID must be the 32 hexadecimal digits/],
     [{ COPYCAT_BOOTSTRAP: 'true' }, /COPYCAT_BOOTSTRAP must be 'all', 'majority' or 'single'/],
     [{ COPYCAT_JOIN: 'yes' }, /COPYCAT_JOIN must be true or false/],
@@ -125,7 +125,7 @@ describe('a process', () => {
     const env = { ...shop, COPYCAT_DATA_DIR: directory }
     expect(place(env).kind).toBe('client')
     writeFileSync(join(directory, 'identity'), '')
-    expect(() => place(env)).toThrow(/COPYCAT_ID must say which member this is .* has the data of a member/)
+    expect(() => place(env)).toThrow(/COPYCAT_ID must say which member this is .* holds a member/)
   })
 })
 

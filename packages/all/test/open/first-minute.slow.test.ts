@@ -11,7 +11,7 @@ const timeout = 120_000
 
 /** Lets the job of a program go on once its signal has arrived, so that the job cannot end too early on a slow machine. */
 async function resumeAfterSignal(program: Program): Promise<void> {
-  await expect.poll(() => program.ask('health')).toMatchObject({ problems: [{ message: 'Copycat drains' }] })
+  await expect.poll(() => program.ask('health')).toMatchObject({ problems: [{ message: 'Copycat is draining' }] })
   await program.ask('resumeJobs')
 }
 
@@ -24,7 +24,7 @@ describe('a file of six lines', { timeout }, () => {
       await program.prints(/sending/)
       expect(await program.kill('SIGINT')).toBe('SIGINT')
       expect(program.stdout).toBe('sending a mail to ada@example.org\n')
-      expect(program.stderr).toMatch(/^Copycat runs alone, with its data in \S+\.copycat; to add instances, .*\n$/)
+      expect(program.stderr).toMatch(/^Copycat is running alone, with its data in \S+\.copycat; to add instances, .*\n$/)
     }
   })
 
@@ -65,7 +65,9 @@ describe('a mistake in the variables', { timeout }, () => {
     const [, second] = await Promise.all([project.open(deployed(ports, 1)), project.open(deployed(ports, 2))])
     const mistaken = { ...deployed(ports, 1), COPYCAT_DATA_DIR: 'data-2' }
     const beside = project.start(mistaken)
-    await beside.prints(/belongs to member 2, not to member 1\. Check COPYCAT_ID and COPYCAT_DATA_DIR.*Process \d+ runs member 2/)
+    await beside.prints(
+      /belongs to member 2, not to member 1\. Check COPYCAT_ID and COPYCAT_DATA_DIR.*Process \d+ is running member 2/,
+    )
     expect([await beside.ended, beside.stderr.includes('is a client')]).toEqual([1, false])
     await second.kill('SIGKILL')
     await project.start(mistaken).prints(/belongs to member 2, not to member 1.*Do not delete it/)
@@ -74,11 +76,13 @@ describe('a mistake in the variables', { timeout }, () => {
   it('is explained if an id is used twice, while the first member says whom it waits for', async () => {
     const [project, ports] = [newProject(), await freePorts(2)]
     const first = project.start(deployed(ports, 1))
-    await first.prints(/^Copycat is still opening; member 1 waits for member 2 to bootstrap the cluster$/m)
-    await project.start(deployed(ports, 1)).prints(/is a client, because process \d+ runs member 1 in .*; it adds no member/)
+    await first.prints(/^Copycat is still opening; member 1 is waiting for member 2 to bootstrap the cluster$/m)
+    await project
+      .start(deployed(ports, 1))
+      .prints(/is a client, because process \d+ is running member 1 in .*; it does not add a member/)
     const twice = project.start({ ...deployed(ports, 1), COPYCAT_DATA_DIR: 'data-2' })
     expect(await twice.ended).toBe(1)
-    expect(twice.stderr).toMatch(/Does another process run with COPYCAT_ID=1\?.*EADDRINUSE/)
+    expect(twice.stderr).toMatch(/Is another process running with COPYCAT_ID=1\?.*EADDRINUSE/)
     await project.start(deployed(ports, 2)).prints(/belongs to member 1, not to member 2.*has never been part of a cluster/)
     project.loseDisk(2)
     await project.open(deployed(ports, 2))

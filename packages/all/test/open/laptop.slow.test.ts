@@ -61,7 +61,7 @@ describe('on a laptop', { timeout }, () => {
     await script.prints(/^ready$/m)
     expect([await server.ask('ticket'), await script.ask('ticket')]).toEqual([1, 2])
     expect(existsSync(join(subfolder, '.copycat'))).toBe(false)
-    expect(script.stderr).toContain(`handlers of your resources run in process ${server.child.pid} (remote.mjs), so edits`)
+    expect(script.stderr).toContain(`handlers run in process ${server.child.pid} (remote.mjs), so edits`)
   })
 
   it('a second container on the same folder fails instead of waiting', async () => {
@@ -77,7 +77,7 @@ describe('on a laptop', { timeout }, () => {
     writeFileSync(lock, `${owner} ${crc32(owner).toString(16).padStart(8, '0')}`)
     const second = project.start()
     expect(await second.ended).toBe(1)
-    expect(second.stderr).toContain(`process ${server.child.pid} runs the local cluster in ${project.folder}`)
+    expect(second.stderr).toContain(`process ${server.child.pid} is running the local cluster in ${project.folder}`)
     expect(second.stderr).toContain('from another container or machine')
   })
 })
@@ -92,7 +92,7 @@ describe.each(['SIGUSR2', 'SIGHUP'] as const)('%s, from nodemon or a closed term
     for (const [command, argument] of [[first], ['holdJobs'], ['add', 0], ['work']] as const) await program.ask(command, argument)
     await program.prints(/job began/)
     program.child.kill(signal)
-    await expect.poll(() => program.ask('health'), { timeout }).toMatchObject({ problems: [{ message: 'Copycat drains' }] })
+    await expect.poll(() => program.ask('health'), { timeout }).toMatchObject({ problems: [{ message: 'Copycat is draining' }] })
     await program.ask('resumeJobs')
     expect([await program.ended, program.stdout]).toEqual([end, 'ready\njob began\njob ended\n'])
     expect(existsSync(join(project.folder, '.copycat/lock'))).toBe(false)

@@ -37,7 +37,7 @@ describe('under a test runner', () => {
     await second.close()
     await using next = await openCopycat(options)
     expect([await next.keys(), existsSync(findLocalDirectory()), logger.warn.mock.calls]).toEqual([[], false, []])
-    expect(String(logger.info.mock.calls)).toContain('runs a temporary cluster in memory, because VITEST is set')
+    expect(String(logger.info.mock.calls)).toContain('is running a temporary in-memory cluster because VITEST is set')
   })
 })
 

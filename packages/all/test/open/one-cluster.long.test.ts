@@ -4,7 +4,7 @@ import { deployed, type Project, useProjects } from './project.ts'
 
 const newProject = useProjects()
 const timeout = 300_000
-const refusal = /has no data, and waits for a member of cluster \w{32}\. It does not bootstrap/
+const refusal = /has no data and is waiting for a member of cluster \w{32}\. It will not bootstrap/
 const killAll = (programs: readonly Program[]): Promise<unknown> => Promise.all(programs.map((one) => one.kill('SIGKILL')))
 
 function openAll(project: Project, ports: readonly number[], ids: readonly number[], env = {}): Promise<Program[]> {

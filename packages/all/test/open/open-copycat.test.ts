@@ -53,7 +53,9 @@ describe('openCopycat', () => {
     expect(await admin.reports()).toMatchObject([{ report: { state: 'leader' } }])
     await first.close()
     expect(lines.filter((line) => !line.startsWith('info member'))).toEqual([
-      expect.stringContaining(`info copycat: runs alone, with its data in ${dataDir}; to add instances, set COPYCAT_MEMBERS`),
+      expect.stringContaining(
+        `info copycat: is running alone, with its data in ${dataDir}; to add instances, set COPYCAT_MEMBERS`,
+      ),
     ])
     expect(await (await (await open()).create('/a', DistributedMap)).get('key')).toBe(1)
   })
@@ -106,7 +108,7 @@ describe('openCopycat', () => {
     await first.close()
     const opening = open()
     await expect(opening).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'resources' })
-    await expect(opening).rejects.toThrow(`or delete ${dataDir} to begin without its data`)
+    await expect(opening).rejects.toThrow(`or delete ${dataDir} to start over without its data`)
     await expect(opening).rejects.toThrow('needs the type seats/1')
   })
 
@@ -115,7 +117,7 @@ describe('openCopycat', () => {
     const members = (await freePorts(2)).map((port) => `127.0.0.1:${port}`).join()
     const copycat = await open({ members, memberId: 1, waitForCluster: false })
     const waiting = expect(copycat.create('/a', DistributedMap)).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
-    await expect.poll(async () => (await copycat.health()).problems[0]?.message).toContain('waits for member 2')
+    await expect.poll(async () => (await copycat.health()).problems[0]?.message).toContain('is waiting for member 2')
     expect(await copycat.health()).toMatchObject({ isLive: true, isReady: false })
     await expect(copycat.keys('/', { timeout: 10 })).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT', outcome: 'not-applied' })
     await copycat.close()
@@ -134,13 +136,13 @@ describe('openCopycat', () => {
     const copycat = await open({ members: `127.0.0.1:${port}`, memberId: 1, waitForCluster: false })
     const failure = await new Promise<Error>((resolve) => void copycat.onFailure(resolve))
     expect(failure.message).toMatch(/^the port of member 1 is in use.* Cause: .*EADDRINUSE.*\d$/)
-    expect([(await copycat.health()).isLive, lines.at(-1)]).toEqual([false, 'error copycat: cannot open'])
+    expect([(await copycat.health()).isLive, lines.at(-1)]).toEqual([false, 'error copycat: failed to open'])
     await expect(copycat.keys()).rejects.toBe(failure)
   })
 
   it.each([
     [{ role: 'client' }, /COPYCAT_MEMBERS must list the members for a client/],
-    [{ members: 'a,b,c' }, /COPYCAT_SECRET must be the same random text/],
+    [{ members: 'a,b,c' }, /COPYCAT_SECRET must be the same random string/],
     [{ members: '127.0.0.1:1', openTimeout: 50 }, /no cluster was found.*127\.0\.0\.1:1.*members and COPYCAT_SECRET/],
     [{ members: '127.0.0.1:1', openTimeout: 50 }, /is a client, because .* COPYCAT_ID is not set/],
     [{ thread: 'workers' }, /thread must be 'main' or 'worker'/],

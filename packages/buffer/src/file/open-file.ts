@@ -77,7 +77,7 @@ class SystemFile implements OpenFile {
   }
 
   resize(size: number): void {
-    trying(this.path, `cannot be made ${size} bytes long`, () => ftruncateSync(this.#descriptor, size))
+    trying(this.path, `cannot be resized to ${size} bytes`, () => ftruncateSync(this.#descriptor, size))
   }
 
   read(bytes: Uint8Array, position: number): void {
@@ -116,7 +116,7 @@ class SystemFile implements OpenFile {
 }
 
 function shortened(path: string, end: number): BufferFileError {
-  return new BufferFileError(path, `ends at ${end}: something has shortened it since it was opened`, { outcome: 'not-applied' })
+  return new BufferFileError(path, `ends at ${end}: something truncated it after it was opened`, { outcome: 'not-applied' })
 }
 
 function trying<T>(path: string, what: string, call: () => T, outcome: Outcome = 'unknown'): T {

@@ -134,7 +134,7 @@ export abstract class BackendGetters extends EventEmitter {
     const match = key.startsWith(this.toKey(''))
       ? /^(.*):(processed|dependencies)$/s.exec(key.slice(this.toKey('').length))
       : null
-    if (match === null) throw new Error(`Copycat can paginate only the children of a job, and not ${key}`)
+    if (match === null) throw new Error(`Copycat can only paginate a job's children, not ${key}`)
     const isProcessed = match[2] === 'processed'
     const { children, total } = await this.children(match[1]!, isProcessed ? 'processed' : 'unprocessed', options)
     const items = children.map((child) => (isProcessed ? { id: child.key, v: parsed(child.value) } : { id: child.key }))

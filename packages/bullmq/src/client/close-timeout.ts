@@ -74,7 +74,9 @@ export class CloseTimeout {
       this.hasExpired = true
       // The message must not name the connection errors: BullMQ repeats a call for ever if its error mentions ECONNREFUSED.
       wait.reject(
-        new TimeoutError(`the worker stops, and the cluster has not answered for ${closeTimeout} ms`, { outcome: 'unknown' }),
+        new TimeoutError(`the worker is stopping, and the cluster has not answered for ${closeTimeout} ms`, {
+          outcome: 'unknown',
+        }),
       )
     }
     this.updateTimer()

@@ -152,8 +152,8 @@ export class CopycatBackend extends BackendGetters implements IQueueBackend {
     if (entries.length === 0) return []
     if (entries.length > limits.flow)
       throw new TooLargeError(
-        `one call adds at most ${limits.flow} jobs of flows, and this one has ${entries.length}. `
-          + 'Add further children with addBulk and the option parent',
+        `one call can add at most ${limits.flow} flow jobs, but this one has ${entries.length}. `
+          + 'Add the remaining children with addBulk and the parent option',
       )
     const root = this.forQueue(entries[0]!.queueName, entries[0]!.prefix)
     const jobs = entries.map(({ prefix, queueName, jobData, jobId, parentKeyOpts }) =>
@@ -427,7 +427,7 @@ export class CopycatBackend extends BackendGetters implements IQueueBackend {
 
   /** @throws always. Only `Job.addJob` calls this method, with a Redis pipeline, which Copycat cannot support. */
   addJobToTransaction(): never {
-    throw new Error('Job.addJob needs a client of Redis, and is not supported on Copycat. Use Queue.add or FlowProducer.add')
+    throw new Error('Job.addJob needs a Redis client and is not supported on Copycat. Use Queue.add or FlowProducer.add')
   }
 
   private async finish(report: PartialReport, fetchNext: boolean): Promise<Finished> {
@@ -478,7 +478,7 @@ export class CopycatBackend extends BackendGetters implements IQueueBackend {
       return result
     } catch (error) {
       if (!CopycatError.is(error, 'COPYCAT_QUOTA')) throw error
-      const message = `the progress and the logs of jobs are not stored: ${(error as Error).message}`
+      const message = `job progress and logs are not being stored: ${(error as Error).message}`
       if (!this.isQuotaReported && this.listenerCount('error') > 0) this.emit('error', new Error(message, { cause: error }))
       this.isQuotaReported = true
       return 0

@@ -76,8 +76,7 @@ const defaultMaxStalledCount = 1
 /** Milliseconds to delay the error of a failed request for a job. BullMQ retries at once, so this avoids a busy loop. */
 const errorDelay = 1_000
 
-const closedEarly =
-  'Copycat was closed before the worker. Close the workers first, or give a drain more time (option drainTimeout)'
+const closedEarly = 'Copycat was closed before the worker. Close the workers first, or give the drain more time with drainTimeout'
 
 /** The worker side of the backend: fetches jobs, extends their locks, and reports their outcomes. */
 export class JobProcessing {
@@ -192,7 +191,7 @@ export class JobProcessing {
     if (attempts.isCompleted(id, token)) {
       attempts.end(id, token)
       if (partial.to === 'completed') return { code: 0, next: undefined }
-      throw new Error(`job ${id} stays completed, as its transaction has left it. ${partial.failedReason ?? ''}`)
+      throw new Error(`job ${id} remains completed, because its transaction already completed it. ${partial.failedReason ?? ''}`)
     }
     const unanswered = this.unanswered.get(id)
     // BullMQ reports a job as failed if its first report throws. That must not overtake the first, which may still arrive.
@@ -225,7 +224,7 @@ export class JobProcessing {
   completeIn(transaction: Transaction, job: MinimalJob & { readonly token?: string }, returnValue: unknown): void {
     const { resource, connection } = this
     if (resource === undefined || job.token === undefined)
-      throw new ConfigurationError('job', job.id, 'must be one that a worker has got, with its token')
+      throw new ConfigurationError('job', job.id, 'must be a job that a worker received, with its token')
     const finishing = this.finishing(job, 'completed', job.opts.removeOnComplete)
     const report = this.reportOf({ token: job.token, returnValue: returnValueOf(returnValue), ...finishing }, undefined)
     const parts = transaction.on(resource)
@@ -282,7 +281,7 @@ export class JobProcessing {
     this.unanswered.set(id, { token, error })
     const reason = isClosed ? closedEarly : (error as Error).message
     this.resource?.['~port'].warn(
-      `job ${id} of '${this.connection.queue}' has ended, but that may not be recorded, and then it runs again: ${reason}`,
+      `job ${id} in '${this.connection.queue}' finished, but this may not have been recorded, so it may run again: ${reason}`,
     )
     return error
   }
@@ -291,7 +290,7 @@ export class JobProcessing {
   private async giveBack(id: string, token: string): Promise<void> {
     const report = this.reportOf({ id, token, to: 'unstarted' }, undefined)
     await this.connection.send(MoveFromActive, report, { timeout: Infinity, whileDraining: true }).catch((error: unknown) => {
-      const job = `job ${id} of '${this.connection.queue}'`
+      const job = `job ${id} in '${this.connection.queue}'`
       this.resource?.['~port'].warn(`${job} was fetched but not started, and may wait until its lock expires: ${String(error)}`)
     })
   }

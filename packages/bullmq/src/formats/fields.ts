@@ -37,7 +37,7 @@ export const numberField: FieldCodec<number> = rangeField(0, limits.number)
 export function limitedText(what: string, maxLength: number): FieldCodec<string> {
   const checked = (text: string): string => {
     if (text.length <= maxLength) return text
-    throw new TooLargeError(`${what} has ${text.length} characters; Copycat stores at most ${maxLength}`)
+    throw new TooLargeError(`${what} is ${text.length} characters long; Copycat stores at most ${maxLength}`)
   }
   return {
     // Most texts of most jobs are empty.

@@ -23,7 +23,7 @@ export class Additions {
   addAll(jobs: readonly NewJob[]): Added[] {
     // BullMQ checks this too. A child that deduplication replaces or drops would leave its parent waiting forever.
     if (jobs.some(({ definition, deduplication }) => deduplication !== undefined && definition.parentId !== ''))
-      throw new ApplicationError('a job cannot have both a parent and options of deduplication')
+      throw new ApplicationError('a job cannot have both a parent and deduplication options')
     const results = jobs.map((job) => this.add(job))
     if (jobs.every(({ definition }) => definition.parentId === '')) return results
     // A child that already existed may be completed. So check whether a parent can run only after all its children are attached.

@@ -182,7 +182,7 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
     this.on(commands.SetMeta, (queue, { fields }) => {
       const before = queue.meta.length
       const meta = [...new Map([...queue.meta, ...fields].map((field) => [field.name, field])).values()]
-      if (meta.length > limits.metaFields) throw new ApplicationError(`a queue has at most ${limits.metaFields} settings`)
+      if (meta.length > limits.metaFields) throw new ApplicationError(`a queue can have at most ${limits.metaFields} settings`)
       queue.exists = true
       return this.setMeta(queue, meta) - before
     })
@@ -247,11 +247,11 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
     const { store, transitions } = this.state
     const { queue, id, to, token, fetch } = input
     if (to !== 'completed' || token === noToken || fetch !== undefined)
-      throw new ApplicationError('a transaction can only complete a job, with the token of its lock')
+      throw new ApplicationError('a transaction can only complete a job, using its lock token')
     const code = transitions.objection(store.job(queue, id), input, time)
     if (code === ErrorCode.pendingChildren || code === ErrorCode.failedChildren)
-      throw new ApplicationError(`job ${id} of ${queue} cannot complete: it has unprocessed or failed children`)
-    if (code !== ErrorCode.none) throw new LockLostError(`this worker does not have the lock of job ${id} of ${queue} any more`)
+      throw new ApplicationError(`job ${id} in ${queue} cannot complete: it has unprocessed or failed children`)
+    if (code !== ErrorCode.none) throw new LockLostError(`this worker no longer holds the lock on job ${id} in ${queue}`)
     return keyOf(queue, id)
   }
 

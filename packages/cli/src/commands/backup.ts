@@ -15,11 +15,11 @@ directories with \`copycat server --restore copycat.backup\`.`
 export function addBackup(program: Command, cli: Cli): void {
   program
     .command('backup <file>')
-    .description('Writes everything that the cluster stores to a file, while it keeps running.')
+    .description("Writes all of the cluster's data to a file while the cluster keeps running.")
     .addHelpText('after', examples)
     .action(async (file: string) => {
       const { index, size } = await writeBackup(cli, file)
-      cli.print({ file, index, size }, `${file} has ${bytesText(size)}: the state after entry ${index}.\n`)
+      cli.print({ file, index, size }, `Wrote ${file} (${bytesText(size)}) with the state as of entry ${index}.\n`)
     })
 }
 
@@ -40,6 +40,6 @@ async function writeBackup(cli: Cli, path: string): Promise<{ readonly index: nu
   } catch (error) {
     // Only file system errors have `syscall`. Rethrow cluster errors unchanged, because `failureText` adds advice for them.
     if (!(error instanceof Error && 'syscall' in error)) throw error
-    throw new CommandFailure(`The backup cannot be written: ${error.message}.`, undefined, { cause: error })
+    throw new CommandFailure(`The backup could not be written: ${error.message}.`, undefined, { cause: error })
   }
 }

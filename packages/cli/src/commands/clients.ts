@@ -17,7 +17,7 @@ Examples:
 export function addClients(program: Command, cli: Cli): void {
   program
     .command('clients')
-    .description('Shows what each client uses and may use, the busiest first.')
+    .description("Shows each client's usage and limits, busiest first.")
     .addHelpText('after', examples)
     .action(async () => {
       const uses = merged(await cli.reports('the clients'))

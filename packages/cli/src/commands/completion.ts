@@ -13,7 +13,7 @@ export function addCompletion(program: Command, cli: Cli): void {
   program
     .command('completion')
     .addArgument(new Argument('<shell>', 'your shell').choices(['bash', 'zsh']))
-    .description('Prints a script with which your shell completes commands and options.')
+    .description('Prints a shell completion script for commands and options.')
     .addHelpText('after', examples)
     .action(() => cli.terminal.write(completionScript(completionsOf(program))))
 }

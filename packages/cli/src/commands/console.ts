@@ -16,7 +16,7 @@ does not use TLS, so reach it from other machines through a tunnel.`
 export function addConsole(program: Command, cli: Cli): void {
   program
     .command('console')
-    .description('Serves a web page that shows the cluster and its jobs, until Ctrl+C.')
+    .description('Serves a web page that shows the cluster and its jobs, until you press Ctrl+C.')
     .option('--port <port>', 'port to listen on (default: any free port)', parseCount)
     .option('--host <address>', 'address to listen on, such as 0.0.0.0 in a container (default: 127.0.0.1)')
     .addHelpText('after', examples)
@@ -30,7 +30,7 @@ export function addConsole(program: Command, cli: Cli): void {
         await using served = await serveConsole({ ...listen, members, transport, token, manageJobs: true })
         // Browsers refuse to open the address that stands for all interfaces.
         const url = `${served.url.replace(/\/\/(0\.0\.0\.0|\[::\]):/, '//127.0.0.1:')}#token=${token}`
-        cli.notify(`The console shows ${origin}. Open this address, and press Ctrl+C when you are done:`)
+        cli.notify(`The console is showing ${origin}. Open this address, and press Ctrl+C when you are done:`)
         cli.print({ url }, `${url}\n`)
         if (!signal.aborted) await once(signal, 'abort')
       })

@@ -19,41 +19,42 @@ type AnyMap = Pick<DistributedMap<unknown, unknown>, 'get' | 'set' | 'delete' | 
 type AnyValue = DistributedAtomicValue<unknown>
 
 const parseFlags = '-p, --parse'
-const parseHelp = 'keys and values are JSON, not text: for numbers, objects and so on'
+const parseHelp = 'parse keys and values as JSON instead of text, for numbers, objects and so on'
 
 /** Adds the commands that read and write maps and atomic values. */
 export function addEntries(program: Command, cli: Cli): void {
   program
     .command('get <path> [key]')
-    .description('Prints an entry of a map, all its entries, or an atomic value. Exit code 1: there is none.')
+    .description('Prints a map entry, a whole map, or an atomic value. Exits with code 1 if there is none.')
     .option(parseFlags, parseHelp)
     .addHelpText('after', '\nExamples:\n  copycat get /config color\n  copycat get /config --json')
     .action((path: string, key: string | undefined, { parse }: ParseOptions) => get(cli, path, key, parse))
   program
     .command('put <path> <keyAndValue...>')
     .usage('[options] <path> [key] <value>')
-    .description('Stores an entry of a map, or an atomic value. Creates the map or the value if there is none.')
+    .description('Stores a map entry or an atomic value, creating the resource if it does not exist.')
     .option(parseFlags, parseHelp)
-    .option('--ttl <milliseconds>', 'removes it after this time', parseId)
+    .option('--ttl <milliseconds>', 'remove it after this time', parseId)
     .addHelpText('after', '\nExamples:\n  copycat put /config color blue\n  copycat put /limits --parse \'{ "users": 10 }\'')
     .action((path: string, words: string[], options: ParseOptions & { ttl?: number }) => put(cli, path, words, options))
   program
     .command('delete <path> [key]')
-    .description('Removes an entry of a map; without a key, deletes a whole resource of any type.')
+    .description('Removes a map entry. Without a key, deletes a whole resource of any type.')
     .option(parseFlags, parseHelp)
     .option('--force', 'delete the resource even if it is held, such as a lock')
-    .option('--yes', 'do not ask before a whole resource is deleted')
+    .option('--yes', 'do not ask for confirmation before deleting a whole resource')
     .addHelpText('after', '\nExamples:\n  copycat delete /config color\n  copycat delete /config --yes')
     .action((path: string, key: string | undefined, options: ParseOptions & { force?: boolean; yes?: boolean }) => {
       if (key === undefined) return deleteResource(cli, path, options)
       // Refuse `--yes` with a key. Otherwise a script with `delete /map $KEY --yes` would delete the whole map if `$KEY` is
       // empty.
-      if (options.yes === true) throw new CommandFailure('--yes is only for a whole resource. Leave it out.', ExitCode.usage)
+      if (options.yes === true)
+        throw new CommandFailure('--yes only applies when you delete a whole resource. Leave it out.', ExitCode.usage)
       return deleteEntry(cli, path, parseValue(key, options.parse))
     })
   program
     .command('watch <path> [key]')
-    .description('Prints each change of a map or an atomic value until Ctrl+C ends it.')
+    .description('Prints every change to a map or an atomic value until you press Ctrl+C.')
     .option(parseFlags, parseHelp)
     .option('--initial', 'print the current state first')
     .addHelpText('after', '\nExamples:\n  copycat watch /config --initial\n  copycat watch /config color --json')
@@ -90,7 +91,7 @@ async function printEntries(cli: Cli, map: AnyMap): Promise<void> {
 }
 
 async function put(cli: Cli, path: string, words: string[], { parse, ttl }: ParseOptions & { ttl?: number }): Promise<void> {
-  if (words.length > 2) throw new CommandFailure('Put a value with spaces in quotes.', ExitCode.usage)
+  if (words.length > 2) throw new CommandFailure('If the value contains spaces, put it in quotes.', ExitCode.usage)
   const [value, key] = words.map((word) => parseValue(word, parse)).reverse()
   const options = ttl === undefined ? {} : { ttl }
   await cli.useResources(async (copycat) => {
@@ -102,7 +103,7 @@ async function put(cli: Cli, path: string, words: string[], { parse, ttl }: Pars
         ? openMap().then((map) => map.set(key, value, options))
         : copycat.create(path, DistributedAtomicValue<unknown>).then((atomic) => atomic.getAndSet(value, options))
     const previous = await cli.change('the write', storing)
-    cli.print({ previous }, type === undefined ? `Stored. ${path} is new.\n` : 'Stored.\n')
+    cli.print({ previous }, type === undefined ? `Stored. ${path} was created.\n` : 'Stored.\n')
   })
 }
 
@@ -117,9 +118,9 @@ async function deleteEntry(cli: Cli, path: string, key: unknown): Promise<void> 
 }
 
 async function deleteResource(cli: Cli, path: string, { force = false, yes }: { force?: boolean; yes?: boolean }): Promise<void> {
-  await cli.confirm(`This deletes ${path} with everything in it.`, yes)
+  await cli.confirm(`This deletes ${path} and everything in it.`, yes)
   await cli.useResources(async (copycat) => {
-    if (!(await cli.change('the deletion', copycat.delete(path, { force })))) throw new CommandFailure(`There is no ${path}.`)
+    if (!(await cli.change('the deletion', copycat.delete(path, { force })))) throw new CommandFailure(`${path} does not exist.`)
     cli.print({ deleted: path }, 'Deleted.\n')
   })
 }

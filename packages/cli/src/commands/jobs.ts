@@ -21,17 +21,17 @@ Examples:
   copycat jobs clean /mails failed --age 7d
   copycat jobs schedules /mails
 
-Listing needs the permission to read the queue, and changing that to write it.
-\`copycat resources show /mails\` has the numbers of jobs in each state.`
+Listing jobs requires read permission on the queue; changing them needs write.
+\`copycat resources show /mails\` shows the number of jobs in each state.`
 
 const lists: Readonly<Record<JobState, string>> = {
-  failed: 'Lists the jobs that have failed for good, with their errors.',
+  failed: 'Lists the jobs that have failed permanently, with their errors.',
   retrying: 'Lists the jobs that are waiting for another attempt, with their last errors.',
-  active: 'Lists the jobs that run, who has each, and since when.',
-  waiting: 'Lists the jobs that wait for a worker.',
+  active: 'Lists the running jobs, with the worker and start time of each.',
+  waiting: 'Lists the jobs that are waiting for a worker.',
   delayed: 'Lists the jobs that are waiting for their start time, or are snoozed or asleep.',
-  completed: 'Lists the completed jobs that the queue still keeps, with their results.',
-  cancelled: 'Lists the cancelled jobs that the queue still keeps.',
+  completed: 'Lists the completed jobs that the queue has kept, with their results.',
+  cancelled: 'Lists the cancelled jobs that the queue has kept.',
 }
 
 interface ListOptions {
@@ -53,28 +53,29 @@ interface Change {
 const changes: readonly Change[] = [
   {
     method: 'retry',
-    description: 'Lets failed jobs wait again, with all their attempts.',
+    description: 'Requeues failed jobs and resets their attempt counts.',
     done: 'Retried',
-    refusal: 'it is not among the failed jobs, or another job has its key by now',
+    refusal: 'it is not a failed job, or another job now has its key',
   },
   {
     method: 'requeue',
-    description: 'Stops active jobs, and lets them run again. That uses no attempt.',
+    description: 'Stops active jobs and requeues them without using up an attempt.',
     done: 'Requeued',
     refusal: 'it is not active',
   },
   {
     method: 'remove',
-    description: 'Removes jobs that have ended, such as failed ones, for good.',
+    description: 'Permanently removes finished jobs, such as failed ones.',
     done: 'Removed',
-    refusal: 'it is unknown, or has not ended',
+    refusal: 'it does not exist or has not finished',
   },
   {
     method: 'cancel',
     description:
-      'Cancels jobs. An active one gets its signal, and ends with its handler or after the lockDuration of its worker.',
+      "Cancels jobs. An active job's signal is aborted, and the job ends when its handler returns or its worker's "
+      + 'lockDuration has passed.',
     done: 'Cancelled',
-    refusal: 'it is unknown, or has ended',
+    refusal: 'it does not exist or has already finished',
   },
 ]
 
@@ -90,11 +91,11 @@ export function addJobs(program: Command, cli: Cli): void {
   for (const state of Object.keys(lists) as JobState[]) addList(jobs, cli, state)
   jobs
     .command('show <path>')
-    .description('Shows a job with its data, its steps, and the stack of its last error.')
+    .description('Shows a job with its data, its steps, and the stack trace of its last error.')
     .argument('<id>', 'the job', parseId)
     .action(async (path: string, id: number) => {
       const job = await useQueue(cli, path, (queue) => cli.wait('the job', queue.get(id)))
-      if (job === undefined) throw new CommandFailure(`${path} has no job ${id}. It may have ended, and is no longer kept.`)
+      if (job === undefined) throw new CommandFailure(`${path} has no job ${id}. It may have finished and been removed.`)
       const [found] = await withWorkers(cli, [job])
       cli.print(found, jobText(found!))
     })
@@ -112,13 +113,13 @@ export function addJobs(program: Command, cli: Cli): void {
 function addList(jobs: Command, cli: Cli, state: JobState): void {
   jobs
     .command(`${state} <path>`)
-    .description(`${lists[state]} The newest comes first.`)
+    .description(`${lists[state]} Newest first.`)
     .option('--search <text>', 'only jobs whose id, name, key, group, error, data or result contains the text')
-    .option('--oldest-first', 'reverses the order')
-    .option('--after <position>', 'goes on where an earlier list has ended', parseId)
+    .option('--oldest-first', 'reverse the order')
+    .option('--after <position>', 'continue where an earlier list stopped', parseId)
     .option(
       '--limit <count>',
-      'at most so many, up to 1000; a search ends with the page in which it has found so many',
+      'maximum number to list, up to 1000; a search stops after the page on which it reaches this number',
       parseId,
       100,
     )
@@ -151,8 +152,9 @@ function addChange(jobs: Command, cli: Cli, change: Change): void {
   if (canBeAll) addFilterOptions(command.option('--all', 'all failed jobs that match the following options'))
   command.action(async (path: string, ids: number[], { all = false, ...filter }: JobFilter & { all?: boolean }) => {
     if (all === ids.length > 0)
-      throw new CommandFailure(`Give the ids of jobs${canBeAll ? ', or else --all' : ''}.`, ExitCode.usage)
-    if (!all && Object.keys(filter).length > 0) throw new CommandFailure('--name, --group and --age need --all.', ExitCode.usage)
+      throw new CommandFailure(`Specify one or more job ids${canBeAll ? ', or --all' : ''}.`, ExitCode.usage)
+    if (!all && Object.keys(filter).length > 0)
+      throw new CommandFailure('--name, --group and --age require --all.', ExitCode.usage)
     if (!all) return useQueue(cli, path, (queue) => changeEach(cli, queue, change, [...new Set(ids)]))
     const count = await useQueue(cli, path, (queue) => cli.change('the queue', queue.retryAll(filter)))
     cli.print({ count }, `Retried ${countText(count, 'job')}.\n`)
@@ -172,7 +174,7 @@ async function changeEach(cli: Cli, queue: DistributedJobQueue, change: Change, 
     if (changed.length > 0) cli.notify(`${done} ${countText(changed.length, 'job')} before this error:`)
     throw failure
   }
-  const reasons = unchanged.map((id) => `Job ${id} stays as it is: ${refusal}.\n`)
+  const reasons = unchanged.map((id) => `Job ${id} was not changed: ${refusal}.\n`)
   cli.print({ changed, unchanged }, `${reasons.join('')}${done} ${countText(changed.length, 'job')}.\n`)
   if (changed.length === 0) cli.exitCode = ExitCode.failed
 }
@@ -180,10 +182,10 @@ async function changeEach(cli: Cli, queue: DistributedJobQueue, change: Change, 
 function addClean(jobs: Command, cli: Cli): void {
   const command = jobs
     .command('clean <path>')
-    .description('Removes all jobs in a state that match the options. Jobs that have not ended are cancelled instead.')
+    .description('Removes all jobs in a state that match the options. Jobs that have not finished are cancelled instead.')
     .addArgument(new Argument('<state>', 'the state of the jobs').choices(Object.keys(lists)))
   addFilterOptions(command)
-    .option('--yes', 'do not ask')
+    .option('--yes', 'do not ask for confirmation')
     .action(async (path: string, state: JobState, { yes, ...filter }: JobFilter & { yes?: boolean }) => {
       const [does, done] = ['completed', 'failed', 'cancelled'].includes(state)
         ? ['removes', 'Removed']
@@ -191,7 +193,7 @@ function addClean(jobs: Command, cli: Cli): void {
       const count = await useQueue(cli, path, async (queue) => {
         const all = (await cli.wait('the queue', queue.counts()))[state]
         if (all === 0) return 0
-        await cli.confirm(`This ${does} ${selectionText(countText(all, `${state} job`), path, filter)} for good.`, yes)
+        await cli.confirm(`This permanently ${does} ${selectionText(countText(all, `${state} job`), path, filter)}.`, yes)
         return cli.change('the queue', queue.clean({ ...filter, state }))
       })
       cli.print({ count }, `${done} ${countText(count, 'job')}.\n`)
@@ -201,8 +203,12 @@ function addClean(jobs: Command, cli: Cli): void {
 function addFilterOptions(command: Command): Command {
   return command
     .option('--name <name>', 'only jobs with this name')
-    .option('--group <group>', 'only jobs of this group')
-    .option('--age <duration>', 'only jobs that have had their state for so long, such as 30min or 7d', parseDuration)
+    .option('--group <group>', 'only jobs in this group')
+    .option(
+      '--age <duration>',
+      'only jobs that have been in their state for at least this long, such as 30min or 7d',
+      parseDuration,
+    )
 }
 
 function selectionText(all: string, path: string, { name, group, age }: JobFilter): string {
@@ -211,7 +217,7 @@ function selectionText(all: string, path: string, { name, group, age }: JobFilte
     ...(group === undefined ? [] : [`the group '${group}'`]),
     ...(age === undefined ? [] : [`an age of at least ${durationText(age)}`]),
   ]
-  return conditions.length === 0 ? `${all} of ${path}` : `those of the ${all} of ${path} that have ${conditions.join(' and ')}`
+  return conditions.length === 0 ? `${all} in ${path}` : `those of the ${all} in ${path} that have ${conditions.join(' and ')}`
 }
 
 function useQueue<T>(cli: Cli, path: string, use: (queue: DistributedJobQueue) => Promise<T>): Promise<T> {

@@ -14,9 +14,9 @@ Examples:
   copycat limits unset --client web maxOperationsPerSecond
 
 After set and unset, --client names the client to limit, as \`copycat clients\`
-lists it. It can have maxSessions, maxUnacknowledgedBytes and
+lists it. A client's limits are maxSessions, maxUnacknowledgedBytes and
 maxOperationsPerSecond.
-Put your own name first: copycat --client ops limits set ...`
+To connect as a client, name it first: copycat --client ops limits set ...`
 
 /**
  * The client whose limits change. The user types `--client`; {@link withLimitedClient} renames that to the hidden option
@@ -42,7 +42,7 @@ export function addLimits(program: Command, cli: Cli): void {
   limits.addHelpText('afterAll', examples)
   limits
     .command('list', { isDefault: true })
-    .description('Lists the limits. The manual says what happens beyond each.')
+    .description('Lists the limits. The manual explains what happens when each is reached.')
     .action(async () => {
       const found = (await cli.reports('the limits'))[0]!.limits
       const rows = Object.entries<number>({ ...found }).map(([name, value]) => [
@@ -53,29 +53,29 @@ export function addLimits(program: Command, cli: Cli): void {
     })
   limits
     .command('set')
-    .argument('<name>', 'as `copycat limits` lists it')
-    .argument('<value>', 'a number, perhaps with KiB, MiB or GiB', parseAmount)
-    .description('Changes a limit at once, for all members.')
+    .argument('<name>', 'the name shown by `copycat limits`')
+    .argument('<value>', 'a number, optionally followed by KiB, MiB or GiB', parseAmount)
+    .description('Changes a limit immediately, on all members.')
     .addOption(new Option('--limited-client <name>').hideHelp())
     .action(async (name: string, value: number, { limitedClient }: Target) => {
       if (limitedClient !== undefined) return changeClientLimit(cli, limitedClient, name, value)
-      await cli.useAdmin((admin) => cli.change('the change of the limit', admin.setLimits({ [name]: value })))
-      cli.print({ [name]: value }, `${name} is ${value} now.\n`)
+      await cli.useAdmin((admin) => cli.change('the limit change', admin.setLimits({ [name]: value })))
+      cli.print({ [name]: value }, `${name} is now ${value}.\n`)
     })
   limits
     .command('unset')
     .argument('<name>', 'a limit that was set for the client')
-    .description('Removes a limit of a client, so that its fair share applies again.')
+    .description("Removes a client's limit, so that its fair share applies again.")
     .addOption(new Option('--limited-client <name>').hideHelp())
     .action((name: string, { limitedClient }: Target) => {
-      if (limitedClient === undefined) throw new CommandFailure('Name the client with --client.', ExitCode.usage)
+      if (limitedClient === undefined) throw new CommandFailure('Specify the client with --client.', ExitCode.usage)
       return changeClientLimit(cli, limitedClient, name, null)
     })
 }
 
 async function changeClientLimit(cli: Cli, client: string, name: string, value: number | null): Promise<void> {
-  await cli.useAdmin((admin) => cli.change('the change of the limit', admin.setClientLimits(client, { [name]: value })))
-  cli.print({ client, [name]: value }, `${name} of client '${client}' is ${value ?? 'not set'} now.\n`)
+  await cli.useAdmin((admin) => cli.change('the limit change', admin.setClientLimits(client, { [name]: value })))
+  cli.print({ client, [name]: value }, `${name} of client '${client}' is now ${value ?? 'not set'}.\n`)
   if (value !== null) await warnIfUnknown(cli, client)
 }
 
@@ -89,5 +89,5 @@ async function warnIfUnknown(cli: Cli, client: string): Promise<void> {
     account === undefined
       ? '`copycat clients` lists them'
       : `That is only the self-reported name of a session; its client is '${account}'`
-  cli.notify(`No client '${client}' has a session now, so the limit has no effect yet. ${advice}.`)
+  cli.notify(`Client '${client}' currently has no session, so the limit has no effect yet. ${advice}.`)
 }

@@ -19,8 +19,8 @@ Examples:
   copycat members transfer`
 
 const forceWarning =
-  'The remaining voter will continue alone. If the other voter still runs and is forced in the same way, each accepts writes '
-  + 'that the other never sees (split brain). Continue only if the other voter is permanently lost.'
+  'The remaining voter will continue alone. If the other voter is still running and is forced in the same way, each will '
+  + 'accept writes that the other never sees (split brain). Continue only if the other voter is permanently lost.'
 
 /** Adds `copycat members` with its commands. */
 export function addMembers(program: Command, cli: Cli): void {
@@ -33,42 +33,42 @@ export function addMembers(program: Command, cli: Cli): void {
   addJoinCommands(members, cli)
   changing(members, 'remove', 'Removes a member. Asks first if it is a voter that may still be running.')
     .option('--force', 'let one of two voters continue alone; only if the other is permanently lost')
-    .option('--yes', 'do not ask')
+    .option('--yes', 'do not ask for confirmation')
     .action(async (id: number, { force = false, yes, timeout }: ChangeOptions & { force?: boolean; yes?: boolean }) => {
       if (force) await cli.confirm(forceWarning, yes)
       const warning = removalWarning(id, await statusOf(cli))
       if (!force && warning !== undefined) await cli.confirm(warning, yes)
-      await change(cli, `Member ${id} is removed.`, (admin) => admin.remove(id, { force, timeout }))
+      await change(cli, `Member ${id} was removed.`, (admin) => admin.remove(id, { force, timeout }))
     })
   changing(members, 'promote', 'Promotes a learner to a voter.').action((id: number, { timeout }: ChangeOptions) =>
-    change(cli, `Member ${id} is a voter.`, (admin) => admin.promote(id, { timeout })),
+    change(cli, `Member ${id} is now a voter.`, (admin) => admin.promote(id, { timeout })),
   )
   changing(members, 'demote', 'Demotes a voter to a learner.').action((id: number, { timeout }: ChangeOptions) =>
-    change(cli, `Member ${id} is a learner.`, (admin) => admin.demote(id, { timeout })),
+    change(cli, `Member ${id} is now a learner.`, (admin) => admin.demote(id, { timeout })),
   )
   members
     .command('transfer')
     .argument('[id]', 'the next leader (default: the voter with the longest log)', parseId)
-    .description('Transfers leadership to another member, for instance before you restart the leader.')
+    .description('Transfers leadership to another member, for example before you restart the leader.')
     .action(async (id: number | undefined) => {
       const leader = await cli.useAdmin((admin) => cli.change('the transfer', admin.transferLeadership(id)))
-      cli.print({ leader }, `Member ${leader} leads.\n`)
+      cli.print({ leader }, `Member ${leader} is now the leader.\n`)
     })
 }
 
 function addJoinCommands(members: Command, cli: Cli): void {
   changing(members, 'add', 'Adds a member. It must be running, with --join if its id was removed before.')
-    .argument('<address>', 'where the other members reach it, host:port')
-    .addOption(new Option('--learner', 'add it as a learner, which gets the log but does not vote').conflicts('replace'))
+    .argument('<address>', 'the host:port at which the other members can reach it')
+    .addOption(new Option('--learner', 'add it as a learner, which receives the log but does not vote').conflicts('replace'))
     .option('--replace <id>', 'replace this member, in one step', parseId)
     .action(async (id: number, address: string, options: ChangeOptions & { learner?: boolean; replace?: number }) => {
       const { learner, replace, timeout } = options
       const member = { id, ...parseAddress(address, 'address') }
       if (replace === undefined) {
         const type = learner === true ? 'learner' : 'voter'
-        return change(cli, `Member ${id} is a ${type}.`, (admin) => admin.join(member, { type, timeout }))
+        return change(cli, `Member ${id} is now a ${type}.`, (admin) => admin.join(member, { type, timeout }))
       }
-      return change(cli, `Member ${id} has replaced member ${replace}.`, (admin) => admin.replace(replace, member, { timeout }))
+      return change(cli, `Member ${id} replaced member ${replace}.`, (admin) => admin.replace(replace, member, { timeout }))
     })
 }
 
@@ -92,7 +92,7 @@ async function statusOf(cli: Cli): Promise<ClusterStatus> {
   const members = status.members.filter(({ type }) => type !== undefined)
   if (members.length > 0) return { ...status, members }
   cli.nameCluster()
-  throw new CommandFailure('No member answers. Run `copycat status` to see why.')
+  throw new CommandFailure('No member is responding. Run `copycat status` to see why.')
 }
 
 /**
@@ -112,8 +112,8 @@ function removalWarning(id: number, { members, leader }: ClusterStatus): string 
   const state = member.health === 'unreachable' ? 'may still be running' : 'is running'
   const tolerated = Math.max(0, Math.floor((left - 1) / 2))
   return (
-    `Member ${id} is a voter, and ${state}. Removing it stops it for good, and leaves ${left} of ${left + 1} voters, `
-    + `of which ${tolerated === 0 ? 'none' : tolerated} may fail.`
+    `Member ${id} is a voter, and ${state}. Removing it stops it permanently, and leaves ${left} of ${left + 1} voters, of `
+    + `which ${tolerated === 0 ? 'none' : tolerated} can fail.`
   )
 }
 

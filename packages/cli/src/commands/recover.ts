@@ -8,16 +8,16 @@ Examples:
 First try to start the other members again: with a majority, nothing is lost.
 If that is impossible, run \`copycat log\` on every directory that can still be
 read, and recover from the one whose last entry has the highest term, and among
-these the highest number. Then start a new cluster: \`copycat restore\` says how.`
+those the highest index. Then start a new cluster; \`copycat restore\` shows how.`
 
 /** Adds `copycat recover`. */
 export function addRecover(program: Command, cli: Cli): void {
   program
     .command('recover <directory> <file>')
     .description(
-      "For a cluster that has permanently lost its majority: makes a backup from a member's directory, without changing it.",
+      "Makes a backup from a member's directory, without changing it. Use it when a cluster has permanently lost its majority.",
     )
-    .option('--yes', 'do not ask')
+    .option('--yes', 'do not ask for confirmation')
     .addHelpText('after', examples)
     .action(async (directory: string, file: string, { yes }: { yes?: boolean }) => {
       const { recover } = await import('../directory/recover.ts')

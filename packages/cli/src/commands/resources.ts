@@ -19,8 +19,8 @@ Examples:
   copycat resources show /jobs/lock
   copycat resources release /jobs/lock
 
-Only operators may list resources: with the secret of the members, or with that
-of a client with the permission \`admin\`.`
+Only operators may list resources, so you need the members' secret or that
+of a client with the \`admin\` permission.`
 
 /** Adds `copycat resources` with its commands. */
 export function addResources(program: Command, cli: Cli): void {
@@ -30,8 +30,8 @@ export function addResources(program: Command, cli: Cli): void {
   resources.addHelpText('after', examples)
   resources
     .command('list [prefix]', { isDefault: true })
-    .description('Lists the resources whose paths begin with the prefix, with their types and status.')
-    .option('--after <path>', 'only those with a later path', '')
+    .description('Lists the resources whose paths start with the prefix, with their types and status.')
+    .option('--after <path>', 'only paths that sort after this one', '')
     .option('--limit <count>', 'maximum number to list, up to 1000', parseId, 1_000)
     .action(async (prefix: string = '', options: { after: string; limit: number }) => {
       const listing = cli.useAdmin((admin) => cli.wait('the list of resources', admin.resources({ prefix, ...options })))
@@ -41,11 +41,11 @@ export function addResources(program: Command, cli: Cli): void {
     })
   resources
     .command('top')
-    .description('Lists the resources that take most memory, and those that are over quota.')
+    .description('Lists the resources that use the most memory, and those that are over quota.')
     .action(() => top(cli))
   resources
     .command('show <path>')
-    .description("Shows the status of a resource: who holds it, waits or listens; a counter's value.")
+    .description("Shows the status of a resource, such as who is holding it, waiting or listening, or a counter's value.")
     .action(async (path: string) => {
       const status = await statusOf(cli, path)
       const dates = Object.fromEntries(Object.entries(status.dates ?? {}).map(([name, date]) => [name, timeText(date)]))
@@ -54,7 +54,7 @@ export function addResources(program: Command, cli: Cli): void {
       const shown: Details = {
         ...facts,
         ...(sizeBytes !== undefined && { memory: bytesText(sizeBytes) }),
-        ...(isOverQuota && { alarm: 'over quota: commands that can grow it are refused' }),
+        ...(isOverQuota && { alarm: 'over quota: commands that could grow it are rejected' }),
       }
       const names = Object.keys(shown)
       const width = Math.max(...names.map((name) => name.length))
@@ -68,19 +68,19 @@ export function addResources(program: Command, cli: Cli): void {
     })
   resources
     .command('release <path>')
-    .description('Releases a lock, a semaphore or an election: it ends the sessions that hold them.')
-    .option('--session <id>', 'only this one of several holders', parseId)
-    .option('--yes', 'do not ask')
+    .description('Releases a lock, a semaphore or an election by ending the sessions that hold them.')
+    .option('--session <id>', 'only this session, if there are several holders', parseId)
+    .option('--yes', 'do not ask for confirmation')
     .action((path: string, options: { session?: number; yes?: boolean }) => release(cli, path, options))
 }
 
 /** Shows memory use. Each member measures its own; the leader's figures are preferred, because they decide the quota alarms. */
 async function top(cli: Cli): Promise<void> {
-  const results = await cli.useAdmin((admin) => cli.wait('the reports of the members', admin.reports()))
+  const results = await cli.useAdmin((admin) => cli.wait("the members' reports", admin.reports()))
   const reports = results.flatMap(({ report }) => report ?? []).sort((one, other) => other.term - one.term)
   const { memory } = reports.find(({ state }) => state === 'leader') ?? reports.find((report) => report.memory) ?? {}
   if (memory !== undefined) return cli.print(memory, memoryText(memory, cli.terminal.columns))
-  throw results.find(({ error }) => error)?.error ?? new CommandFailure('No member has counted its memory yet.')
+  throw results.find(({ error }) => error)?.error ?? new CommandFailure('No member has measured its memory usage yet.')
 }
 
 async function statusOf(cli: Cli, path: string): Promise<ResourceStatus> {
@@ -103,16 +103,16 @@ async function release(cli: Cli, path: string, { session, yes }: { session?: num
   if (seen.length === 0)
     throw new CommandFailure(`${session === undefined ? 'Nobody holds' : `Session ${session} does not hold`} ${path}.`)
   const warning =
-    `This ends ${seen.map(holderText).join(' and ')}. Such a client also loses its other locks and its `
-    + 'ephemeral values. If it still works under the lock, only fencing tokens keep it from doing harm.'
+    `This ends ${seen.map(holderText).join(' and ')}. The client also loses its other locks and its ephemeral values. `
+    + 'If it is still working under the lock, only fencing tokens keep it from doing harm.'
   await cli.confirm(warning, yes)
   // Check again: while the prompt was open, the lock may have passed to another client, which must not be affected.
   const ended = (await holders()).filter((user) =>
     seen.some((other) => other.session === user.session && other.since === user.since),
   )
-  if (ended.length === 0) throw new CommandFailure(`${path} was released meanwhile. Nothing was changed.`)
+  if (ended.length === 0) throw new CommandFailure(`${path} was released in the meantime. Nothing was changed.`)
   for (const user of ended)
-    await cli.useAdmin((admin) => cli.change(`the end of session ${user.session}`, admin.endSession(user.session)))
+    await cli.useAdmin((admin) => cli.change(`session ${user.session} to end`, admin.endSession(user.session)))
   const { users = [] } = await statusOf(cli, path)
   const lines = ended.map((user) => `Ended ${holderText(user)}.\n`).join('')
   cli.print({ ended, users }, users.length === 0 ? `${lines}${path} is free.\n` : `${lines}\n${userTable(users)}`)

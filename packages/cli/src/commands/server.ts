@@ -11,31 +11,31 @@ Examples:
     --members 127.0.0.1:5001,127.0.0.1:5002,127.0.0.1:5003
   copycat server --config /etc/copycat.json
 
-A server with an empty directory joins the cluster if one answers. So to add
-a member, put it at the end of the list, and start it.
+A server with an empty directory joins the cluster if one responds. To add
+a member, append it to the list and start it.
 
 The configuration file is JSON with any plain option of CopycatReplica, and
-with \`dataDir\`, \`secrets\`, \`tls\`, \`probePort\` and \`metricsPort\`. Options
-of the command line and variables override it. Secrets and certificates are
-read again when their files change, and on SIGHUP.`
+\`dataDir\`, \`secrets\`, \`tls\`, \`probePort\` and \`metricsPort\`. Command-line
+options and environment variables override it. Secrets and certificates are
+reloaded when their files change, and on SIGHUP.`
 
 /** Adds `copycat server`. */
 export function addServer(program: Command, cli: Cli): void {
   program
     .command('server')
-    .description('Runs a member of a cluster, with all resources of Copycat. SIGTERM and Ctrl+C end it cleanly.')
+    .description("Runs a cluster member with all of Copycat's built-in resources. SIGTERM or Ctrl+C shuts it down cleanly.")
     .option('--config <file>', 'configuration file, see below')
-    .option('--id <number>', 'which member this is (or COPYCAT_ID; default: by the host name)', parseId)
+    .option('--id <number>', 'which member this is (or COPYCAT_ID; default: based on the host name)', parseId)
     .option('--data-dir <path>', 'where it stores its data (or COPYCAT_DATA_DIR)')
     .option('--listen <address>', 'where it listens, if not at its own address (or COPYCAT_LISTEN)')
-    .option('--join', 'never bootstrap, and come back after a removal (or COPYCAT_JOIN=true)')
+    .option('--join', 'never bootstrap, and rejoin after being removed (or COPYCAT_JOIN=true)')
     .option(
       '--bootstrap <who>',
       'which members must be up to bootstrap: all (default), majority, or single (or COPYCAT_BOOTSTRAP)',
     )
     .option('--restore <file>', 'bootstrap from this backup; use the same file on all members (or COPYCAT_RESTORE)')
-    .option('--probe-port <port>', 'answers the HTTP probes /live and /ready at this port', parseCount)
-    .option('--metrics-port <port>', 'answers /metrics for Prometheus at this port; they name clients and queues', parseCount)
+    .option('--probe-port <port>', 'serve the HTTP probes /live and /ready on this port', parseCount)
+    .option('--metrics-port <port>', 'serve Prometheus /metrics on this port; they include client and queue names', parseCount)
     .addHelpText('after', examples)
     .action(async (flags: ServerFlags) => {
       // Imported lazily: the server packages are slow to load, and most other commands do not need them.

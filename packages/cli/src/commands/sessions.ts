@@ -13,16 +13,16 @@ Examples:
   copycat sessions end 4711
 
 NAME is self-reported by the client and is not verified. CLIENT is the name that
-it has authenticated with a secret or a certificate, or else @ and its host.`
+it authenticated as with a secret or certificate, or else @ and its host.`
 
 /** Adds `copycat sessions` with its commands. */
 export function addSessions(program: Command, cli: Cli): void {
-  const sessions = program.command('sessions').description('Lists and ends sessions of clients.')
+  const sessions = program.command('sessions').description('Lists and ends client sessions.')
   sessions.addHelpText('after', examples)
   sessions
     .command('list', { isDefault: true })
-    .description('Lists sessions in ascending order of their ids.')
-    .option('--after <id>', 'only those with a higher id', parseCount, 0)
+    .description('Lists sessions in order of id.')
+    .option('--after <id>', 'only sessions with a higher id', parseCount, 0)
     .option('--limit <count>', 'maximum number to list, up to 10000', parseId, 1_000)
     .action(async (options: { after: number; limit: number }) => {
       const found = await cli.useAdmin((admin) => cli.wait('the list of sessions', admin.sessions(options)))
@@ -31,11 +31,11 @@ export function addSessions(program: Command, cli: Cli): void {
     })
   sessions
     .command('end')
-    .argument('<id>', 'its id, as `copycat sessions` lists it', parseId)
+    .argument('<id>', 'the session id shown by `copycat sessions`', parseId)
     .description('Ends a session. Its client loses its locks, leaderships and ephemeral entries, and gets a new session.')
     .action(async (id: number) => {
-      const isEnded = await cli.useAdmin((admin) => cli.change(`the end of session ${id}`, admin.endSession(id)))
-      cli.print({ isEnded }, isEnded ? `Session ${id} has ended.\n` : `There is no session ${id}.\n`)
+      const isEnded = await cli.useAdmin((admin) => cli.change(`session ${id} to end`, admin.endSession(id)))
+      cli.print({ isEnded }, isEnded ? `Session ${id} has ended.\n` : `Session ${id} does not exist.\n`)
       if (!isEnded) cli.exitCode = ExitCode.failed
     })
 }

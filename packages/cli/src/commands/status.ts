@@ -19,8 +19,10 @@ Examples:
 export function addStatus(program: Command, cli: Cli): void {
   program
     .command('status')
-    .description('Shows the status of every member, what is wrong, and what to do. Exit code 1: the cluster cannot write.')
-    .option('--timeout <milliseconds>', 'how long a member may take to answer', parseCount, defaultTimeout)
+    .description(
+      'Shows the status of every member, what is wrong, and what to do. Exits with code 1 if the cluster cannot accept writes.',
+    )
+    .option('--timeout <milliseconds>', 'how long to wait for each member to respond', parseCount, defaultTimeout)
     .addHelpText('after', examples)
     .action(async ({ timeout }: { timeout: number }) => {
       const status = diagnose(await cli.useAdmin((admin) => cli.wait('the members', admin.reports()), timeout))

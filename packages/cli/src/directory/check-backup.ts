@@ -24,7 +24,8 @@ export async function checkBackup(cli: Cli, file: string): Promise<void> {
   const more = resources.length > maxListed ? `and ${countText(resources.length - maxListed, 'more resource')}\n` : ''
   cli.print(
     { file, ...contents, resources },
-    `${file} is intact: ${bytesText(size)}, the state after entry ${index}, logged ${timeText(timeOfDay)}.\n\n`
+    `${file} is intact: ${bytesText(size)}, with the state as of entry ${index}, logged `
+      + `${timeText(timeOfDay)}.\n\n`
       + `${storedResourceTable(resources.slice(0, maxListed), cli.terminal.columns)}${more}${howTo(file)}`,
   )
 }
@@ -45,13 +46,13 @@ start all of them on empty directories, with the same list of members:
 
   copycat server --restore ${file} --id 1 --data-dir NEW --members 1=...,2=...
 
-The old cluster must not run any more. Later starts ignore --restore.
+The old cluster must no longer be running. Later starts ignore --restore.
 `
 }
 
 function failureOf(file: string, error: unknown): unknown {
   if (CopycatError.is(error)) return new CommandFailure(`${error.message}. Use another backup.`, undefined, { cause: error })
   const message = error instanceof Error ? error.message : String(error)
-  const advice = 'A cluster with resources of your own restores it with the option `restore` of CopycatReplica.'
+  const advice = 'If it contains custom resources, restore it with the `restore` option of CopycatReplica.'
   return new CommandFailure(`${file} cannot be read by this command: ${message}. ${advice}`, undefined, { cause: error })
 }

@@ -82,7 +82,7 @@ class Selection {
 export function reportText(directory: string, report: DatedReport, columns?: number): string {
   const { pid, identity, hardState, snapshots, log, torn, corruption } = report
   const state = corruption.length === 0 ? 'is intact' : 'is corrupt'
-  const use = pid === undefined ? 'is not running' : `runs as process ${pid}`
+  const use = pid === undefined ? 'is not running' : `is running as process ${pid}`
   const bootstrap = identity?.bootstrap
   const facts: [string, string][] = [
     ['cluster', bootstrap?.clusterId ?? (identity === undefined ? 'unknown' : 'none yet')],
@@ -90,7 +90,7 @@ export function reportText(directory: string, report: DatedReport, columns?: num
     ['last entry', log.last.index === 0 ? 'none' : lastEntryText(report)],
     ['log', log.last.index === log.start.index ? 'no entries' : `from entry ${log.start.index + 1}, ${bytesText(log.bytes)}`],
   ]
-  if (torn !== undefined) facts.push(['unfinished', `a write of ${bytesText(torn.bytes)} at the end, which does no harm`])
+  if (torn !== undefined) facts.push(['unfinished', `a write of ${bytesText(torn.bytes)} at the end, which is harmless`])
   const rows = snapshots.map(({ index, term, size, isWhole }) => [index, term, bytesText(size), isWhole ? 'intact' : 'corrupt'])
   return [
     paragraph(

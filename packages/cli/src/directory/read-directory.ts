@@ -37,7 +37,7 @@ export async function readDirectory(
   })
   const report = await cli.wait('the end of the log', inspecting)
   if (report.identity === undefined && report.corruption.length === 0)
-    throw new CommandFailure(`${directory} is not the directory of a member: it has no file \`identity\`.`, ExitCode.usage)
+    throw new CommandFailure(`${directory} is not a member's data directory: it has no \`identity\` file.`, ExitCode.usage)
   if (snapshot !== undefined) dates.addSnapshot(snapshot)
   return { ...report, dates }
 }

@@ -14,7 +14,7 @@ export async function recover(cli: Cli, directory: string, file: string, isConfi
   const report = await readDirectory(cli, directory)
   const memberId = usableMember(directory, report)
   for (const paragraph of warnings(report)) cli.notify(paragraph)
-  await cli.confirm(`This writes ${file}, and changes nothing else.`, isConfirmed)
+  await cli.confirm(`This writes ${file} and changes nothing else.`, isConfirmed)
   const manager = new ResourceManager(serverResources)
   const { COPYCAT_IGNORE_HASHES_BEFORE } = cli.terminal.env
   const { ignoreHashesBefore } = readSettings({}, { COPYCAT_IGNORE_HASHES_BEFORE })
@@ -25,19 +25,21 @@ export async function recover(cli: Cli, directory: string, file: string, isConfi
   })
   cli.print(
     { file, index, size },
-    `${file} has ${bytesText(size)}: the state after entry ${index}.\n`
-      + `\`copycat restore ${file}\` explains how to restore it.\n`,
+    `Wrote ${file} (${bytesText(size)}) with the state as of entry ${index}.\n\`copycat restore ${file}\` explains how to `
+      + 'restore it.\n',
   )
 }
 
 /** @throws {CommandFailure} if the directory cannot be recovered from. */
 function usableMember(directory: string, { pid, identity, log, corruption }: DirectoryReport): number {
   if (pid !== undefined)
-    throw new CommandFailure(`Process ${pid} uses ${directory}. Stop it first: it may still take writes, which would be lost.`)
+    throw new CommandFailure(
+      `Process ${pid} is using ${directory}. Stop it first: it may still accept writes, which would be lost.`,
+    )
   const ofLog = corruption.find(({ index }) => index > 0)
   if (ofLog !== undefined || identity === undefined) {
     const problem = (ofLog ?? corruption[0])!.message
-    throw new CommandFailure(`${problem}. Recover from the directory of another member, or restore a backup.`)
+    throw new CommandFailure(`${problem}. Recover from another member's directory, or restore a backup.`)
   }
   if (log.last.index === 0) throw new CommandFailure(`${directory} has no entries, so there is nothing to recover.`)
   return identity.memberId
@@ -51,17 +53,20 @@ function warnings(report: DatedReport): readonly string[] {
   const missing = newer.sort((a, b) => (a.term === b.term ? b.index - a.index : b.term - a.term))[0]
   const place = `entry ${lastEntryText(report)}`
   return [
-    `The last entry of member ${identity!.memberId} is ${place}. What the cluster has acknowledged after that is lost.`,
+    `The last entry of member ${identity!.memberId} is ${place}. Anything the cluster acknowledged after that will be lost.`,
     ...(missing === undefined
       ? []
-      : [`Something is lost: another member had entry ${missing.index} of term ${missing.term}. Use its directory if you can.`]),
-    'A write whose client got no answer may take effect. Locks and sessions end.',
-    'Continue only if a majority of the members can never be started again, and stop those that still run.',
+      : [
+          `Some data will be lost: another member had entry ${missing.index} of term ${missing.term}. `
+            + 'Use its directory if you can.',
+        ]),
+    'A write that was never acknowledged may still take effect. All locks and sessions will end.',
+    'Continue only if a majority of the members can never be started again, and stop any that are still running.',
   ]
 }
 
 function failureOf(error: unknown): unknown {
   if (!(error instanceof Error) || CopycatError.is(error)) return error
-  const advice = 'For resources of your own, call `recoverBackup` of @copycat/raft/recovery in a program that has them.'
+  const advice = 'If you have custom resources, call `recoverBackup` from @copycat/raft/recovery in a program that includes them.'
   return new CommandFailure(`The entries cannot be applied: ${error.message}. ${advice}`, undefined, { cause: error })
 }

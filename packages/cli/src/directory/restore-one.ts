@@ -26,7 +26,7 @@ export async function restoreOne(cli: Cli, file: string, flags: RestoreFlags): P
   const { type, commands, timeOfDay } = restored
   cli.print(
     { path: to, ...restored },
-    `The ${type} ${to} is restored as of ${timeText(timeOfDay)}: ${countText(commands, 'value')}.\n`,
+    `The ${type} ${to} was restored as of ${timeText(timeOfDay)}: ${countText(commands, 'value')}.\n`,
   )
 }
 
@@ -34,13 +34,16 @@ function failureOf(error: unknown, file: string, { path, to = path }: RestoreFla
   const failure = (text: string, code?: number): CommandFailure => new CommandFailure(text, code, { cause: error })
   if (error instanceof ConfigurationError && error.option === 'merge')
     return failure(
-      `${to} exists, so nothing was changed. Add --merge to give it what it lacks, or choose another path with --to.`,
+      `${to} already exists, so nothing was changed. `
+        + 'Add --merge to add the missing data to it, or choose another path with --to.',
     )
-  if (error instanceof ConfigurationError && error.option === 'to') return failure(`${error.message} with --to.`)
+  if (error instanceof ConfigurationError && error.option === 'to') return failure(`${error.message} (--to).`)
   if (error instanceof ConfigurationError) return failure(`${error.message}. \`copycat restore ${file}\` lists what is in it.`)
   if (!CopycatError.is(error))
-    return failure(`This command cannot read ${path} from ${file}. For a class of your own, call restoreResource in a program.`)
+    return failure(
+      `This command cannot read ${path} from ${file}. For a custom resource class, call restoreResource from a program.`,
+    )
   if (error.code.startsWith('COPYCAT_STORAGE')) return failure(`${error.message}. Use another backup.`)
   // A restore sends many commands. Even if the last one was refused, earlier ones may have been applied.
-  return failure(`${failureText(error)} A part of ${to} may have been written. Add --merge to continue.`, ExitCode.unknown)
+  return failure(`${failureText(error)} Part of ${to} may have been written. Add --merge to continue.`, ExitCode.unknown)
 }

@@ -45,7 +45,7 @@ export class CredentialWatch implements Disposable {
     this.attempt('secrets', () => {
       if (secrets === undefined) return
       this.transport.reloadSecrets(secrets)
-      this.logger.info('has reloaded its secrets')
+      this.logger.info('reloaded its secrets')
     })
     this.attempt('certificates', () => {
       if (tls === undefined) return
@@ -58,7 +58,7 @@ export class CredentialWatch implements Disposable {
     try {
       reload()
     } catch (error) {
-      this.logger.error(`could not reload its ${what}, and keeps the previous ones`, error)
+      this.logger.error(`could not reload its ${what}, and is still using the previous ones`, error)
     }
   }
 
@@ -73,6 +73,6 @@ export class CredentialWatch implements Disposable {
     const end = this.transport.certificateEnd
     if (end === undefined) return
     if (end > Date.now()) this.logger.info(`uses a certificate that expires at ${new Date(end).toISOString()}`)
-    else this.logger.error(`uses a certificate that has expired at ${new Date(end).toISOString()}`)
+    else this.logger.error(`uses a certificate that expired at ${new Date(end).toISOString()}`)
   }
 }

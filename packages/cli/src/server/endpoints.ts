@@ -49,7 +49,7 @@ export class Endpoints implements Disposable {
     })
     await new Promise<void>((resolve, reject) => {
       server.once('error', (cause) =>
-        reject(new CommandFailure(`The server for probes or metrics cannot listen: ${cause.message}.`, undefined, { cause })),
+        reject(new CommandFailure(`The probe or metrics server cannot listen: ${cause.message}.`, undefined, { cause })),
       )
       server.listen(port, this.host, resolve)
     })

@@ -63,7 +63,9 @@ export async function runServer(cli: Cli, flags: ServerFlags): Promise<void> {
       isIdle = options.join === true && CopycatError.is(error instanceof CommandFailure ? error.cause : error, 'COPYCAT_REMOVED')
       if (!isIdle) throw withSource(error, settings)
       // The member was removed. Stay alive and idle: after an exit or a failed probe, a supervisor's restart would rejoin it.
-      logger.info('was removed, and does nothing until it is stopped; at its next start it asks to join again')
+      logger.info(
+        'was removed from the cluster and will stay idle until it is stopped; it will ask to rejoin the next time it starts',
+      )
       const alive = setInterval(() => {}, 3_600_000)
       await ended
       clearInterval(alive)
@@ -78,10 +80,10 @@ export async function runServer(cli: Cli, flags: ServerFlags): Promise<void> {
 
 /** Waits while another process runs the member of this directory, in order to take it over. */
 async function waitForDirectory(directory: SharedDirectory, owner: number, logger: Logger, signal: AbortSignal): Promise<void> {
-  logger.info(`process ${owner} runs the member in ${directory.path}; this one takes over when it ends`)
+  logger.info(`process ${owner} is running the member in ${directory.path}; this process will take over when it exits`)
   while (!signal.aborted && (await directory.owner()) !== undefined) await delay(200)
   if (signal.aborted || !directory.wasRemoved) return
-  throw new CommandFailure(`The member in ${directory.path} was removed from its cluster while process ${owner} ran it.`)
+  throw new CommandFailure(`The member in ${directory.path} was removed from its cluster while process ${owner} was running it.`)
 }
 
 /** Opens the replica and watches it. Rejects if it cannot open or fails later, and never resolves. */
@@ -97,7 +99,7 @@ async function serve(replica: CopycatReplica, directory: SharedDirectory, isLoca
     server.onStateChange((state) => {
       if (state !== 'failed') return
       const cause = server.status.failure
-      reject(new CommandFailure(`The server has failed: ${cause?.message ?? 'no reason is known'}.`, undefined, { cause }))
+      reject(new CommandFailure(`The server failed: ${cause?.message ?? 'reason unknown'}.`, undefined, { cause }))
     })
   })
 }

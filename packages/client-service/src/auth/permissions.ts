@@ -62,14 +62,14 @@ export function checkPermissions(permissions: unknown): void {
       throw new ConfigurationError('permissions[]', permission, "must be { client?, path?, access: ['read', ...] }")
     for (const key of Object.keys(permission))
       if (key !== 'client' && key !== 'path' && key !== 'access')
-        throw new ConfigurationError(`permissions[].${key}`, permission, 'is unknown; there are client, path and access')
+        throw new ConfigurationError(`permissions[].${key}`, permission, 'is unknown; the valid keys are client, path and access')
     const { client, path, access } = permission as Partial<Permission>
     if (client !== undefined && (typeof client !== 'string' || client === ''))
       throw new ConfigurationError('permissions[].client', client, 'must be the name of a client')
     if (path !== undefined && !(typeof path === 'string' && path.startsWith('/')))
-      throw new ConfigurationError('permissions[].path', path, "must begin with '/'")
+      throw new ConfigurationError('permissions[].path', path, "must start with '/'")
     if (!Array.isArray(access) || access.length === 0 || !access.every((each) => accesses.has(each)))
-      throw new ConfigurationError('permissions[].access', access, `must list some of ${[...accesses].join(', ')}`)
+      throw new ConfigurationError('permissions[].access', access, `must list one or more of ${[...accesses].join(', ')}`)
   }
 }
 
@@ -122,7 +122,7 @@ export class Permissions {
   readCaller(bytes: Uint8Array): CalledFrame {
     const input = HeapBuffer.wrap(bytes)
     const tag = input.readUint8()
-    if (tag !== memberTag && tag !== clientTag) throw new RangeError('a forwarded request does not say who has sent it')
+    if (tag !== memberTag && tag !== clientTag) throw new RangeError('a forwarded request does not say who sent it')
     const name = tag === memberTag ? undefined : input.readString()
     return { caller: this.caller(name, input.readString()), frame: bytes.subarray(bytes.length - input.remaining) }
   }
@@ -269,8 +269,8 @@ export class Caller {
 
   private refusal(action: ResourceAccess | 'administer', what: string): ForbiddenError {
     const { name = '' } = this
-    const who = name === '' ? 'a client without a name' : `client '${name}'`
-    return new ForbiddenError(`${who} may not ${action} ${what}: no permission allows it`)
+    const who = name === '' ? 'an unnamed client' : `client '${name}'`
+    return new ForbiddenError(`${who} may not ${action} ${what}: no entry in the permissions option allows it`)
   }
 
   private allows(wanted: ResourceAccess, path: string, lists: boolean = false): boolean {

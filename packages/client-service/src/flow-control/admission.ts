@@ -102,6 +102,6 @@ export class Admission {
     this.refusals += 1
     if (now - this.lastLine < logInterval) return
     this.lastLine = now
-    this.logger.warn(`overloaded: ${this.waitingText} wait, ${this.refusals} frames were refused so far`)
+    this.logger.warn(`overloaded: ${this.waitingText} are waiting, ${this.refusals} frames rejected so far`)
   }
 }

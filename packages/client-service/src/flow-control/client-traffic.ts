@@ -103,7 +103,7 @@ export class ClientTraffic {
     if (request !== 'commands' && request !== 'queries') return
     const maxRate = this.maxRateOf(traffic.account)
     if (!traffic.rate.take(operationCountOf(request, bytes), maxRate))
-      throw new OverloadedError(`an operator has limited client '${traffic.account}' to ${maxRate} operations a second`)
+      throw new OverloadedError(`an operator has limited client '${traffic.account}' to ${maxRate} operations per second`)
   }
 
   private isRefused({ refusals }: Traffic): boolean {
@@ -116,11 +116,11 @@ export class ClientTraffic {
   private refuse(traffic: Traffic): never {
     const now = this.options.context.monotonic()
     const { count } = traffic.waiting.total
-    const message = `client '${traffic.account}' has ${count} waiting requests on this server, as many as it may`
+    const message = `client '${traffic.account}' has ${count} requests waiting on this server, which is the limit`
     if (this.isRefused(traffic)) traffic.refusals!.last = now
     else {
       traffic.refusals = { code: 'COPYCAT_QUOTA', message, since: now, last: now }
-      this.options.logger.warn(`a request was refused: ${message}`)
+      this.options.logger.warn(`a request was rejected: ${message}`)
     }
     throw new OverloadedError(message)
   }

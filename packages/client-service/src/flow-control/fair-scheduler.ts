@@ -227,5 +227,5 @@ export class FairScheduler {
 }
 
 function overloaded(): OverloadedError {
-  return new OverloadedError("this client uses more than its share of the server's time: send fewer or cheaper operations")
+  return new OverloadedError("this client is using more than its share of the server's time: send fewer or cheaper operations")
 }

@@ -7,8 +7,8 @@ const usedPart = 0.5
 
 /** The text of the alarm for each kind of quota: what the client has too much of, and the consequence. */
 const consequences: Readonly<Record<QuotaKind, string>> = {
-  sessions: 'sessions, and gets no more beyond',
-  results: 'bytes of unacknowledged results, and its commands are refused beyond',
+  sessions: 'sessions, and cannot open more beyond',
+  results: 'bytes of unacknowledged results, and its commands are rejected beyond',
   events: 'bytes of unacknowledged events, and loses the oldest beyond',
 }
 
@@ -17,8 +17,8 @@ export function sessionAlarms({ limits, sessions }: ReplicatedState): Alarm[] {
   const alarms = (Object.keys(consequences) as QuotaKind[]).flatMap((kept) => clientAlarms(sessions.accounts, kept))
   if (sessions.size < limits.maxSessions) return alarms
   const message =
-    `the cluster has ${sessions.size} sessions, as many as maxSessions allows: `
-    + 'close clients, or raise the limit with cluster.setLimits'
+    `the cluster has ${sessions.size} sessions, which is the maxSessions limit: `
+    + 'close some clients, or raise the limit with cluster.setLimits'
   return [{ code: 'COPYCAT_QUOTA', key: 'sessions of the cluster', message }, ...alarms]
 }
 
@@ -30,8 +30,8 @@ function clientAlarms(accounts: ClientAccounts, kept: QuotaKind): Alarm[] {
     const part = kept === 'sessions' ? 1 : usedPart
     if (account[kept] === 0 || account[kept] < part * quota) continue
     const message =
-      `client '${name}' has ${account[kept]} ${consequences[kept]} its quota: check that client, `
-      + 'end sessions with cluster.endSession, or give it more with cluster.setClientLimits'
+      `client '${name}' has ${account[kept]} ${consequences[kept]} its quota: `
+      + 'check that client, end sessions with cluster.endSession, or raise its quota with cluster.setClientLimits'
     return [{ code: 'COPYCAT_QUOTA', key: `${kept} of a client`, message }]
   }
   return []

@@ -167,7 +167,7 @@ export class SessionRequests {
     const request = decodeKeepAliveRequest(bytes)
     const session = this.find(request.session, respond)
     if (session === undefined) return
-    if (!isKeyOf(session, request.key)) throw new ForbiddenError(`session ${session.id} has another key`)
+    if (!isKeyOf(session, request.key)) throw new ForbiddenError(`session ${session.id} has a different key`)
     const receivedAt = this.context.monotonic()
     const { acknowledgedSequence, eventIndex } = request
     const isIdle = this.leases.isIdle(session, receivedAt)
@@ -263,7 +263,7 @@ export class SessionRequests {
       this.records.set(index, (outcome) => {
         respond(
           outcome === undefined
-            ? encodeFailure(new IndeterminateError('leadership was lost meanwhile'))
+            ? encodeFailure(new IndeterminateError('leadership was lost in the meantime'))
             : answer(() => result(outcome)),
         )
       })

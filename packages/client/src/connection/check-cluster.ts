@@ -13,7 +13,7 @@ export async function checkCluster(connection: Connection, clusterId: string, ti
   if (view.clusterId === undefined || view.clusterId === clusterId) return view.clusterId === clusterId
   const rule = `must be the id of the server's cluster, ${view.clusterId}`
   const message =
-    `option clusterId (COPYCAT_CLUSTER_ID) ${rule}, but is ${clusterId}, `
-    + `so the server at ${connection.remoteAddress} is refused. If the id is right, there is a second cluster`
+    `option clusterId (COPYCAT_CLUSTER_ID) ${rule}, but is ${clusterId}, so the server at ${connection.remoteAddress} was `
+    + 'rejected. If the id is right, there is a second cluster'
   throw new ConfigurationError('clusterId', clusterId, rule, message)
 }

@@ -94,7 +94,7 @@ export class ClusterConnection {
 
   /** Why calls get no answer, as far as the client knows. */
   get unavailableReason(): string {
-    if (this.failures.size === 0) return `the server ${this.connectedTo ?? 'to which the client connects'} has not answered`
+    if (this.failures.size === 0) return `the server ${this.connectedTo ?? 'that the client is connecting to'} has not answered`
     const isLeaderless = [...this.failures.values()].some((error) => CopycatError.is(error, 'COPYCAT_NOT_LEADER'))
     return isLeaderless ? 'no leader is known' : `no server is available: ${this.connectionErrors}`
   }
@@ -119,7 +119,7 @@ export class ClusterConnection {
     if (before !== undefined && now !== undefined && before !== now)
       this.options.logger?.warn(
         `this client has reached two clusters: ${before} before, and now ${now} at ${this.connectedTo}. `
-          + 'Unless a backup was restored, this is a split brain or a wrong option members: run `copycat status`',
+          + 'Unless a backup was restored, this is a split brain or a mistake in the members option: run `copycat status`',
       )
     this.view = view
   }

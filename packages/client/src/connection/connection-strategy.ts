@@ -52,7 +52,7 @@ export function withFallback(strategy: ConnectionStrategy, logger: Pick<Logger, 
       if (chosen.length === 0) throw new TypeError('a strategy must return at least one server')
       return chosen
     } catch (error) {
-      logger.warn('the connection strategy failed, so the client tries any server', error)
+      logger.warn('the connection strategy failed, so the client will try any server', error)
       return anyServer(servers)
     }
   }

@@ -241,7 +241,7 @@ export class CommandSender extends Sender<Frame> {
       this.events.lost(
         new CopycatError(
           'COPYCAT_SESSION_EXPIRED',
-          `the cluster has lost the state of this session: it expects command ${error.expected}, which it had answered`,
+          `the cluster has lost the state of this session: it expects command ${error.expected}, which it already answered`,
           { outcome: 'unknown', cause: error },
         ),
       )

@@ -61,8 +61,8 @@ export class Frame {
           'maxEntrySize',
           maxSize,
           `must be at least the ${size} bytes of this operation`,
-          `the data of this call has ${size} bytes, and the limit is ${maxSize}: send less, store large data elsewhere, or raise `
-            + 'maxEntrySize on both the client and the cluster',
+          `this call's data is ${size} bytes, but the limit is ${maxSize}: `
+            + 'send less, store large data elsewhere, or raise maxEntrySize on both the client and the cluster',
         )
     } catch (error) {
       this.out.position = start

@@ -96,7 +96,7 @@ export class NumberedFrame {
     const abandoned = this.places.filter((place) => place.operation.isSettled && !this.refusals.has(place))
     if (abandoned.length === 0) return
     cover('numbered-frame.refuses-what-was-given-up')
-    this.replace(abandoned, new TimeoutError('the client has cancelled this command', { outcome: 'not-applied' }))
+    this.replace(abandoned, new TimeoutError('the client cancelled this command', { outcome: 'not-applied' }))
   }
 
   private replace(places: readonly FramedOperation[], error: CopycatError): void {

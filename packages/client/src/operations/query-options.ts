@@ -33,11 +33,7 @@ export const queryOptionRules: OptionRules<QueryOptions> = Object.freeze({
 /** @throws {ConfigurationError} when `maxStaleness` has no meaning at this level, or is not a duration. */
 export function checkStaleness(consistency: Consistency, maxStaleness: number): void {
   if (consistency !== Consistency.SERIALIZABLE)
-    throw new ConfigurationError(
-      'maxStaleness',
-      maxStaleness,
-      `can only be used with the consistency ${Consistency.SERIALIZABLE}`,
-    )
+    throw new ConfigurationError('maxStaleness', maxStaleness, `can only be used with consistency ${Consistency.SERIALIZABLE}`)
   checkDuration('maxStaleness', maxStaleness, { allowInfinity: true })
 }
 

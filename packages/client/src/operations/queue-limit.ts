@@ -59,14 +59,16 @@ export class QueueLimit {
     // The queue has emptied since, through responses or cancellations.
     if (waiting === 0) this.forget()
     if (bytes >= maxQueueBytes)
-      throw new OverloadedError(`the queue is full: ${bytes} bytes of operations wait (at most ${maxQueueBytes})`)
+      throw new OverloadedError(`the queue is full: ${bytes} bytes of operations are waiting (at most ${maxQueueBytes})`)
     if (waiting < this.max) {
       if (waiting >= this.maxLast) this.admitProvisionally(operation, waiting)
       return
     }
-    if (this.max === maxQueueSize) throw new OverloadedError(`the queue is full: ${maxQueueSize} operations wait`)
+    if (this.max === maxQueueSize) throw new OverloadedError(`the queue is full: ${maxQueueSize} operations are waiting`)
     cover('queue-limit.too-slow')
-    throw new OverloadedError(`the server is too slow: ${waiting} operations wait, more than it answers in ${maxQueueDelay} ms`)
+    throw new OverloadedError(
+      `the server is too slow: ${waiting} operations are waiting, more than it can answer in ${maxQueueDelay} ms`,
+    )
   }
 
   /** `count` operations were answered, and `waiting` others still wait. */
@@ -123,7 +125,9 @@ export class QueueLimit {
       cover('queue-limit.shed')
       excess -= 1
       operation.reject(
-        new OverloadedError(`the server is too slow: more operations wait than it answers in ${this.options.maxQueueDelay} ms`),
+        new OverloadedError(
+          `the server is too slow: more operations are waiting than it can answer in ${this.options.maxQueueDelay} ms`,
+        ),
       )
     }
   }

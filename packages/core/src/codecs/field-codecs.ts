@@ -15,7 +15,7 @@ export const signedField: FieldCodec<number> = {
 export const longField: FieldCodec<bigint> = {
   write: (out, value) => {
     // The message does not contain the number: converting a number of 8 MB to digits takes ten seconds.
-    if (BigInt.asIntN(64, value) !== value) throw new RangeError('the number does not fit into 64 bits')
+    if (BigInt.asIntN(64, value) !== value) throw new RangeError('the number does not fit in 64 bits')
     out.writeInt64(value)
   },
   read: (input) => {

@@ -150,8 +150,8 @@ export class DefinedStateMachine extends StateMachine implements Snapshottable, 
     const [first] = this.timers.failed
     if (first === undefined) return []
     const message =
-      `${describeTimer(first.key)} keeps failing, and is being retried (${this.timers.failed.size} timers in all). The log `
-      + 'of the member that was the leader at its first failure has the error. Correct the handler, and deploy'
+      `${describeTimer(first.key)} keeps failing and is being retried (${this.timers.failed.size} failing in total). `
+      + 'The error is in the log of the member that was leader when it first failed. Fix the handler and redeploy'
     return [{ code: 'COPYCAT_TIMER_FAILED', message, since: first.failedSince }]
   }
 
@@ -208,7 +208,7 @@ export class DefinedStateMachine extends StateMachine implements Snapshottable, 
 /** Names the timer with this key in a message. */
 export function describeTimer(storedKey: string): string {
   const { name, key } = timerOf(storedKey)
-  return name === '' ? `onSessionEnd for session ${key}` : `the timer ${name} with the key ${formatValue(key, 100)}`
+  return name === '' ? `onSessionEnd for session ${key}` : `the timer ${name} with key ${formatValue(key, 100)}`
 }
 
 /** The field or table to which a key belongs. */

@@ -75,7 +75,7 @@ export class CopiedEntry<K, V> {
 
   private decoded(): DecodedEntry<K, V> {
     const entry = this.decode!()
-    assert(entry !== undecodable, () => 'the serializer cannot decode a value that it has decoded before')
+    assert(entry !== undecodable, () => 'the serializer cannot decode a value that it decoded earlier')
     return entry
   }
 }

@@ -63,7 +63,7 @@ export const updateRetentionField: FieldCodec<Retention> = {
   read: (input) => {
     const retention = retentionField.read(input)
     const kept = input.varint()
-    if (kept > 3) throw new RangeError(`${kept} does not say what a value keeps`)
+    if (kept > 3) throw new RangeError(`${kept} is not a valid set of retention flags`)
     return kept === 0 ? retention : { ...retention, keepsTtl: kept % 2 === 1, keepsOwner: kept >= 2 }
   },
 }

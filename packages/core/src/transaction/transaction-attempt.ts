@@ -69,7 +69,7 @@ export class TransactionAttempt implements Transaction {
     this.checkRunning()
     const context = this.contextOf(resource)
     if (typeof resource[inTransaction] !== 'function')
-      throw new ConfigurationError('resource', resource.path, 'must be of a type that takes part in transactions')
+      throw new ConfigurationError('resource', resource.path, 'must be of a type that supports transactions')
     let parts = this.resources.get(context.id)
     if (parts === undefined) this.resources.set(context.id, (parts = new ResourceParts(this, context)))
     return resource[inTransaction](parts)
@@ -125,7 +125,7 @@ export class TransactionAttempt implements Transaction {
     // A read was not awaited. Fail, because the writes that would follow from its result are missing.
     if (this.readsInFlight > 0)
       this.failed(
-        new ClosedError('the function of this transaction has ended before one of its reads: is an await missing in it?', {
+        new ClosedError('the transaction function returned before one of its reads finished: is it missing an await?', {
           outcome: 'not-applied',
         }),
       )
@@ -135,7 +135,7 @@ export class TransactionAttempt implements Transaction {
   /** @throws {ClosedError} after the function has ended. */
   checkRunning(): void {
     if (this.isOver)
-      throw new ClosedError('the function of this transaction has ended: is an await missing in it?', { outcome: 'not-applied' })
+      throw new ClosedError('the transaction function has already returned: is it missing an await?', { outcome: 'not-applied' })
   }
 
   private async ask(path: string, query: string, isVersioned: boolean): Promise<string | undefined> {

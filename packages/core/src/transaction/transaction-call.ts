@@ -195,7 +195,7 @@ export class TransactionCall<T> {
   private timeOut(timeout: number): void {
     const reason =
       this.conflicts === 0
-        ? `${unavailableReasonOf(this.client)}, or the function has not returned`
+        ? `${unavailableReasonOf(this.client)}, or the transaction function has not returned`
         : `it conflicted with concurrent writes ${this.conflicts} times`
     this.giveUp(new TimeoutError(`${reason} (no result within ${timeout} ms)`, { outcome: 'not-applied' }))
   }

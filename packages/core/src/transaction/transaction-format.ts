@@ -92,11 +92,11 @@ export function readTransaction(bytes: Uint8Array, start: number, end: number): 
     const commandCount = input.varint()
     checkPartCount(conditionCount + commandCount)
     if (commandCount > 0 !== isLogged(bytes[start]))
-      throw new RangeError('a transaction is logged if and only if it has commands')
+      throw new RangeError('a transaction must be logged if and only if it has commands')
     while (conditions.length < conditionCount) {
       const part = readPart(bytes, input, ManagerTag.query, isPrepared && ManagerTag.verdict)
       const comparison = comparisons[input.varint()]
-      if (comparison === undefined) throw new RangeError('the comparison of a condition is unknown')
+      if (comparison === undefined) throw new RangeError('a condition has an unknown comparison')
       conditions.push({ start: part.start, end: part.end, comparison, expected: input.sized() })
     }
     while (commands.length < commandCount)
@@ -119,7 +119,7 @@ function readPart(bytes: Uint8Array, input: OpaqueReader, tag: number, otherTag:
   const length = (bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)) >>> 0
   const start = input.skip(length)
   if (length < operationHeaderBytes || (bytes[start] !== tag && bytes[start] !== otherTag))
-    throw new RangeError('a part is no operation of a resource')
+    throw new RangeError('a part of the transaction is not a resource operation')
   return { start, end: start + length }
 }
 

@@ -125,7 +125,7 @@ export class EventWait<E extends { readonly request: number }, T> {
     } = this
     if (timeout !== Infinity) checkDuration('timeout', timeout)
     if (signal?.aborted === true)
-      throw new AbortedError('the signal had fired before the request was sent', { outcome: 'not-applied', cause: signal.reason })
+      throw new AbortedError('the signal fired before the request was sent', { outcome: 'not-applied', cause: signal.reason })
     const isForWork = request.isForWork === true
     if (isForWork && context.closing.aborted) throw new ClosedError('the client is closing', { outcome: 'not-applied' })
     const outcome = new Promise<T>((resolve, reject) => {
@@ -138,7 +138,7 @@ export class EventWait<E extends { readonly request: number }, T> {
       else if (deletion.match(event) !== undefined)
         this.fail(new ResourceDeletedError(context.path, this.isGap ? { outcome: 'unknown' } : {}))
       else if (redacted.match(event) !== undefined)
-        this.stop(new ForbiddenError(`this client may not read '${context.path}', so its request is withdrawn`))
+        this.stop(new ForbiddenError(`this client is not allowed to read '${context.path}', so its request was withdrawn`))
     })
     const gaps = context.onGap(this.askAgain)
     this.leaseEnd = context.onLeaseEnd(this.handleLeaseEnd)
@@ -241,7 +241,7 @@ export class EventWait<E extends { readonly request: number }, T> {
 
   private readonly abort = (): void => {
     this.stop(
-      new AbortedError(`waiting for '${this.context.path}' was aborted; the request is withdrawn`, {
+      new AbortedError(`waiting for '${this.context.path}' was aborted; the request was withdrawn`, {
         outcome: 'unknown',
         cause: this.limits.signal?.reason,
       }),
@@ -250,7 +250,7 @@ export class EventWait<E extends { readonly request: number }, T> {
 
   private readonly end = (): void => {
     this.stop(
-      new ClosedError(`the client is closing; the request to '${this.context.path}' is withdrawn`, { outcome: 'unknown' }),
+      new ClosedError(`the client is closing; the request to '${this.context.path}' was withdrawn`, { outcome: 'unknown' }),
     )
   }
 
@@ -260,7 +260,7 @@ export class EventWait<E extends { readonly request: number }, T> {
 
   private timedOut(timeout: number): TimeoutError {
     const reason = this.context.lease.signal.aborted ? this.context.unavailableReason : 'the request is still waiting'
-    return new TimeoutError(`${reason} (no result within ${timeout} ms); the request is withdrawn`, { outcome: 'unknown' })
+    return new TimeoutError(`${reason} (no result within ${timeout} ms); the request was withdrawn`, { outcome: 'unknown' })
   }
 
   /** The session lease has ended. Asks the cluster, once it can be reached, whether the session and the request still exist. */
@@ -298,7 +298,9 @@ export class EventWait<E extends { readonly request: number }, T> {
     recall().then((answer) => {
       if (answer === undefined)
         this.fail(
-          new SessionExpiredError('the session ended while the call waited, or the answer was lost', { outcome: 'unknown' }),
+          new SessionExpiredError('the session ended while the call was waiting, or the response was lost', {
+            outcome: 'unknown',
+          }),
         )
       else this.settle(answer.value)
     }, this.lost)

@@ -71,7 +71,7 @@ describe('The template for Next.js', { timeout: 900_000 }, () => {
     await expect.poll(() => ask(port, 'GET /'), patiently).toMatch(/^200 .*Ahoy, visitor (?!1<)\d+</s)
     expect(await ask(port, 'POST /mails?to=ada')).toMatch(/^202/)
     await expect.poll(output, patiently).toMatch(/reloaded.*sent a mail to ada/s)
-    expect(output().match(/^.*(Copycat|Warning|Error| 500 ).*/gm)).toEqual([expect.stringContaining('Copycat runs alone')])
+    expect(output().match(/^.*(Copycat|Warning|Error| 500 ).*/gm)).toEqual([expect.stringContaining('Copycat is running alone')])
 
     edit('shop.js', '+= 1', '+= 2')
     await expect.poll(() => ask(port, 'GET /').then(output), patiently).toMatch(/visits\/1 has changed.*restart the process/)
@@ -83,7 +83,7 @@ describe('The template for Next.js', { timeout: 900_000 }, () => {
     const deployed = { PORT: port, COPYCAT_MEMBERS: `127.0.0.1:${memberPort}`, COPYCAT_ID: '1', COPYCAT_DATA_DIR: 'data' }
     const build = run('build', deployed)
     expect(await build.ended).toBe(0)
-    expect(build.output()).not.toMatch(/warning|Copycat (is|runs)/i)
+    expect(build.output()).not.toMatch(/warning|Copycat is/i)
     expect(['.copycat', 'data'].filter((made) => existsSync(path.join(project, made)))).toEqual([])
 
     const first = run('start', deployed)

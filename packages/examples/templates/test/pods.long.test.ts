@@ -81,7 +81,7 @@ describe('The pods of cluster/kubernetes.yaml as processes, under writes,', { ti
     await expect.poll(voters, patiently).toBe(5)
     for (const pod of pods) expect(await pod.metrics()).toContain('copycat_member_state{')
     expect(await copycat(pods[0]!, 'members remove 5', 'app')).toContain('may not administer')
-    for (const id of [5, 4]) expect(await copycat(pods[0]!, `members remove ${id} --yes`)).toContain('is removed')
+    for (const id of [5, 4]) expect(await copycat(pods[0]!, `members remove ${id} --yes`)).toContain('was removed')
     for (const pod of added) {
       await expect.poll(() => pod.log, patiently).toContain('was removed from its cluster')
       await pod.stop()
@@ -105,7 +105,7 @@ describe('The pods of cluster/kubernetes.yaml as processes, under writes,', { ti
       for (const pod of pods.filter((other) => other !== early)) {
         const { length } = pod.log
         pod.mount(secret)
-        await expect.poll(() => pod.log.slice(length), patiently).toContain('has reloaded its secrets')
+        await expect.poll(() => pod.log.slice(length), patiently).toContain('reloaded its secrets')
       }
       if (step === 1) transport.reloadSecrets(appSecrets(2))
     }
@@ -113,7 +113,7 @@ describe('The pods of cluster/kubernetes.yaml as processes, under writes,', { ti
     for (const pod of pods) {
       expect(pod.log).not.toContain('does not know the secret')
       for (const name of names) {
-        await expect.poll(() => copycat(pod, 'status', name, 1), patiently).toContain('another secret')
+        await expect.poll(() => copycat(pod, 'status', name, 1), patiently).toContain('a different secret')
         await expect.poll(() => copycat(pod, 'get /counts count', name, 2), patiently).toMatch(/^\d+$/m)
       }
     }

@@ -61,8 +61,8 @@ function checkWork(operation: Uint8Array, index: number, run: () => Output): voi
   const subject = describe(operation, index)
   assert.ok(
     characters <= maxFactor * operation.length + maxResponseBytes,
-    `${subject} processed ${characters} characters. Do not scan or copy a stored value for each mention of its key, and let a `
-      + 'loop over large values call executor.consumeStep() in proportion to their size',
+    `${subject} processed ${characters} characters. Do not scan or copy a stored value for each mention of its key, and make `
+      + 'any loop over large values call executor.consumeStep() in proportion to their size',
   )
   assert.ok(
     output.result.length <= maxResponseBytes,

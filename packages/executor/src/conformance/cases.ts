@@ -42,7 +42,7 @@ export const stateMachineCases: readonly StateMachineCase[] = [
     },
   },
   {
-    name: 'has the same results, events and state from a snapshot that was taken while more entries were applied',
+    name: 'has the same results, events and state from a snapshot that was taken while more entries were being applied',
     run: ({ setup, reference, random, determinismGuard }) => {
       const original = new ModelReplica(setup, determinismGuard)
       const { entries } = reference.log
@@ -64,7 +64,7 @@ export const stateMachineCases: readonly StateMachineCase[] = [
     },
   },
   {
-    name: 'has the same results, events and state when a replica that is behind takes the snapshot of another one',
+    name: "has the same results, events and state when a replica that is behind installs another replica's snapshot",
     run: ({ setup, reference, random, determinismGuard }) => {
       const [ahead, behind] = [new ModelReplica(setup, determinismGuard), new ModelReplica(setup, determinismGuard)]
       const { entries } = reference.log
@@ -72,7 +72,7 @@ export const stateMachineCases: readonly StateMachineCase[] = [
       for (const entry of entries.slice(0, last)) ahead.apply(entry)
       for (const entry of entries.slice(0, random.integer(last))) behind.apply(entry)
       behind.install(ahead.snapshot())
-      const subject = 'a replica that has taken the snapshot of another one'
+      const subject = "a replica that installed another replica's snapshot"
       reference.compareState(behind, subject)
       for (const entry of entries.slice(behind.applied)) {
         reference.compareOutput(behind, behind.apply(entry), subject)
@@ -92,7 +92,7 @@ export const stateMachineCases: readonly StateMachineCase[] = [
       }
       const last = random.integer(reference.lastIndex)
       const [older, newer] = [snapshotAfter(random.integer(last + 1)), snapshotAfter(last)]
-      const subject = 'a replica that has aborted an installation'
+      const subject = 'a replica that aborted an installation'
       const pauses = [...replica.installInSlices(older)].length
       const givenUp = replica.installInSlices(older)
       for (let pause = random.integer(pauses + 1); pause > 0; pause--) givenUp.next()
@@ -135,7 +135,7 @@ export const stateMachineCases: readonly StateMachineCase[] = [
     },
   },
   {
-    name: 'fails in no part of a transaction whose checks have passed, and is not changed by checks',
+    name: 'never fails in a transaction after its checks have passed, and is not changed by checks',
     run: ({ setup, reference, random, determinismGuard }) => {
       const replica = new ModelReplica(setup, determinismGuard)
       const commands = reference.log.entries.filter((entry) => entry.kind === 'command')
@@ -154,7 +154,7 @@ export const stateMachineCases: readonly StateMachineCase[] = [
     },
   },
   {
-    name: 'does not grow over quota by timers, ends of sessions, or commands that are always allowed',
+    name: 'does not grow over quota through timers, ended sessions, or commands that are always allowed',
     run: ({ setup, random, determinismGuard }) => checkOverQuota(setup, random, determinismGuard),
   },
   {
@@ -174,10 +174,10 @@ function tryTransaction(replica: ModelReplica, commands: readonly Uint8Array[], 
     if (verdict.subject !== undefined) subjects.add(verdict.subject)
     return true
   })
-  assert.deepEqual(replica.state(), before, `a check has changed the state at entry ${replica.applied}`)
+  assert.deepEqual(replica.state(), before, `a check changed the state at entry ${replica.applied}`)
   for (const command of accepted) {
     const name = readOperationName(command, 0, command.length)
-    assert.doesNotThrow(() => replica.applyPart(command, session), `'${name}' fails in a transaction after its check has passed`)
+    assert.doesNotThrow(() => replica.applyPart(command, session), `'${name}' failed in a transaction after its check passed`)
   }
 }
 

@@ -45,14 +45,14 @@ export function checkOverQuota(setup: StateMachineSetup, random: SeededRandom, d
     else apply({ kind: 'tick' }, replica.nextDue === Infinity ? replica.time : Math.max(replica.time, replica.nextDue))
     assert.ok(
       !mustOwnNothing || replica.ownsNothing(newcomer),
-      `a command that is always allowed over quota has given its session something to own, at entry ${replica.applied}`,
+      `a command that is always allowed over quota gave its session something to own, at entry ${replica.applied}`,
     )
     if (step % countInterval !== 0) continue
     const bytes = replica.memoryBytes()
     assert.ok(
       bytes <= maxBytes,
-      `over quota, the state has grown from ${filledBytes} to ${bytes} bytes by entry ${replica.applied}: timers, hooks and `
-        + 'commands that are always allowed must ask executor.isOverQuota before they store more',
+      `over quota, the state grew from ${filledBytes} to ${bytes} bytes by entry ${replica.applied}: `
+        + 'timers, hooks and commands that are always allowed must check executor.isOverQuota before they store more',
     )
   }
 }

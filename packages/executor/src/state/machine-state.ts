@@ -31,16 +31,16 @@ function stateFieldOf(machine: StateMachine): StateField {
   if (!Object.hasOwn(machine, 'state')) {
     const rule =
       machine.compaction === 'entries'
-        ? 'must be a field with all that handlers change, such as `state = new Map()`, so that a server can reset it before it '
-          + 'applies the live entries again'
-        : 'must be a field with all that handlers change, such as `state = { count: 0 }`, because no other field gets into '
-          + `snapshots (or give ${name} a snapshot() and an install(), or use defineResource)`
+        ? 'must be a field that holds everything the handlers change, such as `state = new Map()`, so that a server can '
+          + 'reset it before it reapplies the live entries'
+        : 'must be a field that holds everything the handlers change, such as `state = { count: 0 }`, because no other field '
+          + `is saved in snapshots (or give ${name} a snapshot() and an install(), or use defineResource)`
     throw new ConfigurationError(`${name}.state`, undefined, rule)
   }
   for (const [field, value] of Object.entries(machine) as [string, unknown][]) {
     // Skip a field that holds the executor (recognised by `stateHash`): it has `snapshot()` and `install()` too, but is no state.
     if (field === 'state' || !isObject(value) || !isSnapshottable(value) || 'stateHash' in value) continue
-    const rule = `must be a property of ${name}.state, because no other field gets into snapshots`
+    const rule = `must be a property of ${name}.state, because no other field is saved in snapshots`
     throw new ConfigurationError(`${name}.${field}`, 'a field of its own', rule)
   }
   try {

@@ -55,9 +55,9 @@ describe('The conformance suite', () => {
   })
 
   it.each([
-    ['misses a failure', () => 'room', "'enter' fails in a transaction"],
-    ['names no subject', (room: RoomState) => void checkFree(room), "'enter' fails in a transaction"],
-    ['changes the state', (room: RoomState) => String((room.isTaken = false)), 'a check has changed the state'],
+    ['misses a failure', () => 'room', "'enter' failed in a transaction"],
+    ['names no subject', (room: RoomState) => void checkFree(room), "'enter' failed in a transaction"],
+    ['changes the state', (room: RoomState) => String((room.isTaken = false)), 'a check changed the state'],
   ])('finds a check that %s', (_, check, message) => {
     expect(() => runWith(check)).toThrow(message)
   })

@@ -44,5 +44,5 @@ function runWith(clearsFirst: boolean): void {
 
 it('finds a state machine that keeps something of an unfinished installation', () => {
   expect(() => runWith(true)).not.toThrow()
-  expect(() => runWith(false)).toThrow('a replica that has aborted an installation')
+  expect(() => runWith(false)).toThrow('a replica that aborted an installation')
 })

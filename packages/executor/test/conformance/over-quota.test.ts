@@ -69,11 +69,11 @@ describe('the case of a state machine that is over quota', () => {
   it('passes if the state machine asks before it stores more', () => expect(check).not.toThrow())
 
   it.each(['timer', 'command'] as const)('P3: fails if a %s grows the state without asking', (mistake) => {
-    expect(() => check(mistake)).toThrow(/over quota, the state has grown from \d+ to \d+ bytes/)
+    expect(() => check(mistake)).toThrow(/over quota, the state grew from \d+ to \d+ bytes/)
   })
 
   it('fails if a command that is always allowed makes its session an owner', () => {
-    expect(() => check('owner')).toThrow('has given its session something to own')
+    expect(() => check('owner')).toThrow('gave its session something to own')
   })
 })
 
@@ -86,5 +86,5 @@ it('a state machine that is compacted by entries cannot ask whether it is over q
       executor.register(Start, () => void executor.isOverQuota)
     }
   }
-  expect(() => new StateMachineTester(new Replayed()).register().submit(new Start())).toThrow('cannot ask isOverQuota')
+  expect(() => new StateMachineTester(new Replayed()).register().submit(new Start())).toThrow('cannot use isOverQuota')
 })

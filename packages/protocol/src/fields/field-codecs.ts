@@ -21,7 +21,7 @@ export const flagField: FieldCodec<boolean> = {
   write: (out, value) => void out.writeVarint(value ? 1 : 0),
   read: (input) => {
     const value = input.varint()
-    if (value > 1) throw new RangeError(`${value} is neither yes nor no`)
+    if (value > 1) throw new RangeError(`${value} is not a boolean`)
     return value === 1
   },
 }

@@ -26,7 +26,7 @@ export class OpaqueReader {
   /** Reads a varint. @throws {RangeError} when it is cut short. */
   varint(): number {
     const value = readVarint(this.bytes, this.at, this.end)
-    if (value === undefined) throw new RangeError('a number is cut short')
+    if (value === undefined) throw new RangeError('a number is truncated')
     this.at += varintLength(value)
     return value
   }
@@ -59,7 +59,7 @@ export class OpaqueReader {
     const count = this.varint()
     if (count > maxListLength) throw new RangeError(`a list of ${count} items is too long`)
     // Each item takes at least one byte. Checked first, so that a malformed count allocates nothing.
-    if (count > this.end - this.at) throw new RangeError('a list is cut short')
+    if (count > this.end - this.at) throw new RangeError('a list is truncated')
     const list = Array.from({ length: count }, () => this.sized())
     this.finish()
     return list
@@ -91,7 +91,7 @@ export class OpaqueReader {
   /** Skips `length` bytes. @returns where they start. @throws {RangeError} when there are fewer. */
   skip(length: number): number {
     const start = this.at
-    if (length > this.end - start) throw new RangeError('a key or value is cut short')
+    if (length > this.end - start) throw new RangeError('a key or value is truncated')
     this.at = start + length
     return start
   }

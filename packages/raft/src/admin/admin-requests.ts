@@ -181,7 +181,7 @@ export class AdminRequests implements ClusterPorts {
       const reason = await this.askForChange(encodeMembershipRequest(request))
       if (reason === undefined) return
       if (context.monotonic() >= end)
-        throw new TimeoutError(`the members were not changed within ${timeout} ms: ${reason}`, { outcome: 'unknown' })
+        throw new TimeoutError(`the membership change did not complete within ${timeout} ms: ${reason}`, { outcome: 'unknown' })
       await this.pause()
     }
   }
@@ -201,12 +201,16 @@ export class AdminRequests implements ClusterPorts {
     if (refusal === 'not-of-two')
       throw new ConfigurationError('force', true, 'is allowed only on the remaining member of a cluster with two voters')
     if (refusal === 'lost-writes')
-      throw new ConfigurationError('force', true, 'is not allowed on a member that has lost entries which it acknowledged')
+      throw new ConfigurationError('force', true, 'is not allowed on a member that has lost entries it had acknowledged')
     if (target.peers.isReached(lost.incarnation))
-      throw new ConfigurationError('force', true, `is not for a member that answers, as member ${id} does`)
+      throw new ConfigurationError('force', true, `is not allowed while member ${id} is still responding`)
     if (refusal === 'leader-heard')
-      throw new ConfigurationError('force', true, 'needs an election timeout without a leader; try again')
-    this.options.logger.warn(`member ${id} is removed by force: member ${this.memberId} continues as the only voter`)
+      throw new ConfigurationError(
+        'force',
+        true,
+        'is only allowed after a full election timeout without a leader; try again shortly',
+      )
+    this.options.logger.warn(`member ${id} was forcibly removed: member ${this.memberId} continues as the only voter`)
     target.forceSingleVoter(id)
   }
 

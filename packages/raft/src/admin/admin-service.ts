@@ -182,7 +182,7 @@ export class AdminService {
   /** Runs an admin call. An audited method is written to the audit log, unless the call has certainly had no effect. */
   private async run(handlers: Handlers, call: AdminCall, origin: ClientOrigin): Promise<unknown> {
     const { method, args } = call
-    if (!Object.hasOwn(handlers, method)) throw new ProtocolError(`this server has no method '${method}' for operators`)
+    if (!Object.hasOwn(handlers, method)) throw new ProtocolError(`this server has no admin method '${method}'`)
     const handler = handlers[method as keyof Handlers] as (...args: readonly unknown[]) => unknown
     if (!isAudited[method as keyof Handlers]) return await handler(...args)
     const details = this.detailsOf(call)

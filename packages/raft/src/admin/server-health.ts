@@ -92,7 +92,7 @@ export class ServerHealth {
       notes.push(this.problem('COPYCAT_STARTING', `this server is not ready yet: ${notReadyReason}`, this.openedAt))
     this.changingSince = change === '' ? undefined : (this.changingSince ?? this.context.monotonic())
     if (this.changingSince !== undefined)
-      notes.push(this.problem('COPYCAT_MEMBERSHIP_CHANGING', `the members change: ${change}`, this.changingSince))
+      notes.push(this.problem('COPYCAT_MEMBERSHIP_CHANGING', `a membership change is in progress: ${change}`, this.changingSince))
     const alarms = this.problemsOf(facts.alarms)
     notes.push(...alarms.filter(({ code }) => limitCodes.has(code)))
     const canWrite = canServe && !facts.alarms.some(({ refusesWrites }) => refusesWrites)
@@ -101,19 +101,19 @@ export class ServerHealth {
     notes.push(...alarms.filter(({ code }) => !limitCodes.has(code)))
     const { snapshotFailure, certificateEnd = Infinity } = facts
     if (certificateEnd <= this.context.wall()) {
-      const message = 'the certificate of this server has expired, so new connections to it fail'
+      const message = "this server's certificate has expired, so new connections to it fail"
       notes.push({ code: 'COPYCAT_CERTIFICATE', message, since: certificateEnd })
     }
     if (snapshotFailure !== undefined) {
       const { error, since } = snapshotFailure
       const reason = error instanceof Error ? error.message : String(error)
-      notes.push(this.problem('COPYCAT_NO_SNAPSHOT', `no snapshot can be taken, so the log grows: ${reason}`, since))
+      notes.push(this.problem('COPYCAT_NO_SNAPSHOT', `no snapshot can be taken, so the log keeps growing: ${reason}`, since))
     }
     if (facts.storageLevel !== 'DISK') {
       notes.push(
         this.problem(
           'COPYCAT_NOT_DURABLE',
-          `storage level ${facts.storageLevel} does not sync: what was acknowledged is lost when a majority stops`,
+          `storage level ${facts.storageLevel} does not sync: acknowledged writes will be lost if a majority of the members stop`,
           this.openedAt,
         ),
       )
@@ -160,7 +160,7 @@ export class ServerHealth {
       freshAt,
       pendingWriteMillis,
       waitingFor,
-      diskShortage = 'the disk does not answer',
+      diskShortage = 'the disk is not responding',
     } = facts
     const now = this.context.monotonic()
     const why = waitingFor === '' ? '' : `: ${waitingFor}`
@@ -169,7 +169,7 @@ export class ServerHealth {
     if (leader === undefined) return [this.problem('COPYCAT_NO_LEADER', `no leader is known${why}`, this.leaderlessSince ?? now)]
     const found: HealthProblem[] = []
     if (role === 'leader' && !isServing)
-      found.push(this.problem('COPYCAT_NOT_SERVING', 'this leader has just been elected, or transfers its leadership', now))
+      found.push(this.problem('COPYCAT_NOT_SERVING', 'this leader has just been elected, or is transferring leadership', now))
     if (role !== 'leader' && !isConnected)
       found.push(this.problem('COPYCAT_LEADER_UNREACHABLE', `there is no connection to the leader, member ${leader}`, freshAt))
     else if (role !== 'leader' && now - freshAt > this.electionTimeout)
@@ -178,7 +178,7 @@ export class ServerHealth {
       found.push(
         this.problem(
           'COPYCAT_DISK_STALLED',
-          `a write has waited for ${Math.round(pendingWriteMillis)} ms: ${diskShortage}`,
+          `a write has been waiting for ${Math.round(pendingWriteMillis)} ms: ${diskShortage}`,
           now - pendingWriteMillis,
         ),
       )

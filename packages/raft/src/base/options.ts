@@ -286,12 +286,20 @@ function checkJoin({ join, type, members, memberId, restore }: ResolvedRaftServe
     throw new ConfigurationError('type', type, "must be 'voter' unless join is true: all initial members vote")
   if (!join) return
   if (members.length === 1)
-    throw new ConfigurationError('members', members, 'must have the address of a member of the cluster to join')
+    throw new ConfigurationError('members', members, 'must include the address of a member of the cluster to join')
   const own = members.find(({ id }) => id === memberId)!
   if (anyAddresses.has(own.host) || own.port === 0)
-    throw new ConfigurationError('members[].host', `${own.host}:${own.port}`, 'must be where the others reach this server')
+    throw new ConfigurationError(
+      'members[].host',
+      `${own.host}:${own.port}`,
+      'must be the address at which the other members reach this server',
+    )
   if (restore !== undefined)
-    throw new ConfigurationError('restore', restore, 'must be absent with join: the server gets its state from the cluster')
+    throw new ConfigurationError(
+      'restore',
+      restore,
+      'must not be set together with join: the server gets its state from the cluster',
+    )
 }
 
 function checkBootstrap({ bootstrap, restore, members }: ResolvedRaftServerOptions): void {
@@ -311,7 +319,7 @@ function checkListen(listen: unknown): void {
   if (typeof listen !== 'object' || listen === null) throw new ConfigurationError('listen', listen, 'must be { host?, port? }')
   for (const option of Object.keys(listen))
     if (option !== 'host' && option !== 'port')
-      throw new ConfigurationError(`listen.${option}`, listen, 'is unknown; there are host and port')
+      throw new ConfigurationError(`listen.${option}`, listen, 'is unknown; the valid keys are host and port')
   const { host, port } = listen as ListenOptions
   if (host !== undefined && (typeof host !== 'string' || host === ''))
     throw new ConfigurationError('listen.host', host, 'must name a host')

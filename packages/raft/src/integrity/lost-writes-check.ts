@@ -22,9 +22,8 @@ export class LostWritesCheck {
     const { id, lostWrite, lastIndex, lastTerm } = this.core
     if (lostWrite === undefined) return undefined
     return new LostWritesError(
-      `member ${id} has acknowledged entry ${lostWrite.index} of term ${lostWrite.term}, `
-        + `but its log ends with entry ${lastIndex} of term ${lastTerm}: `
-        + 'its directory is an old copy, or its disk has lost writes',
+      `member ${id} acknowledged entry ${lostWrite.index} of term ${lostWrite.term}, but its log ends with entry `
+        + `${lastIndex} of term ${lastTerm}: its directory is an old copy, or its disk has lost writes`,
     )
   }
 

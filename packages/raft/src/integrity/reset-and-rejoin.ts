@@ -7,8 +7,8 @@ import type { ResolvedRaftServerOptions } from '../base/options.ts'
 const advice = Object.freeze({
   manual: 'to fetch everything from the other members, empty the directory and call cluster.join(…) on one of them',
   /** For a corrupt identity file, without which the member does not know whether it has peers. */
-  unknown: 'if the cluster has other members, empty the directory, and the member fetches everything from them',
-  alone: 'no other member has this data, so an operator must restore a backup (option restore) into an empty directory',
+  unknown: 'if the cluster has other members, empty the directory, and the member will fetch everything from them',
+  alone: 'no other member has this data, so an operator must restore a backup (the restore option) into an empty directory',
 })
 
 /** Whether a storage error reports corruption of the server's own files, as opposed to the backup in the option `restore`. */

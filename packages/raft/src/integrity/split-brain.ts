@@ -79,8 +79,8 @@ export class SplitBrainWarnings {
     if (!this.mayBootstrap || others.length === 0 || !isMinority) return void this.warnings.delete('COPYCAT_UNSAFE_BOOTSTRAP')
     const risk =
       members.length === 1
-        ? `member ${memberId} loses its disk, it begins`
-        : `${membersText(members.map(({ id }) => id))} lose their disks, they begin`
+        ? `member ${memberId} loses its disk, it will start`
+        : `${membersText(members.map(({ id }) => id))} lose their disks, they will start`
     const remedy = `add ${membersText(others)} to its options, or set COPYCAT_CLUSTER_ID (option clusterId)`
     this.warn('COPYCAT_UNSAFE_BOOTSTRAP', `if ${risk} a second cluster: ${remedy}`, Infinity)
   }
@@ -95,7 +95,7 @@ export class SplitBrainWarnings {
     const since = (bootstrap?.bootstrappedAt ?? Infinity) + clusterIdDelay
     const id = bootstrap === undefined || this.options.context.wall() < since ? undefined : uniqueIdOf(bootstrap)
     if (id === undefined) return []
-    const message = `if the volumes go missing, a new cluster begins: set COPYCAT_CLUSTER_ID=${id} (option clusterId)`
+    const message = `if the volumes go missing, a new cluster will be started: set COPYCAT_CLUSTER_ID=${id} (option clusterId)`
     return [{ code: 'COPYCAT_UNSAFE_BOOTSTRAP', message, since }]
   }
 

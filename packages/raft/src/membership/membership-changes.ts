@@ -130,7 +130,9 @@ export class MembershipChanges {
       )
       if (silent === undefined) return
       cover('membership-changes.promotion-deferred')
-      this.options.logger.warn(`member ${silent.id} is not promoted yet: it has been unreachable for ${maxCandidateSilence} ms`)
+      this.options.logger.warn(
+        `member ${silent.id} has not been promoted yet: it has been unreachable for ${maxCandidateSilence} ms`,
+      )
       this.change(withPromotionDeferred(configuration))
       return
     }
@@ -172,7 +174,7 @@ export class MembershipChanges {
     if (typeof goal === 'string') return { isDone: false, reason: goal }
     if (!areSame(goal, servers)) {
       const refusal = this.change(goal)
-      return { isDone: false, reason: refusal === undefined ? 'the change has begun' : 'another change is in progress' }
+      return { isDone: false, reason: refusal === undefined ? 'the change has started' : 'another change is in progress' }
     }
     const applied = this.view.state.configuration?.configuration
     if (applied !== undefined && !isChanging(applied) && areSame(goal, applied.servers)) return { isDone: true }
@@ -183,7 +185,7 @@ export class MembershipChanges {
     let refusal: string | undefined
     this.driver.configure({ type: 'configure', servers }, (result) => {
       if (typeof result === 'string') refusal = result
-      else this.options.logger.info(`the members change from entry ${result} on: ${servers.map(({ id }) => id).join(', ')}`)
+      else this.options.logger.info(`new membership as of entry ${result}: ${servers.map(({ id }) => id).join(', ')}`)
     })
     return refusal
   }
@@ -204,17 +206,18 @@ export class MembershipChanges {
     const isTaken = former !== undefined && peers.isReached(former.incarnation)
     const isRefused = requester !== undefined && !this.mayApply(id, requester, former !== undefined, isTaken)
     if (isRefused) throw new RemovedError(id)
-    if (isTaken) return `another server with the id ${id} is a member`
+    if (isTaken) return `another server with the id ${id} is already a member`
     if (incarnation === undefined || !peers.isReached(incarnation)) {
       peers.reach(member)
-      return `member ${id} does not answer at ${member.host}:${member.port}: ${peers.reasonFor(id)}`
+      return `member ${id} is not responding at ${member.host}:${member.port}: ${peers.reasonFor(id)}`
     }
     const missing = this.view.upgrades.missingRevisionOf(peers.hellos.capabilitiesOf(id, incarnation))
     if (missing !== undefined) {
       cover('membership-changes.older-release')
-      return `member ${id} has an older release: it needs one with ${missing}`
+      return `member ${id} is running an older release: it needs one with ${missing}`
     }
-    if (former !== undefined && peers.silenceOf(id) < this.options.electionTimeout) return `the former member ${id} may still run`
+    if (former !== undefined && peers.silenceOf(id) < this.options.electionTimeout)
+      return `the former member ${id} may still be running`
     if (former !== undefined && requester !== undefined && this.options.rejoin === 'manual')
       return `member ${id} has lost its directory; call cluster.join(…) to let it rejoin`
     const replaced = former ?? servers.find((server) => server.id === replaces)

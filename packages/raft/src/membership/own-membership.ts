@@ -72,7 +72,7 @@ export class OwnMembership {
 
   /** What this server waits for to become a member, as text. Empty if nothing. */
   get waitingFor(): string {
-    return this.isSettled || this.reason === '' ? '' : `member ${this.own.id} waits to be admitted: ${this.reason}`
+    return this.isSettled || this.reason === '' ? '' : `member ${this.own.id} is waiting to be admitted: ${this.reason}`
   }
 
   start(): void {
@@ -154,7 +154,7 @@ export class OwnMembership {
     this.hasComparedType = true
     if (listed.role === givenType) return
     const call = `cluster.${givenType === 'voter' ? 'promote' : 'demote'}(${own.id})`
-    logger.warn(`this member is a ${listed.role}, so its option type: '${givenType}' has no effect; call ${call} to change it`)
+    logger.warn(`this member is a ${listed.role}, so its type option ('${givenType}') has no effect; call ${call} to change it`)
   }
 
   /** Sends a join request through a random one of these servers, so that a single isolated server cannot block it. */

@@ -67,7 +67,11 @@ export class SettingsChanges {
     if (limits.length === 0) clients.delete(client)
     else clients.set(client, Object.fromEntries(limits))
     if (clients.size > maxLimitedClients)
-      throw new ConfigurationError('client', client, `is one too many: ${maxLimitedClients} clients have limits of their own`)
+      throw new ConfigurationError(
+        'client',
+        client,
+        `cannot be given limits: ${maxLimitedClients} clients already have their own, which is the maximum`,
+      )
     return this.change({ limitedClients: [...clients] })
   }
 

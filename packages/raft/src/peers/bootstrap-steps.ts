@@ -42,8 +42,8 @@ export class BootstrapSteps {
   beginSingleMember(bootstrap: BootstrapRecord): void {
     const { memberId, bootstrap: option, restore } = this.options
     const rule =
-      `must be 'single' to begin a new cluster with member ${memberId} only, at an address that other machines can reach. `
-      + 'If this member belongs to a cluster already, add the other members to the option members instead'
+      `must be 'single' to start a new cluster with member ${memberId} only, at an address that other machines can reach. `
+      + 'If this member already belongs to a cluster, add the other members to the members option instead'
     this.after(discoveryMillis, () => {
       if (option === 'single' || option === 'local' || restore !== undefined) this.begin(bootstrap)
       else this.ports.refused(new ConfigurationError('bootstrap', option, rule))

@@ -30,7 +30,7 @@ export function loggedConfigurations({ recovery }: Log, index: LogIndex): Logged
 export function describeChange({ servers }: Configuration): string {
   const parts = servers.flatMap(({ id, targetRole }) => {
     if (targetRole === undefined) return []
-    return [targetRole === 'removed' ? `member ${id} is removed` : `member ${id} becomes a ${targetRole}`]
+    return [targetRole === 'removed' ? `member ${id} is being removed` : `member ${id} is becoming a ${targetRole}`]
   })
   return parts.join(', ')
 }

@@ -42,7 +42,7 @@ export class Forwarding {
       const length = parts.reduce((sum, part) => sum + part.length, 0)
       const isFull = buggify('forwarding.is-full') || !this.quota.fits(1, length)
       if (isFull && loadTypes.has(type)) {
-        reject(new OverloadedError(`${this.quota.total.bytes} bytes are on their way to the leader already`))
+        reject(new OverloadedError(`${this.quota.total.bytes} bytes are already on their way to the leader`))
         return
       }
       const forwarded: Forwarded = { to, reject }

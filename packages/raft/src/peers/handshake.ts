@@ -65,15 +65,15 @@ function restoreIndexAfter(backupIndex: LogIndex, wall: number): LogIndex {
 export function checkParties(hello: Hello, memberId: MemberId, expected: MemberId | undefined): void {
   if (hello.minVersion > serverVersions.max || hello.maxVersion < serverVersions.min) {
     throw new VersionError(
-      `member ${hello.memberId} speaks versions ${hello.minVersion} to ${hello.maxVersion}, `
-        + `member ${memberId} ${serverVersions.min} to ${serverVersions.max}`,
+      `member ${hello.memberId} speaks versions ${hello.minVersion} to ${hello.maxVersion}, but member ${memberId} speaks `
+        + `${serverVersions.min} to ${serverVersions.max}`,
     )
   }
   if (expected !== undefined && hello.memberId !== expected) {
     throw new WrongMemberError(`member ${hello.memberId} answers at the address of member ${expected}`)
   }
   if (hello.to !== memberId)
-    throw new WrongMemberError(`member ${hello.memberId} looks for member ${hello.to}, this is member ${memberId}`)
+    throw new WrongMemberError(`member ${hello.memberId} is looking for member ${hello.to}, but this is member ${memberId}`)
 }
 
 /**
@@ -85,7 +85,7 @@ export function checkCluster(hello: Hello, { memberId, bootstrap: own }: Identit
   const theirs = hello.bootstrap
   if (own === undefined || theirs === undefined || isOneCluster(own, theirs)) return
   throw new IdentityError(
-    `member ${hello.memberId} belongs to cluster ${theirs.clusterId}, member ${memberId} to cluster ${own.clusterId}`,
+    `member ${hello.memberId} belongs to cluster ${theirs.clusterId}, but member ${memberId} belongs to cluster ${own.clusterId}`,
   )
 }
 
@@ -203,20 +203,20 @@ export class Bootstrapper {
     const theirs = bootstrap && uniqueIdOf(bootstrap)
     if (bootstrap !== undefined && this.clusterId !== undefined && theirs !== this.clusterId)
       throw new IdentityError(
-        `member ${memberId} belongs to cluster ${theirs ?? 'without an id'}, but ${own} wants ${this.clusterId}`,
+        `member ${memberId} belongs to cluster ${theirs ?? 'without an id'}, but ${own} expects ${this.clusterId}`,
       )
     if (this.isJoining || bootstrap !== undefined) return
     if (initialMembers.join() !== this.initialMembers.join()) {
-      const other = initialMembers.length === 0 ? 'only joins a cluster that exists' : `lists ${initialMembers.join(', ')}`
+      const other = initialMembers.length === 0 ? 'only joins an existing cluster' : `lists ${initialMembers.join(', ')}`
       throw new BootstrapMismatchError(
         `${own} lists the members ${this.initialMembers.join(', ')}, but member ${memberId} ${other}. `
-          + 'To bootstrap a cluster, all need the same list, and none may have the option clusterId or join',
+          + 'To bootstrap a cluster, all need the same list, and none may have the clusterId or join option',
       )
     }
     if (backup === this.backup) return
     throw new IdentityError(
       `member ${memberId} and member ${this.identity.memberId} cannot bootstrap a cluster: `
-        + 'only one of them begins with the state of a backup, or they have different ones (option restore)',
+        + 'only one of them is restoring a backup, or they are restoring different backups (check the restore option)',
     )
   }
 
@@ -225,15 +225,16 @@ export class Bootstrapper {
     const { missing, identity } = this
     if (this.clusterId !== undefined)
       return (
-        `member ${identity.memberId} has no data, and waits for a member of cluster ${this.clusterId}. `
-        + 'It does not bootstrap, because clusterId (COPYCAT_CLUSTER_ID) is set. '
-        + 'Check its volume. Only if all data is lost, remove the id and restore a backup'
+        `member ${identity.memberId} has no data and is waiting for a member of cluster ${this.clusterId}. It will not `
+        + 'bootstrap because clusterId (COPYCAT_CLUSTER_ID) is set. Check its volume. Only if all data is lost, remove the id '
+        + 'and restore a backup'
       )
-    if (this.isJoining) return `member ${identity.memberId} waits for a member of the cluster to join`
-    if (missing.length === 0) return `member ${identity.memberId} has reached all initial members, and waits for the bootstrap`
+    if (this.isJoining) return `member ${identity.memberId} is waiting to reach a member of the cluster it should join`
+    if (missing.length === 0)
+      return `member ${identity.memberId} has reached all initial members and is waiting for the bootstrap`
     const wanted = this.needed - this.heard.size
     const count = wanted < missing.length ? `${wanted} of ` : ''
     const members = missing.map((id) => `member ${id}`).join(', ')
-    return `member ${identity.memberId} waits for ${count}${members} to bootstrap the cluster`
+    return `member ${identity.memberId} is waiting for ${count}${members} to bootstrap the cluster`
   }
 }

@@ -197,7 +197,7 @@ export class PeerLink {
       if (connection.maxMessageBytes < needed) {
         throw new TransportError(
           'COPYCAT_TRANSPORT_FRAME_TOO_LARGE',
-          `the transport's maxFrameBytes, here or there, is ${connection.maxMessageBytes} bytes; `
+          `the transport's maxFrameBytes, on this side or the other, is ${connection.maxMessageBytes} bytes; `
             + `members whose maxEntrySize is ${this.options.maxEntrySize} need ${needed}`,
         )
       }

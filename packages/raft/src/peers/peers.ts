@@ -169,7 +169,7 @@ export class Peers {
 
   /** Why this server has no connection to the member, as text. */
   reasonFor(member: MemberId): string {
-    return this.failures.get(member) ?? 'the connection has closed'
+    return this.failures.get(member) ?? 'the connection was closed'
   }
 
   /** Starts to dial a server that is not a member yet. */
@@ -256,7 +256,7 @@ export class Peers {
       return hello.incarnation
     } catch (error) {
       const reason = CopycatError.is(error) ? error : new ProtocolError('a hello cannot be answered', { cause: error })
-      this.options.logger.warn(`the hello of ${connection.remoteAddress} was refused: ${reason.message}`)
+      this.options.logger.warn(`the hello from ${connection.remoteAddress} was rejected: ${reason.message}`)
       respond(encodeFailure(reason))
       return undefined
     }
@@ -312,9 +312,12 @@ export class Peers {
         const hello = decodeHello(bytes)
         this.check(hello, id)
         if (!this.isStored(hello))
-          throw new ClosedError(`member ${id} has connected for the first time, and is admitted once its incarnation is stored`, {
-            outcome: 'not-applied',
-          })
+          throw new ClosedError(
+            `member ${id} connected for the first time, and will be admitted once its incarnation is stored`,
+            {
+              outcome: 'not-applied',
+            },
+          )
         this.take(hello)
         this.linkTo.delete(incarnation)
         incarnation = hello.incarnation
@@ -440,7 +443,7 @@ export class Peers {
     this.refusals.set(id, error)
     // A single member that refuses this server may itself be misconfigured. If a majority refuses, this server is at fault.
     if (2 * this.refusals.size > this.listed.length) {
-      this.events.refused(new IdentityError(`this server is refused by its cluster: ${error.message}`, { cause: error }))
+      this.events.refused(new IdentityError(`this server was rejected by its cluster: ${error.message}`, { cause: error }))
     }
   }
 

@@ -113,7 +113,7 @@ export class DiskWatch {
     const interval = this.parts.storage.pressure === 'full' ? urgentTransferInterval : transferInterval
     if (now < this.betterLeaderSince + transferDelay || now < this.lastTransferAt + interval) return
     this.lastTransferAt = now
-    logger.warn(`the disk of this leader is nearly full: leadership is transferred to member ${betterLeader}`)
+    logger.warn(`this leader's disk is nearly full: transferring leadership to member ${betterLeader}`)
     this.parts.transferTo(betterLeader).catch((error: unknown) => logger.info('leadership was not transferred', error))
   }
 }

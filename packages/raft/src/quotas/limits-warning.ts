@@ -27,7 +27,7 @@ export class LimitsWarning {
     if (different.length === 0) return
     const list = different.map((name) => `${name} is ${limits[name]}, not ${this.given[name]}`).join('; ')
     this.logger.warn(
-      `the cluster has other limits than the options of this member: ${list}; cluster.setLimits changes them on the leader`,
+      `the cluster's limits differ from this member's options: ${list}; to change them, call cluster.setLimits on the leader`,
     )
   }
 }

@@ -113,7 +113,7 @@ export class LoggedAlarms {
       .slice(0, maxReportedResources)
       .map((account) => ({ code, key: `resource ${account.id} is over quota`, message: this.describeResource(account) }))
     if (!isMemoryFull && !this.memory.isShort) return ofResources
-    const key = isMemoryFull ? 'memory is full' : 'memory is short'
+    const key = isMemoryFull ? 'memory is full' : 'memory is running low'
     return [...ofResources, { code, key, message: this.describeMemory(), refusesWrites: isMemoryFull }]
   }
 
@@ -147,11 +147,11 @@ export class LoggedAlarms {
   }
 
   private describeUse(): string {
-    return `the state takes ${bytesText(this.memory.usedBytes)} of ${bytesText(this.memory.quotaBytes)}`
+    return `the state uses ${bytesText(this.memory.usedBytes)} of ${bytesText(this.memory.quotaBytes)}`
   }
 
   private describeRaise(): string {
-    return this.memory.smallestMember === undefined ? 'raise the limit maxStateBytes' : 'give the members more memory'
+    return this.memory.smallestMember === undefined ? 'raise the maxStateBytes limit' : 'give the members more memory'
   }
 }
 

@@ -128,7 +128,7 @@ export class MemoryMeter {
       return undefined
     } catch (error) {
       // The application's code threw while being measured. Report 0 bytes, so that commands do not wait forever.
-      if (!this.hasWarned) this.options.logger.error('the memory of the state cannot be counted, so it is not limited', error)
+      if (!this.hasWarned) this.options.logger.error("the state's memory usage cannot be measured, so it is not limited", error)
       this.hasWarned = true
       return 0
     }

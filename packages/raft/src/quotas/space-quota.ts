@@ -29,7 +29,7 @@ export class SpaceQuota {
     if (this.reports.ofMajority !== 'full') return
     cover('space-quota.reserve-runs-low')
     throw new OverloadedError(
-      `${describeDisks(this.reports.lacking)}; commands are accepted again when a snapshot has freed the log`,
+      `${describeDisks(this.reports.lacking)}; commands will be accepted again once a snapshot has freed up log space`,
     )
   }
 
@@ -37,7 +37,7 @@ export class SpaceQuota {
   get shortage(): string | undefined {
     if (!this.isShort) return undefined
     cover('space-quota.disk-is-short')
-    return `${describeDisks(this.reports.lacking)}: delete something, or give more space`
+    return `${describeDisks(this.reports.lacking)}: delete something, or add disk space`
   }
 
   problems(): Alarm[] {
@@ -53,15 +53,15 @@ export class SpaceQuota {
     const { ofCluster, lacking } = this.reports
     if (ofCluster === 'none') return undefined
     const refused =
-      ofCluster === 'low-space' ? 'commands that can grow the state are refused' : 'all commands are refused for now'
-    return `${describeDisks(lacking)}, so ${refused}: delete something, or give more space`
+      ofCluster === 'low-space' ? 'commands that could grow the state are rejected' : 'all commands are rejected for now'
+    return `${describeDisks(lacking)}, so ${refused}: delete something, or add disk space`
   }
 
   /** For the health report: the disks that are low on space while a majority still has enough, if there are any. */
   private get minorityShortage(): string | undefined {
     const { ofCluster, lacking } = this.reports
     if (ofCluster !== 'none' || lacking.length === 0) return undefined
-    return `${describeDisks(lacking)}: give more space; the other members have enough`
+    return `${describeDisks(lacking)}: add disk space; the other members have enough`
   }
 }
 

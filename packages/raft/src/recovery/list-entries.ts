@@ -73,7 +73,11 @@ export function* listEntries(block: Block, describe: DescribeCommand = () => '')
       yield { ...entry, bytes: body.length, text: controlText(body) }
     } else {
       const text =
-        kind === 'configuration' ? membersText(decodeConfiguration(body)) : kind === 'noop' ? 'a leader begins' : tickText(block)
+        kind === 'configuration'
+          ? membersText(decodeConfiguration(body))
+          : kind === 'noop'
+            ? 'a new leader takes over'
+            : tickText(block)
       yield { ...entry, bytes: body.length, text }
     }
   }
@@ -94,7 +98,7 @@ function commandAt(
   const session = recordSession(view, at)
   const text = `command ${recordSequence(view, at)}`
   const payload = body.subarray(payloadStart(body, at), end)
-  if (isRefused(body, at)) return { session, text: `${text}, refused: ${decodeError(payload).message}` }
+  if (isRefused(body, at)) return { session, text: `${text}, rejected: ${decodeError(payload).message}` }
   const operation = describe(payload)
   return { session, text: operation === '' ? text : `${operation} (${text})` }
 }

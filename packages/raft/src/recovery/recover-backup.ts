@@ -63,9 +63,10 @@ export async function recoverBackup(options: RecoverOptions): Promise<BackupStat
   const member = await storage.open({ memberId, context, logger })
   try {
     if (member.identity.bootstrap === undefined)
-      throw new ConfigurationError('directory', directory, 'must be that of a member that has taken part in a cluster')
+      throw new ConfigurationError('directory', directory, 'must be the directory of a member that has taken part in a cluster')
     const log = await member.openLog()
-    if (log.lastIndex === 0) throw new ConfigurationError('directory', directory, 'must be that of a member with entries')
+    if (log.lastIndex === 0)
+      throw new ConfigurationError('directory', directory, 'must be the directory of a member with entries')
     const runtime = runtimeOf(options.stateMachine, logger)
     const state = new ReplicatedState(runtime, { memberId, context, logger, ignoreHashesBefore }, log.lastIndex)
     await loadNewestSnapshot(state, member.snapshots.stored, log, logger)
@@ -89,7 +90,7 @@ export function runtimeOf(stateMachine: StateMachine | StateMachineRuntime, logg
     throw new ConfigurationError('stateMachine', stateMachine, rule)
   }
   return new StateMachineExecutor(stateMachine, {
-    onTimerError: (error) => logger.error('a timer of the state machine failed', error),
+    onTimerError: (error) => logger.error('a state machine timer failed', error),
   })
 }
 

@@ -358,7 +358,7 @@ export class Driver {
             return
           }
           cover('driver.entries-unreadable')
-          this.logger.error(`entries from ${effect.fromIndex} on cannot be read for server ${effect.to}`, error)
+          this.logger.error(`entries from ${effect.fromIndex} onward cannot be read for server ${effect.to}`, error)
           this.step({ type: 'sent', to: effect.to, through: effect.fromIndex - 1 })
         },
       )

@@ -71,9 +71,9 @@ export class Watchdog {
     if (!this.isLeading) return
     // Do not blame the disk for a stall of the event loop: its answer may be waiting to be processed.
     const pendingMillis = this.persister.pendingWriteMillis - Math.max(0, late)
-    const problem = this.persister.isDiskFull ? 'has been too full for a write' : 'has not completed a write'
+    const problem = this.persister.isDiskFull ? 'has been too full to write to' : 'has not completed a write'
     if (pendingMillis > electionTimeout)
-      this.logger.warn(`the disk ${problem} for ${Math.round(pendingMillis)} ms: this server steps down as leader`)
+      this.logger.warn(`the disk ${problem} for ${Math.round(pendingMillis)} ms: this server is stepping down as leader`)
     if (pendingMillis > electionTimeout || (buggify('watchdog.unfit') && buggify('watchdog.unfit'))) {
       this.driver.step({ type: 'unfit' })
     } else if (late - applying > maxStall) {
@@ -81,8 +81,8 @@ export class Watchdog {
       this.context.nextTurn(() => {
         if (!this.isLeading) return
         this.logger.warn(
-          `the event loop was blocked for ${Math.round(late)} ms, longer than an election timeout, so this leader steps down. `
-            + "Give the process more CPU, or move blocking work out of its way with thread: 'worker'",
+          `the event loop was blocked for ${Math.round(late)} ms, longer than an election timeout, so this leader is `
+            + "stepping down. Give the process more CPU, or isolate the member from blocking work with thread: 'worker'",
         )
         this.driver.step({ type: 'unfit' })
       })

@@ -47,10 +47,10 @@ export class Inbound {
    */
   accept(connection: Connection, identity: PeerIdentity | undefined, listener: TransportServer | undefined): void {
     const refuse = (reason: string): void => {
-      this.logger.warn(`a connection of ${connection.remoteAddress} was refused: ${reason}`)
+      this.logger.warn(`a connection from ${connection.remoteAddress} was rejected: ${reason}`)
       connection.close()
     }
-    if (identity === undefined) return refuse('its transport does not say who has opened it')
+    if (identity === undefined) return refuse('its transport does not say who opened it')
     if (identity.isAssumed === true && listener === undefined) return connection.close()
     if (identity.isAssumed === true && listener?.requiresProof === true)
       return refuse('this member requires secrets or certificates, but the transport that accepted it has none. Give it secrets')
@@ -107,6 +107,6 @@ function adminHandler(caller: Caller, serve: (bytes: Uint8Array) => Promise<Uint
 /** The response to a hello on a client's connection. It reveals nothing about the cluster. */
 function noMember(): ForbiddenError {
   return new ForbiddenError(
-    "this connection is not a member's: members need the same secrets.members, or certificates that tls.members lists",
+    'this connection is not from a member: members need the same secrets.members, or certificates that tls.members lists',
   )
 }

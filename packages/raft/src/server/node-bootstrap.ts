@@ -151,8 +151,8 @@ export class NodeBootstrap {
     const own = uniqueIdOf(identity.bootstrap)
     if (own === clusterId) return
     const rule =
-      own === undefined ? 'must be absent until this member has met all initial members' : `must be ${own} for ${location}`
-    const message = `option clusterId ${rule}, but is ${clusterId}. If the id is right, the directory is another cluster's`
+      own === undefined ? 'must not be set until this member has met all initial members' : `must be ${own} for ${location}`
+    const message = `option clusterId ${rule}, but is ${clusterId}. If the id is right, the directory belongs to another cluster`
     throw new ConfigurationError('clusterId', clusterId, rule, message)
   }
 
@@ -227,7 +227,7 @@ export class NodeBootstrap {
         return this.warnings.conflictFound(conflict)
       case 'return': {
         // This stops consensus at once, so that no command is acknowledged after the decision.
-        const reason = `member ${memberId} leaves its unused cluster ${clusters.own} for the older cluster ${clusters.older}`
+        const reason = `member ${memberId} is leaving its unused cluster ${clusters.own} for the older cluster ${clusters.older}`
         return this.events.resetAndRejoin(new IdentityError(reason), theirs)
       }
       case 'stop':
@@ -243,7 +243,7 @@ export class NodeBootstrap {
     const { memberId, logger } = this.setup.options
     await this.storage
       .storeConflict(clusters.older)
-      .catch((error: unknown) => logger.error('cannot store why this server stops', error))
+      .catch((error: unknown) => logger.error('cannot record why this server is stopping', error))
     this.failed(new SplitBrainError(memberId, clusters))
   }
 
@@ -255,7 +255,7 @@ export class NodeBootstrap {
     )
     storage
       .storeHasOthers(hasOtherVoters)
-      .catch((error: unknown) => this.setup.options.logger.warn('cannot store whether there are other voters', error))
+      .catch((error: unknown) => this.setup.options.logger.warn('cannot record whether there are other voters', error))
   }
 
   /**
@@ -269,13 +269,11 @@ export class NodeBootstrap {
     // A server that joined after the bootstrap gets its state from the leader instead.
     if (!this.isInitialMemberOf(bootstrap)) return
     if (!beganWith(bootstrap, backup?.id ?? ''))
-      throw new IdentityError(
-        'the cluster was bootstrapped with the state of another backup, or of none: check the option restore',
-      )
+      throw new IdentityError('the cluster was bootstrapped from a different backup, or without one: check the restore option')
     if (backup === undefined) return
     await restoreBackup(backup, bootstrap.restoredAtIndex!, state, storage, log)
     await backup.close()
-    logger.info(`begins with the state of ${restore}: ${backup.size} bytes`)
+    logger.info(`starting from the backup ${restore}: ${backup.size} bytes`)
   }
 }
 

@@ -27,7 +27,7 @@ export async function loadNewestSnapshot(
     } catch (error) {
       if (!(error instanceof StorageCorruptionError)) throw error
       cover('load-snapshot.corrupt')
-      logger.warn('a snapshot is corrupt, so an older one is used', error)
+      logger.warn('a snapshot is corrupt, so an older one will be used', error)
       corruption ??= error
     }
   }

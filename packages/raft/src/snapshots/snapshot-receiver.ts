@@ -99,7 +99,7 @@ export class SnapshotReceiver {
     } catch (error) {
       if (!CopycatError.is(error, 'COPYCAT_STORAGE_CORRUPTION')) throw error
       cover('snapshot-receiver.corrupt')
-      this.logger.warn('a received snapshot is corrupt, and is fetched again', error)
+      this.logger.warn('a received snapshot is corrupt and will be fetched again', error)
       await file.discard()
       return undefined
     }

@@ -265,7 +265,7 @@ export class Snapshotter {
     } catch (error) {
       cover('snapshotter.failed')
       if (this.isStopped) return
-      if (this.lastFailure === undefined) this.logger.warn('no snapshot can be taken, so the log grows', error)
+      if (this.lastFailure === undefined) this.logger.warn('no snapshot can be taken, so the log keeps growing', error)
       this.retryAt = this.context.monotonic() + retryMillis
       this.lastFailure = { error, since: this.lastFailure?.since ?? this.context.monotonic() }
     } finally {

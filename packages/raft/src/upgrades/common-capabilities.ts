@@ -30,7 +30,8 @@ export function pendingRevisions(active: Capabilities, members: readonly MemberC
     if (newer.length === 0) return []
     const revision = Math.min(...newer)
     const waitingFor = members.flatMap((member) => {
-      if (member.code !== undefined && revisionOf(member) < revision) return [`member ${member.id}, which has an older release`]
+      if (member.code !== undefined && revisionOf(member) < revision)
+        return [`member ${member.id}, which is running an older release`]
       return member.code !== undefined && member.isConnected ? [] : [`member ${member.id}, which is not connected`]
     })
     return [{ type, revision, isAnnounced: newer.length === members.length, waitingFor: waitingFor.join(', and for ') }]

@@ -62,7 +62,7 @@ export class DefinitionHandover implements Feature {
       code: 'COPYCAT_DEFINITION_MISSING',
       message:
         `calls and timers of ${type} cannot run: they need version ${version} or later of its definition, and no voter that `
-        + 'could lead has it in its option `resources`. Start one with such a release',
+        + 'could lead has it in its `resources` option. Start one with a release that has it',
       since,
     }))
   }
@@ -89,7 +89,7 @@ export class DefinitionHandover implements Feature {
     if (successors.length === 0) return
     const { id } = successors[this.attempts++ % successors.length]!
     cover('definition-handover.transfers')
-    options.logger.info(`leadership is transferred to member ${id}, which has a definition that this member lacks`)
+    options.logger.info(`transferring leadership to member ${id}, which has a definition that this member lacks`)
     this.isTransferring = true
     this.ports
       .transferTo(id)

@@ -60,11 +60,11 @@ export class MemberCapabilities {
       if (pending.waitingFor !== '') return waitOf(pending)
       const { upgradeAfter } = this.options
       const time = upgradeAfter === Infinity ? '' : `, or until all members have had it for ${upgradeAfter / 1_000} seconds`
-      return `${nameOf(pending)} waits for \`copycat upgrade\`${time}; until then a rollback is possible`
+      return `${nameOf(pending)} is waiting for \`copycat upgrade\`${time}; until then you can still roll back`
     })
     const types = [...this.state.unavailableReasons]
       .filter(([key]) => !key.includes(' ') && this.codes.some(({ code }) => code?.has(key) === false))
-      .map(([, unavailableReason]) => `${unavailableReason}, so no resource of it can be created yet; ${noRollbackNote}`)
+      .map(([, unavailableReason]) => `${unavailableReason}, so no resource of this type can be created yet; ${noRollbackNote}`)
     const since = this.changedAt
     const stopped = this.codes.flatMap(({ id }) => {
       const stop = this.peers.hellos.stopOf(id)
@@ -88,7 +88,7 @@ export class MemberCapabilities {
         ...(active > 1
           ? [`revision ${active} of ${type} is active; the oldest one that the log or a resource still uses is ${oldest}`]
           : []),
-        ...(logged.includes(0) ? [`an update has added the type ${type}; ${noRollbackNote}`] : []),
+        ...(logged.includes(0) ? [`an update added the type ${type}; ${noRollbackNote}`] : []),
       ]
       return notes.length === 0 ? [] : [{ type, active, oldest, message: notes.join('; ') }]
     })
@@ -119,7 +119,7 @@ export class MemberCapabilities {
   }
 }
 
-const noRollbackNote = 'after the first `create`, no rollback to a release without this type is possible'
+const noRollbackNote = 'after the first `create`, you cannot roll back to a release without this type'
 
 /** Such as "revision 3 of order/1". */
 function nameOf({ type, revision }: PendingRevision): string {
@@ -128,7 +128,7 @@ function nameOf({ type, revision }: PendingRevision): string {
 
 /** Such as "order/1: revision 3 waits for member 2, which has an older release". */
 export function waitOf({ type, revision, waitingFor }: PendingRevision): string {
-  return `${type}: revision ${revision} waits for ${waitingFor}`
+  return `${type}: revision ${revision} is waiting for ${waitingFor}`
 }
 
 function areSame(a: readonly MemberCode[], b: readonly MemberCode[]): boolean {

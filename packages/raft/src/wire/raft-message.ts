@@ -194,7 +194,7 @@ function encodeAppendEntries(message: FilledAppendEntries): EncodedMessage {
 function decodeAppendEntries(bytes: Uint8Array, checksum: (bytes: Uint8Array) => number): FilledAppendEntries {
   const count = bytes.length >= appendHeaderBytes ? bytes[41]! + 0x100 * bytes[42]! : 0
   let bodyStart = appendHeaderBytes + count * blockHeaderBytes
-  if (bytes.length < bodyStart) throw new ProtocolError('an AppendEntriesRequest is cut short')
+  if (bytes.length < bodyStart) throw new ProtocolError('an AppendEntriesRequest is truncated')
   const prevLogIndex = takeSafeInteger(bytes, 8)
   let nextIndex = prevLogIndex + 1
   const blocks: Block[] = []
@@ -238,7 +238,7 @@ function decodeInstallSnapshot(bytes: Uint8Array): FilledInstallSnapshot {
   const chunk = bytes.subarray(snapshotHeaderBytes)
   const size = field(3)
   const offset = field(4)
-  if (offset + chunk.length > size) throw new ProtocolError('a chunk reaches past the end of its snapshot')
+  if (offset + chunk.length > size) throw new ProtocolError('a chunk extends past the end of its snapshot')
   return {
     type: 'InstallSnapshotRequest',
     term: field(0),

@@ -80,10 +80,14 @@ describe('ServerHealth', () => {
   })
 
   it('names the change of members that is in progress', () => {
-    expect(expiryApplied(9_000, { leader: 1, change: 'member 4 becomes a voter' })).toMatchObject({
+    expect(expiryApplied(9_000, { leader: 1, change: 'member 4 is becoming a voter' })).toMatchObject({
       isReady: true,
       problems: [
-        { code: 'COPYCAT_MEMBERSHIP_CHANGING', message: 'the members change: member 4 becomes a voter', since: 1_008_000 },
+        {
+          code: 'COPYCAT_MEMBERSHIP_CHANGING',
+          message: 'a membership change is in progress: member 4 is becoming a voter',
+          since: 1_008_000,
+        },
       ],
     })
   })
@@ -107,7 +111,7 @@ describe('ServerHealth', () => {
   })
 
   it('says what an opening server waits for, and since when it opens', () => {
-    const waitingFor = 'member 1 waits for member 2 to bootstrap the cluster'
+    const waitingFor = 'member 1 is waiting for member 2 to bootstrap the cluster'
     expect(expiryApplied(9_000, { role: undefined, waitingFor })).toMatchObject({
       isLive: true,
       isReady: false,

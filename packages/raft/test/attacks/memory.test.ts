@@ -91,5 +91,5 @@ function hasClosed(connection: Connection): Promise<unknown> {
 }
 
 function isMemoryUsedUp({ health }: RaftServer): boolean {
-  return health.problems.some(({ message }) => message.includes('makes this server hold'))
+  return health.problems.some(({ message }) => message.includes('is making this server hold'))
 }

@@ -142,7 +142,7 @@ describe('an edit without a new revision', () => {
     await stop([1])
     await cluster.time.sleep(1_000)
     expect(await start([1], () => ({ ...edited(), bootstrap: 'local' }))).toEqual(['open'])
-    expect(warnings).toEqual([expect.stringMatching(/ran 'book' .* This server continues/)])
+    expect(warnings).toEqual([expect.stringMatching(/ran 'book' .* This server is continuing/)])
   })
 
   it('R19: is noticed by a rejected write that lies beyond the sample of a large state', async () => {
@@ -199,7 +199,7 @@ describe('a member with a corrupted state', () => {
     machine.state.rows.set('ghost', 1)
     const after = await book('after', 1, () => 1)
     expect(await failures()).toEqual([undefined, diverged, diverged])
-    expect(server(2).status.failure!.message).toMatch(/restart all members with .* the option ignoreHashesBefore/)
+    expect(server(2).status.failure!.message).toMatch(/restart all members with .* the ignoreHashesBefore option/)
     expect(await restart(all)).not.toContain('open')
 
     const ignoreHashesBefore = new Date(cluster.time.context.wall())

@@ -123,7 +123,7 @@ const upTo = (count: number): number[] => Array.from({ length: count }, (_, at) 
 
 const waited =
   'it came from session 1 of "web-1" (client web, from 10.0.0.7:1). '
-  + 'Send less in one call or, if the handler is your own, split its work'
+  + 'Send less data per call or, if the handler is your own, split its work'
 
 describe('Applier', () => {
   it('P4: ends a turn after 20 ms of handlers, in the middle of a block too, and goes on in the next', () => {

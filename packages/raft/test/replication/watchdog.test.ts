@@ -65,7 +65,7 @@ describe('Watchdog', () => {
     bench.disk.pendingWriteMillis = 401
     bench.fire(0)
     expect(bench.unfit).toBe(1)
-    expect(bench.lines).toEqual(['the disk has not completed a write for 401 ms: this server steps down as leader'])
+    expect(bench.lines).toEqual(['the disk has not completed a write for 401 ms: this server is stepping down as leader'])
   })
 
   it('does not blame the disk for the time in which nobody listened to it', () => {

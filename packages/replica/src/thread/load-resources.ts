@@ -18,7 +18,7 @@ export async function typesIn(module: string, option: string): Promise<ResourceT
     .flat()
     .filter(isResourceType)
   if (types.length > 0) return types
-  throw new ConfigurationError(option, module, 'must be a module that exports a type of resources, or a list of them')
+  throw new ConfigurationError(option, module, 'must be a module that exports a resource type or a list of them')
 }
 
 /** Whether the value looks like a class of resources. The resource manager checks the rest. */

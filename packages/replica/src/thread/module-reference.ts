@@ -89,7 +89,7 @@ export async function loadExport(
     throw new ConfigurationError(
       `${option}.export`,
       name,
-      `must be an export of ${String(module)}, which has ${Object.keys(exports).join(', ')}`,
+      `must be an export of ${String(module)}, which exports ${Object.keys(exports).join(', ')}`,
     )
   return value
 }

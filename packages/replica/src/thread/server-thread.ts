@@ -99,7 +99,7 @@ export class ServerThread implements ReplicaServer, HostedServer {
       this.worker.on('exit', (code) => {
         this.hasEnded = true
         if (!this.isClosing)
-          this.fail(new Error(`the thread of member ${start.options.memberId} ended unexpectedly with exit code ${code}`))
+          this.fail(new Error(`the thread of member ${start.options.memberId} exited unexpectedly with code ${code}`))
         this.rejectCalls()
         this.measurements.ended(this.isClosing)
         resolve()
@@ -142,7 +142,9 @@ export class ServerThread implements ReplicaServer, HostedServer {
   /** Asks the thread to exit cleanly, so that it unlocks its directory, and gives it {@link closeTimeout} for that. */
   private abandon(signal: AbortSignal): void {
     const aborted = (): void =>
-      this.settleOpen?.reject(new AbortedError('the opening was aborted', { outcome: 'not-applied', cause: signal.reason }))
+      this.settleOpen?.reject(
+        new AbortedError('opening the replica was aborted', { outcome: 'not-applied', cause: signal.reason }),
+      )
     this.inTime(
       this.call('abandon', undefined).then(() => this.ended),
       closeTimeout,
@@ -205,7 +207,7 @@ export class ServerThread implements ReplicaServer, HostedServer {
       return await this.inTime(answer, healthTimeout)
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error)
-      const message = `the thread of member ${this.memberId} does not answer: ${reason}`
+      const message = `the thread of member ${this.memberId} is not responding: ${reason}`
       return { isLive: true, isReady: false, canWrite: false, problems: [{ code: 'COPYCAT_THREAD_STALLED', message, since }] }
     }
   }
@@ -217,7 +219,7 @@ export class ServerThread implements ReplicaServer, HostedServer {
         await this.inTime(this.call('close', drain), closeTimeout + (drain?.timeout ?? 0))
         await this.inTime(this.ended, closeTimeout)
       } catch (error) {
-        this.logger.warn('the thread of the replica did not end in time and is terminated', error)
+        this.logger.warn("the replica's thread did not exit in time and is being terminated", error)
         await this.worker.terminate()
       }
     }
@@ -283,7 +285,7 @@ export class ServerThread implements ReplicaServer, HostedServer {
   private fail(error: Error): void {
     if (this.failure !== undefined || this.isClosing) return
     this.setFailure(error)
-    this.logger.error('the thread of the replica has failed', error)
+    this.logger.error("the replica's thread failed", error)
     this.settleOpen?.reject(error)
     this.stateListeners.notify('failed')
   }
@@ -301,7 +303,7 @@ export class ServerThread implements ReplicaServer, HostedServer {
   }
 
   private closedError(outcome: 'not-applied' | 'unknown'): ClosedError {
-    return new ClosedError('the thread of the replica has ended', { outcome, cause: this.failure })
+    return new ClosedError("the replica's thread has exited", { outcome, cause: this.failure })
   }
 
   private inTime<T>(promise: Promise<T>, milliseconds: number): Promise<T> {

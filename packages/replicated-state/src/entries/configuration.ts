@@ -71,7 +71,7 @@ export function decodeConfiguration(bytes: Uint8Array): Configuration {
     const removed =
       (flags & removedFlag) === 0 ? {} : { removedIds: Array.from({ length: input.readUint16() }, () => input.readUint32()) }
     if (flags > (leasesFlag | limitsFlag | jointFlag | clientsFlag | removedFlag) || input.remaining > 0)
-      throw new RangeError('there is more in it than this version knows')
+      throw new RangeError('it contains fields that this version does not know')
     return { servers, settings, ...removed, ...((flags & jointFlag) === 0 ? {} : { isJoint: true }) }
   } catch (error) {
     throw new ProtocolError('a configuration is malformed', { cause: error })

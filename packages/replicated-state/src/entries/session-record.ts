@@ -99,6 +99,6 @@ export function decodeSessionRecord(bytes: Uint8Array, view: DataView, at: numbe
     case 'end':
       return { kind: 'end', session: readSafeInteger(view, at + 5) }
     default:
-      throw new InvariantError(`a session record has the unknown kind ${bytes[at + 4]}`)
+      throw new InvariantError(`a session record has unknown kind ${bytes[at + 4]}`)
   }
 }

@@ -106,7 +106,7 @@ export class ClientAccounts {
   /** Returns the error with which a new session of this client is refused, or undefined if its quota allows one. */
   sessionRefusal(name: string): QuotaError | undefined {
     const { sessions } = this.total
-    if (sessions >= this.limits.maxSessions) return new QuotaError(`the cluster has ${sessions} sessions, as many as it may`)
+    if (sessions >= this.limits.maxSessions) return new QuotaError(`the cluster has ${sessions} sessions, which is the limit`)
     const account = this.of(name)
     if (account.sessions < this.fairShare(account, 'sessions')) return undefined
     return new QuotaError(`client '${name}' has ${account.sessions} sessions, its whole share of maxSessions`)

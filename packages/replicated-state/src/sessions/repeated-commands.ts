@@ -31,7 +31,7 @@ const overhead = 200
 
 /** The result of a command that was refused by the result quota. All sessions share one copy, so it uses no quota itself. */
 export const resultQuotaError: QuotaError = new QuotaError(
-  'this client has not acknowledged its results, and they fill its share of maxUnacknowledgedBytes',
+  "this client's unacknowledged results have filled its share of maxUnacknowledgedBytes",
 )
 const keptQuotaError = new KeptError(latin1FromBytes(encodeError(resultQuotaError)))
 

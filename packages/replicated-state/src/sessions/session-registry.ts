@@ -176,7 +176,7 @@ export class SessionRegistry {
           return { session: session.id }
         }
         cover('session-registry.expired')
-        return this.end(record.session, 'expired', 'has expired: no keep-alive arrived within its timeout', position)
+        return this.end(record.session, 'expired', 'expired: no keep-alive arrived within its timeout', position)
       }
     }
   }

@@ -181,7 +181,8 @@ class RecordReader {
     const pieces = [first]
     for (let kind: number = kinds.piece; kind === kinds.piece;) {
       kind = this.next()
-      if (kind !== kinds.piece && kind !== kinds.state) throw new RangeError('a snapshot of resources lacks a piece of state')
+      if (kind !== kinds.piece && kind !== kinds.state)
+        throw new RangeError('a snapshot of resources is missing a piece of state')
       pieces.push(this.buffer.readBytes(this.buffer.readUint32()))
     }
     return joinBytes(pieces)
@@ -189,7 +190,7 @@ class RecordReader {
 
   private nextChunk(): HeapBuffer {
     const step = this.chunks.next()
-    if (step.done === true) throw new RangeError('a snapshot of resources ends too early')
+    if (step.done === true) throw new RangeError('a snapshot of resources is truncated')
     return HeapBuffer.wrap(step.value)
   }
 }

@@ -49,16 +49,22 @@ export function checkMalformedOperations({ create, before, refused, noOps, probe
   const shown = String(hostile.submit(probe))
   const other = new StateMachineTester(create(), { snapshot: tester.snapshot() })
   const check = (what: string): void =>
-    assert(tester.stateHash() === state && other.stateHash() === state, () => `${what} has changed the state`)
+    assert(tester.stateHash() === state && other.stateHash() === state, () => `${what} changed the state`)
   for (const [what, operation] of Object.entries(refused)) {
     const errors = [hostile, other.session(hostile.id)].map((session) => refusalOf(() => session.submit(operation)))
-    assert(errors[0] !== undefined && !internalError.test(errors[0]), () => `${what} is not refused clearly: ${errors[0]}`)
-    assert(errors[0] === errors[1], () => `${what} is refused differently after a start from a snapshot: ${errors[1]}`)
+    assert(
+      errors[0] !== undefined && !internalError.test(errors[0]),
+      () => `${what} was not rejected with a clear error: ${errors[0]}`,
+    )
+    assert(
+      errors[0] === errors[1],
+      () => `${what} was rejected with a different error after restarting from a snapshot: ${errors[1]}`,
+    )
     check(what)
   }
   for (const operation of noOps) for (const session of [hostile, other.session(hostile.id)]) session.submit(operation)
   check('an idle operation')
-  assert(String(hostile.submit(probe)) === shown, 'the state machine shows something else than before')
+  assert(String(hostile.submit(probe)) === shown, 'the state machine no longer shows what it did before')
 }
 
 function refusalOf(run: () => unknown): string | undefined {

@@ -30,7 +30,7 @@ export class MultiMapStateMachine extends MapStateMachine {
         kept.set(pair, true)
         after.push(pair)
         this.checkKey(pair)
-        if (!pair.startsWith(opaqueText(key))) throw new RangeError('a pair belongs to another key')
+        if (!pair.startsWith(opaqueText(key))) throw new RangeError('a pair belongs to a different key')
       }
       const before = this.removeAllOf(opaqueText(key), commit, kept)
       for (const pair of after) this.write(pair, '', retention, commit)
@@ -61,7 +61,7 @@ export class MultiMapStateMachine extends MapStateMachine {
 
   private pairsOf(key: string): string[] {
     if (this.storedCountOf(key) > maxValues) {
-      const message = `the key has more than ${maxValues} values: iterate over the entries, and remove them one by one`
+      const message = `the key has more than ${maxValues} values: iterate over the entries and remove them one by one`
       throw new ResultTooLargeError(message, { outcome: 'not-applied' })
     }
     return this.values.withPrefix(key).map(([pair]) => pair)

@@ -154,7 +154,7 @@ export class Candidacy {
         this.finished()
         return
       }
-      this.ports.logger.error('the listener of an election failed; this candidate resigns, and campaigns again later', error)
+      this.ports.logger.error('an election listener failed; this candidate is resigning and will campaign again later', error)
       this.pause = this.ports.after(failurePause, () => this.finished())
       // If this fails, the session has ended, and the leadership with it.
       resign().catch(() => undefined)

@@ -124,7 +124,7 @@ export class LeasedLockHandle implements LockHandle {
 
   private readonly lapse = (): void => {
     this.lose(
-      new LockLostError(`the lock with token ${this.granted} may be lost: the session may have ended`, {
+      new LockLostError(`the lock with token ${this.granted} may have been lost: the session may have ended`, {
         cause: this.lease.signal.reason,
       }),
     )

@@ -118,11 +118,13 @@ export abstract class PermitResource extends CoordinationResource {
       (isHeld) => {
         if (!isHeld)
           handle.lose(
-            new LockLostError(`the lock '${this.path}' with token ${handle.granted} is lost: the cluster no longer has it`),
+            new LockLostError(
+              `the lock '${this.path}' with token ${handle.granted} was lost: the cluster no longer has a record of it`,
+            ),
           )
       },
       (cause: unknown) =>
-        handle.lose(new LockLostError(`the lock '${this.path}' with token ${handle.granted} is lost`, { cause })),
+        handle.lose(new LockLostError(`the lock '${this.path}' with token ${handle.granted} was lost`, { cause })),
     )
   }
 }

@@ -230,7 +230,7 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
   private addPermits({ operation: { input: count } }: CommitOf<typeof AddPermits>): number {
     this.checkResize(count)
     if (!Number.isSafeInteger(this.total + count) || this.total + count < 0)
-      throw new RangeError(`cannot change the number of permits by ${count}: it is ${this.total}`)
+      throw new RangeError(`cannot change the number of permits by ${count}: it is currently ${this.total}`)
     // A `count` of 0 only asks for the number of permits.
     return count === 0 ? this.total : this.resize(this.total + count)
   }
@@ -238,13 +238,13 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
   private setPermits({ operation }: CommitOf<typeof SetPermits>): number {
     const { permits, ifUnset } = operation.input
     this.checkResize(permits)
-    if (ifUnset && permits < 1) throw new RangeError('the first number of permits is at least 1')
+    if (ifUnset && permits < 1) throw new RangeError('the initial number of permits must be at least 1')
     return ifUnset && this.isSized ? this.total : this.resize(permits)
   }
 
   private checkResize(permits: number): void {
     if (this.size === 'fixed') throw new RangeError('only the permits of a semaphore can be changed')
-    if (Math.abs(permits) > maxPermits) throw new RangeError(`one call names at most ${maxPermits} permits, not ${permits}`)
+    if (Math.abs(permits) > maxPermits) throw new RangeError(`one call can specify at most ${maxPermits} permits, not ${permits}`)
   }
 
   /** Holders keep their permits, so `available` may be negative until enough are released. */

@@ -48,9 +48,9 @@ const usablePart = 0.8
 const maxUsualLife = 1_000
 
 const fallbackTexts = {
-  local: 'counts calls only in this instance',
-  allow: 'allows calls without counting them',
-  deny: 'refuses all calls',
+  local: 'is counting calls only on this instance',
+  allow: 'is allowing calls without counting them',
+  deny: 'is rejecting all calls',
 } as const
 
 /** Sends the requests of one limit to the cluster, and decides calls while the cluster is unreachable. */

@@ -74,7 +74,7 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
   override problems(): HealthProblem[] {
     const { count = 0, since = 0 } = this.eviction.get('') ?? {}
     if (count === 0 || !this.executor!.isOverQuota) return []
-    const message = `the rate limiter is over quota, and forgets the calls of its oldest keys: ${count} keys so far`
+    const message = `the rate limiter is over quota and is evicting its oldest keys: ${count} keys so far`
     return [{ code: 'COPYCAT_RATE_KEYS_EVICTED', message, since }]
   }
 
@@ -210,7 +210,7 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
 
 function checkRequest({ name, key, max, duration, life, least, needed }: TokenRequest): void {
   if (name.length > maxTextLength || key.length > maxTextLength)
-    throw new RangeError(`a key and the name of its limit must have at most ${maxTextLength} characters`)
+    throw new RangeError(`a key and the name of its limit must be at most ${maxTextLength} characters long`)
   if (least < 1 || least > Math.min(max, needed)) throw new RangeError(`a call cannot cost ${least} of ${max} tokens`)
   if (duration < 1 || duration > maxDuration || life > maxDuration)
     throw new RangeError(`a window must last 1 to ${maxDuration} ms, and a block must not last longer than that`)

@@ -68,7 +68,7 @@ export class AttemptSteps {
     checkName('name', name)
     checkCallback('fn', fn)
     if (this.failure !== undefined) throw this.failure
-    if (this.names.has(name)) throw new ConfigurationError('name', name, 'must differ from the other steps of this attempt')
+    if (this.names.has(name)) throw new ConfigurationError('name', name, 'must be unique among the steps of this attempt')
     this.names.add(name)
     const stored = this.stored.get(name)
     if (stored !== undefined) return decodeValue(this.queue.context, stored)
@@ -124,7 +124,7 @@ export class AttemptSteps {
         if (owner.interruption !== undefined || owner.isReleased)
           return log.warn(`${subject} was not stored before the attempt was interrupted, so it may run again`, error)
         if (!CopycatError.is(error, 'COPYCAT_QUOTA')) return void this.notStorable(step.name, error)
-        if (tries === 1) log.warn(`${subject} cannot be stored yet, so the job waits: ${(error as Error).message}`)
+        if (tries === 1) log.warn(`${subject} cannot be stored yet, so the job is waiting: ${(error as Error).message}`)
         await new Promise<void>((resolve) => queue.context.after(quotaRetryDelay, resolve))
       }
     }
@@ -132,7 +132,7 @@ export class AttemptSteps {
 
   private notStorable(name: string, cause: unknown): UnrecoverableError {
     const reason = cause instanceof Error ? cause.message : String(cause)
-    return this.fail(name, `has run but could not be stored (${reason}). Return only the plain data that the job needs`, {
+    return this.fail(name, `ran but could not be stored (${reason}). Return only the plain data that the job needs`, {
       cause,
     })
   }

@@ -95,7 +95,7 @@ export class Attempt implements JobControls, StepOwner {
   get description(): string {
     const { name = '', schedule = '' } = this.assignment?.spec ?? {}
     const label = name === '' ? schedule : name
-    return `job ${this.id}${label === '' ? '' : ` (${label})`} of '${this.host.queue.context.path}'`
+    return `job ${this.id}${label === '' ? '' : ` (${label})`} in '${this.host.queue.context.path}'`
   }
 
   // The following members are called by the handler, through its `Job`.
@@ -114,7 +114,9 @@ export class Attempt implements JobControls, StepOwner {
   snooze(delay: number): never {
     checkDelay('delay', delay)
     this.snoozeDelay = Math.max(0, Math.ceil(delay))
-    throw new AbortedError(`${this.description} is snoozed for ${this.snoozeDelay} ms; let this error end the handler`)
+    throw new AbortedError(
+      `${this.description} is snoozed for ${this.snoozeDelay} ms; let this error propagate out of the handler`,
+    )
   }
 
   async step<V>(name: string, fn: () => V | PromiseLike<V>): Promise<V> {
@@ -122,7 +124,7 @@ export class Attempt implements JobControls, StepOwner {
     const steps = (this.steps ??= new AttemptSteps(this, this.host.queue, this.host.log, this.assignment!.steps))
     // A running step may contain further steps, and must be able to finish whatever has happened to the handler.
     if (!steps.isBusy && this.isHandlerDone)
-      throw new LockLostError(`this attempt of ${this.description} is over: is an await missing in the handler?`)
+      throw new LockLostError(`this attempt of ${this.description} is over: is the handler missing an await?`)
     if (!steps.isBusy && this.snoozeDelay !== undefined) this.snooze(this.snoozeDelay)
     return steps.run(name, fn)
   }
@@ -177,7 +179,7 @@ export class Attempt implements JobControls, StepOwner {
     if (stop === '') return
     const reason =
       stop === 'timeout'
-        ? new TimeoutError(`${this.description} has taken longer than its attemptTimeout`)
+        ? new TimeoutError(`${this.description} exceeded its attemptTimeout`)
         : new AbortedError(`${this.description} was ${stop === 'cancel' ? 'cancelled' : 'requeued'}`)
     if (stop === 'timeout' && this.failure === undefined) this.failed(reason)
     this.interrupt(reason, 'stopped')
@@ -258,7 +260,7 @@ export class Attempt implements JobControls, StepOwner {
     if (this.interruption !== undefined && !isUnrecoverable) return this.reportOf(this.interruptedAs)
     if (!this.isReleased) this.failed(error)
     else if (this.interruption === undefined)
-      this.host.log.warn(`${this.description} is completed, but its handler threw afterwards`, logDetailsOf(error))
+      this.host.log.warn(`${this.description} completed, but its handler threw afterwards`, logDetailsOf(error))
     return this.reportOf(isUnrecoverable ? 'unrecoverable' : 'failed', storedErrorOf(error))
   }
 
@@ -275,7 +277,7 @@ export class Attempt implements JobControls, StepOwner {
     if (this.job === undefined) return
     const { attempt, maxAttempts } = this.job
     const count = maxAttempts === Infinity ? `attempt ${attempt}` : `attempt ${attempt} of ${maxAttempts}`
-    this.host.log.warn(`${this.description} has failed in ${count}`, logDetailsOf(error))
+    this.host.log.warn(`${this.description} failed (${count})`, logDetailsOf(error))
   }
 
   private traceEndOf({ outcome }: Report, thrown: unknown): JobProcessEnd {
@@ -292,7 +294,7 @@ export class Attempt implements JobControls, StepOwner {
 
   /** Reports the job as completed without its result. A result that cannot be stored must not make the job run again. */
   private withoutResult(cause: unknown): Report {
-    this.host.log.warn(`${this.description} is completed, but its result is lost`, cause)
+    this.host.log.warn(`${this.description} completed, but its result was lost`, cause)
     const { name, message } = cause instanceof Error ? cause : new Error(String(cause))
     return this.reportOf('completed', storedErrorOf({ name, message }))
   }

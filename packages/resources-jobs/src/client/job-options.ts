@@ -39,7 +39,7 @@ export function isText(value: unknown, maxBytes: number): value is string {
 function textOfAtMost(maxBytes: number): OptionRule {
   return (option, value) => {
     if (!isText(value, maxBytes))
-      throw new ConfigurationError(option, value, `must be a well-formed text of 1 to ${maxBytes} bytes`)
+      throw new ConfigurationError(option, value, `must be a well-formed string of 1 to ${maxBytes} bytes`)
   }
 }
 
@@ -79,7 +79,7 @@ function nested(rules: Readonly<Record<string, OptionRule>>): OptionRule {
       if (field === undefined) continue
       if (names.includes(name)) rules[name]!(`${option}.${name}`, field)
       else {
-        const message = `unknown option ${option}.${name}; the options of ${option} are: ${names.join(', ')}`
+        const message = `unknown option ${option}.${name}; the valid options for ${option} are: ${names.join(', ')}`
         throw new ConfigurationError(`${option}.${name}`, field, `must be one of ${names.join(', ')}`, message)
       }
     }
@@ -185,8 +185,8 @@ export function specOf(data: string, options: JobOptions): JobSpec {
   const { name = '', group = '', key = '', keyTtl = 0, priority = 0, attemptTimeout = Infinity, atMostOnce = false } = options
   const { attempts = atMostOnce ? 1 : 15, maxInterruptions = 10, backoff, traceContext = '' } = options
   const delay = backoff?.delay ?? 1_000
-  if (key === '' && keyTtl > 0) throw new ConfigurationError('keyTtl', keyTtl, 'needs the option key')
-  if (atMostOnce && attempts !== 1) throw new ConfigurationError('attempts', attempts, 'must be 1 or absent with atMostOnce')
+  if (key === '' && keyTtl > 0) throw new ConfigurationError('keyTtl', keyTtl, 'requires the key option')
+  if (atMostOnce && attempts !== 1) throw new ConfigurationError('attempts', attempts, 'must be 1 or omitted with atMostOnce')
   return {
     data,
     name,
@@ -212,7 +212,7 @@ export function inputOf(data: string, options: JobOptions): JobInput {
   const { key, onDuplicate, delay, runAt } = options
   if (delay !== undefined && runAt !== undefined) throw new ConfigurationError('runAt', runAt, 'cannot be combined with delay')
   if (key === undefined && onDuplicate === 'replace')
-    throw new ConfigurationError('onDuplicate', onDuplicate, 'needs the option key')
+    throw new ConfigurationError('onDuplicate', onDuplicate, 'requires the key option')
   return {
     spec: specOf(data, options),
     delay: Math.max(0, Math.ceil(delay ?? 0)),

@@ -79,6 +79,6 @@ function calendarOf(cron: string): Calendar {
   } catch (error) {
     throw new ConfigurationError('cron', cron, `must be a cron expression (${(error as Error).message})`)
   }
-  if (firstOccurrence(calendar, 0) === never) throw new ConfigurationError('cron', cron, 'must have an occurrence')
+  if (firstOccurrence(calendar, 0) === never) throw new ConfigurationError('cron', cron, 'must match at least one date')
   return calendar
 }

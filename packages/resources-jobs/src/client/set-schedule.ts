@@ -35,8 +35,8 @@ export async function setSchedule(
   const [before, after] = [old, spec].map((one) => JSON.stringify(scheduleOf(one)))
   const isSameJob = bytesOf({ ...spec, job: old.job }) === bytesOf(spec)
   logger.warn(
-    `the schedule '${name}' of '${path}' is replaced: it was ${before}, and is now ${after}`
-      + (isSameJob ? '' : `, with other ${old.job.data === job.data ? 'options' : 'data'} for its jobs`),
+    `the schedule '${name}' of '${path}' was replaced: it was ${before}, and is now ${after}`
+      + (isSameJob ? '' : `, with different ${old.job.data === job.data ? 'options' : 'data'} for its jobs`),
   )
 }
 

@@ -42,8 +42,8 @@ export async function startWorker<T, R>(
   }
   if (worker.isOpen && noteWorker(queue, worker))
     context.logger.warn(
-      `this client already has a worker of '${context.path}', and both get jobs. After a hot reload the old one still runs the `
-        + 'old code, so close it first. For more jobs at a time, use the option concurrency',
+      `this client already has a worker for '${context.path}', and both will receive jobs. After a hot reload the old one `
+        + 'still runs the old code, so close it first. To run more jobs at once, use the concurrency option',
     )
   return worker
 }

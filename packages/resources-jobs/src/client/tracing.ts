@@ -72,7 +72,7 @@ export class Tracing {
       try {
         callback(end)
       } catch (error) {
-        this.context.logger.error(`a subscriber of the channel '${jobsChannel}' threw`, error)
+        this.context.logger.error(`a subscriber to the channel '${jobsChannel}' threw an error`, error)
       }
     }
   }

@@ -120,7 +120,7 @@ export class Worker<T, R> implements JobWorker {
     const { context } = this.queue
     const closing = (this.closing ??= withoutAsyncContext(() => this.drain()))
     if (timeout === Infinity) return closing
-    const interrupt = (): void => this.interruptAll(new ClosedError('the worker closes, and its timeout is nearly over'))
+    const interrupt = (): void => this.interruptAll(new ClosedError('the worker is closing, and its timeout is about to expire'))
     return new Promise((resolve) => {
       const timers = [context.after(timeout - Math.min(stopNotice, timeout / 2), interrupt), context.after(timeout, resolve)]
       void closing.then(() => {
@@ -147,7 +147,7 @@ export class Worker<T, R> implements JobWorker {
     if (stop !== undefined) this.attempts.get(stop.token)?.stop(stop.stop)
     else if (release !== undefined) this.released(this.attempts.get(release.token), release.state)
     else if (deletion.match(event) !== undefined) this.failed(new ResourceDeletedError(path))
-    else if (redacted.match(event) !== undefined) this.failed(new ForbiddenError(`this client may not read '${path}'`))
+    else if (redacted.match(event) !== undefined) this.failed(new ForbiddenError(`this client is not allowed to read '${path}'`))
     this.startWaiting()
   }
 
@@ -177,7 +177,9 @@ export class Worker<T, R> implements JobWorker {
     attempt.isOver = true
     // This uses no attempt. So with a timeout that is shorter than a round trip, a large job neither runs nor fails.
     if (CopycatError.is(attempt.interruption, 'COPYCAT_TIMEOUT'))
-      this.host.log.warn(`${attempt.description} goes back to the queue: its attemptTimeout has elapsed before its handler began`)
+      this.host.log.warn(
+        `${attempt.description} was returned to the queue: its attemptTimeout expired before its handler started`,
+      )
     void this.report(attempt, attempt.reportOf('returned'))
   }
 
@@ -237,7 +239,7 @@ export class Worker<T, R> implements JobWorker {
     try {
       await withoutAsyncContext(callback)
     } catch (error) {
-      this.host.log.warn(`${name} of a worker of '${this.queue.context.path}' threw`, error)
+      this.host.log.warn(`${name} of a worker for '${this.queue.context.path}' threw an error`, error)
     }
   }
 
@@ -267,23 +269,26 @@ export class Worker<T, R> implements JobWorker {
 
   /** Stops waiting for a hung handler, and frees its `concurrency` slot. */
   private abandon(attempt: Attempt): void {
-    attempt.interrupt(new LockLostError(`this worker no longer has ${attempt.description}`), 'stalled')
+    attempt.interrupt(new LockLostError(`this worker no longer holds ${attempt.description}`), 'stalled')
     if (attempt.job === undefined || !this.leavePlace(attempt)) return
     attempt.abandon()
     this.attempts.delete(attempt.token)
     this.abandoned += 1
     const consequence =
-      this.abandoned > maxAbandoned ? `beyond ${maxAbandoned} such handlers, each keeps its place` : 'its place is used again'
-    this.host.log.warn(`the handler of ${attempt.description} is abandoned, because it has not ended in time; ${consequence}`)
+      this.abandoned > maxAbandoned
+        ? `with more than ${maxAbandoned} abandoned handlers, it still counts toward concurrency`
+        : 'it no longer counts toward concurrency'
+    this.host.log.warn(`the handler of ${attempt.description} was abandoned because it did not finish in time; ${consequence}`)
     this.sync()
     this.startWaiting()
     this.checkClosing?.()
   }
 
   private lockLost(): void {
-    const reason = 'has not reached the cluster for three quarters of its lockDuration'
+    const reason = 'has been unable to reach the cluster for three quarters of its lockDuration'
     for (const attempt of this.attempts.values())
-      if (!attempt.isReleased) attempt.interrupt(new LockLostError(`the worker of ${attempt.description} ${reason}`), 'stalled')
+      if (!attempt.isReleased)
+        attempt.interrupt(new LockLostError(`the worker running ${attempt.description} ${reason}`), 'stalled')
     this.startWaiting()
     this.checkClosing?.()
   }
@@ -385,7 +390,9 @@ export class Worker<T, R> implements JobWorker {
     // Cancel the timers that abandon hung handlers, because they would keep the process alive.
     for (const timer of this.running.values()) timer?.cancel()
     this.interruptAll(
-      new ClosedError(this.client.isClosed ? 'the client is closed' : 'the client drains, and its timeout is nearly over'),
+      new ClosedError(
+        this.client.isClosed ? 'the client is closed' : 'the client is draining, and its timeout is about to expire',
+      ),
     )
   }
 
@@ -399,7 +406,7 @@ export class Worker<T, R> implements JobWorker {
   /** Closes the worker after a permanent error: the queue was deleted, or the client is closed or has lost its permission. */
   private failed(error: unknown): void {
     const { logger, path } = this.queue.context
-    if (this.isOpen) logger.warn(`a worker of '${path}' closes: ${String(error)}`)
+    if (this.isOpen) logger.warn(`a worker for '${path}' is closing: ${String(error)}`)
     if (this.client.isClosed) this.lock.close()
     void this.close()
     if (CopycatError.is(error, 'COPYCAT_RESOURCE_DELETED')) this.interruptAll(error)

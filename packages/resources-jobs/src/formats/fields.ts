@@ -39,7 +39,7 @@ export function readText(input: OpaqueReader, maxBytes: number): string {
 /** Reads a varint. @throws {RangeError} when it is above `max`. */
 export function readAtMost(input: OpaqueReader, max: number): number {
   const value = input.varint()
-  if (value > max) throw new RangeError(`${value} is more than ${max}`)
+  if (value > max) throw new RangeError(`${value} is greater than ${max}`)
   return value
 }
 
@@ -54,7 +54,7 @@ export function shortOpaque(maxBytes: number): FieldCodec<string> {
     write: opaqueField.write,
     read: (input) => {
       const value = input.sized()
-      if (value.length > maxBytes) throw new RangeError(`${value.length} bytes are more than ${maxBytes}`)
+      if (value.length > maxBytes) throw new RangeError(`${value.length} bytes exceeds the limit of ${maxBytes}`)
       return value
     },
   }

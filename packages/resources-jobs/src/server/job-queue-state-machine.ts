@@ -277,5 +277,5 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
 
 /** Limits an `Add` in a transaction to one job, because each operation of a transaction must take little CPU time. */
 function checkSingleJob({ operation }: CommitOf<typeof Add>): void {
-  if (operation.input.length > 1) throw new ApplicationError('a part of a transaction adds at most one job')
+  if (operation.input.length > 1) throw new ApplicationError('a part of a transaction can add at most one job')
 }

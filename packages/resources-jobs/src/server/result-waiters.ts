@@ -49,7 +49,7 @@ export class ResultWaiters {
   add(session: SessionId, request: number, id: number): void {
     if (this.bySession.has(session, request)) return
     if (this.bySession.countOf(session) >= limits.waiters)
-      throw new QuotaError(`a session can wait for at most ${limits.waiters} results of one queue`)
+      throw new QuotaError(`a session can wait for at most ${limits.waiters} results per queue`)
     const waiter = { session, request, id, number: this.nextNumber() }
     this.bySession.set(waiter)
     this.byJob.set(id, waiter, waiter.number)

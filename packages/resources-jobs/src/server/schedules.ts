@@ -114,7 +114,7 @@ export class Schedules {
     for (const [, name] of this.skipping) {
       const { skippingSince } = this.states.get(name)!
       const id = this.queue.scheduledJobs.oldestOf(name)
-      const message = `the schedule '${name}' skips its occurrences, because job ${id} has not ended`
+      const message = `the schedule '${name}' is skipping occurrences because job ${id} has not finished`
       yield { code: 'COPYCAT_SCHEDULE_SKIPPING', message, since: skippingSince + maxSkipping }
       if (++count === maxProblems) return
     }
@@ -131,7 +131,7 @@ export class Schedules {
     if (!isValid || firstOccurrence(calendar, now + 1) === never)
       throw new ApplicationError('the schedule is not valid, or has no further occurrence', { outcome: 'not-applied' })
     if (this.queue.executor.isOverQuota && sizeOf(spec) > sizeOf(this.specs.get(name)))
-      throw new QuotaError('the queue is over quota, so it takes no new or larger schedule: remove jobs, or add memory')
+      throw new QuotaError('the queue is over quota, so schedules cannot be added or made larger: remove jobs or add memory')
     // A replaced schedule keeps its state, so that no occurrence runs twice. One that is due at this moment still runs.
     const state = this.states.get(name) ?? newState
     this.specs.set(name, spec)

@@ -57,7 +57,7 @@ async function typesOf({ name, directory }: ListingPackage, entry: string): Prom
   const file = path.resolve(directory, entry)
   if (!entry.startsWith('./') || !file.startsWith(directory + path.sep)) {
     throw new RegistrationError(
-      `package ${name} lists ${entry}, which is not a module of this package: a path must begin with ./`,
+      `package ${name} lists ${entry}, which is not a module of this package: a path must start with ./`,
     )
   }
   let exported: Readonly<Record<string, unknown>>

@@ -140,6 +140,6 @@ export class MapCapture<V> {
   }
 
   private checkOpen(): void {
-    if (this.isReleased) throw new TypeError('this capture was released and cannot be read any more')
+    if (this.isReleased) throw new TypeError('this capture was released and can no longer be read')
   }
 }

@@ -141,7 +141,7 @@ describe('VersionedMap', () => {
     expect(Buffer.concat(first).equals(Buffer.concat(second))).toBe(true)
     expect(first.length).toBeGreaterThan(1)
     for (const chunk of first) expect(chunk.length).toBeLessThan(70 * 1024)
-    expect(() => new VersionedMap<string>().install([first[0]!.subarray(0, 1000)])).toThrow(/passes the limit/)
+    expect(() => new VersionedMap<string>().install([first[0]!.subarray(0, 1000)])).toThrow(/exceeds the limit/)
   })
 
   it('cannot be read through a capture that was released, or whose chunks were all taken', () => {

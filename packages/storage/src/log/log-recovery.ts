@@ -186,7 +186,7 @@ async function openSegments(directory: StoredLog, opened: Segment[]): Promise<st
         path,
         Math.min(header.size, capacity),
         firstIndex,
-        `the file has ${capacity} bytes, but was made with ${header.size}`,
+        `the file has ${capacity} bytes, but was created with ${header.size}`,
       )
   }
   return leftovers

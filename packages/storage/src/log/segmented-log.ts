@@ -143,7 +143,7 @@ export class SegmentedLog implements Log {
    */
   async checkFiles(): Promise<void> {
     const path = this.closing === undefined ? await this.files.findCorruption() : undefined
-    if (path !== undefined) this.fail(new Error(`another program has removed or truncated ${path}`))
+    if (path !== undefined) this.fail(new Error(`another program removed or truncated ${path}`))
   }
 
   /** Fails the log permanently, as a failed write does. */

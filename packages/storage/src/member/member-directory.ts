@@ -295,7 +295,7 @@ export class MemberDirectory implements MemberStorage {
 
   private async storeIdentity(identity: StoredIdentity): Promise<void> {
     const { fileSystem, directory, context } = this.options
-    await onDisk(directory, 'cannot store what it knows of its cluster', () =>
+    await onDisk(directory, 'cannot store what it knows about its cluster', () =>
       this.space.withReserve(() => writeIdentity(fileSystem, directory, identity, context)),
     )
     this.current = identity

@@ -91,7 +91,7 @@ export class MetaFile {
     } else {
       // After a failed sync, the content of the disk is unknown, so this member must not vote any more.
       cover('meta-file.not-stored')
-      this.failure = new StorageFailedError('term and vote could not be stored', { cause: error })
+      this.failure = new StorageFailedError('the term and vote could not be stored', { cause: error })
     }
     this.options.context.execute(() => done(this.failure))
   }
@@ -119,7 +119,7 @@ export class MetaFile {
       // The process may have crashed while creating the file. In that case at least one slot is still blank, and no vote was
       // lost.
       if (mayBeNew && contents.some(isBlank)) return
-      const reason = `term and vote are corrupt in both copies (the other one is at offset ${slotDistance})`
+      const reason = `the term and vote are corrupt in both copies (the other one is at offset ${slotDistance})`
       throw new StorageCorruptionError(this.path, 0, 0, `${reason}, so this member has lost its votes`)
     }
     if (newest.memberId !== this.options.memberId)
@@ -136,7 +136,7 @@ export class MetaFile {
 
   private report(slot: number): void {
     cover('meta-file.slot-is-not-whole')
-    const what = `one of the two copies of term and vote was corrupted, or not written to its end`
+    const what = 'one of the two copies of the term and vote was corrupt or incomplete'
     this.options.logger.warn(`${this.path}, offset ${slot * slotDistance}: ${what}; it was repaired from the other copy`)
   }
 }

@@ -54,7 +54,7 @@ export async function quarantine(options: MetaFileOptions, { reason, bootstrap }
     await withFormerReserve(fileSystem, directory, () => writeIdentity(fileSystem, directory, next, context, nextIdentity))
   }
   await finishQuarantine(options)
-  logger.warn(`${reason.message}; the member has moved its files to ${quarantineFolder(directory)}, and rejoins without them`)
+  logger.warn(`${reason.message}; the member moved its files to ${quarantineFolder(directory)} and is rejoining without them`)
 }
 
 async function isInFlight(fileSystem: FileSystem, directory: string): Promise<boolean> {

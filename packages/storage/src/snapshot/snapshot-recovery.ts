@@ -89,9 +89,9 @@ async function inspect(
   if (header === undefined) return corruption(0, 'the header is corrupt')
   checkFormatVersion(path, header.version)
   if (header.clusterId !== clusterId) throw new StorageMismatchError(`${path} belongs to another cluster`)
-  if (header.index !== index || header.term !== term) return corruption(0, 'the snapshot belongs to another file name')
+  if (header.index !== index || header.term !== term) return corruption(0, 'the snapshot does not match its file name')
   if (header.size !== size)
-    return corruption(Math.min(size, header.size), `the file has ${size} bytes, but the snapshot ${header.size}`)
+    return corruption(Math.min(size, header.size), `the file has ${size} bytes, but the snapshot has ${header.size}`)
   const subject = { clusterId, index, term }
   const endOffset = size - snapshotEndBytes
   const end = decodeSnapshotEnd(await file.read(endOffset, snapshotEndBytes), snapshotSeed(subject, checksum), checksum)

@@ -19,7 +19,7 @@ export function decodeFailure(body: Uint8Array): TransportError {
   const [reason, text] = [body[0], new TextDecoder().decode(body.subarray(1))]
   return new TransportError(
     reason === FailureReason.responseTooLarge ? 'COPYCAT_TRANSPORT_FRAME_TOO_LARGE' : 'COPYCAT_TRANSPORT_REMOTE_FAILURE',
-    `the other side failed the request: ${text}`,
+    `the request failed on the other side: ${text}`,
     { outcome: reason === FailureReason.noHandler ? 'not-applied' : 'unknown' },
   )
 }

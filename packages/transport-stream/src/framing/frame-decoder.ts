@@ -182,11 +182,11 @@ export class FrameDecoder {
     if (this.tags?.isNext(bytes, start, end) === false)
       throw new TransportError(
         'COPYCAT_TRANSPORT_FRAME_INVALID',
-        'frames have a wrong tag: they were corrupted or forged on the way',
+        'frames have an invalid authentication tag: they were corrupted or forged in transit',
       )
     if (this.tags === undefined && frameChecksum(this.checksum, bytes, start + 4, end, 0) !== view.getUint32(start, true)) {
       cover('frame-decoder.wrong-checksum')
-      throw new TransportError('COPYCAT_TRANSPORT_FRAME_INVALID', 'the peer sent frames with a wrong checksum')
+      throw new TransportError('COPYCAT_TRANSPORT_FRAME_INVALID', 'the peer sent frames with an invalid checksum')
     }
     this.deliverFrames({ bytes, view, at: start + this.headerBytes, end })
   }

@@ -55,7 +55,10 @@ export type Checksum = (bytes: Uint8Array, seed?: number) => number
 
 /** Checks the type of a message. @returns the length of its body. */
 export function messageLength(type: number, parts: Parts): number {
-  assert(Number.isInteger(type) && type >= 0 && type <= 0xffff, () => `a message type is an integer from 0 to 65535, not ${type}`)
+  assert(
+    Number.isInteger(type) && type >= 0 && type <= 0xffff,
+    () => `a message type must be an integer from 0 to 65535, not ${type}`,
+  )
   let bytes = 0
   for (const part of parts) bytes += part.length
   return bytes

@@ -51,7 +51,7 @@ export class Access {
       throw new ConfigurationError(
         'secrets',
         '(hidden)',
-        'must have members, or the secrets of only one client, so that this side knows as whom it connects',
+        'must have members, or the secrets of only one client, so that this side knows which identity to connect as',
       )
     return this.with([first])
   }
@@ -83,8 +83,8 @@ export class Access {
     throw new ConfigurationError(
       'secrets',
       undefined,
-      `is required to listen at ${host}, which other machines reach: set secrets, or tls with requestCert. `
-        + 'Only in a network where everybody may read and change everything, set insecure: true instead',
+      `is required to listen at ${host}, which other machines can reach: set secrets, or tls with requestCert. Set insecure: `
+        + 'true instead only if everyone on the network may read and change everything',
     )
   }
 

@@ -117,7 +117,7 @@ export class Handshake {
     if (role === 'accepting' && authentication?.secrets.length === 0 && authentication.withoutSecret === undefined)
       throw new TransportError(
         'COPYCAT_TRANSPORT_HANDSHAKE',
-        'this server has no secrets, so it only accepts connections of its own machine: see the options secrets and insecure',
+        'this server has no secrets, so it only accepts connections from its own machine: see the secrets and insecure options',
       )
     negotiateVersion(this.own, peer)
     this.peer = peer
@@ -172,7 +172,7 @@ export class Handshake {
 
   private takeAnswer(authentication: Authentication, answer: Uint8Array): void {
     if (isSameDigest(answer, refusals.secret))
-      throw new TransportError('COPYCAT_TRANSPORT_AUTHENTICATION', 'the peer rejected the proof: it has another secret')
+      throw new TransportError('COPYCAT_TRANSPORT_AUTHENTICATION', 'the peer rejected the proof: it has a different secret')
     if (isSameDigest(answer, refusals.member))
       throw new TransportError(
         'COPYCAT_TRANSPORT_HANDSHAKE',

@@ -97,7 +97,7 @@ export class PrefaceReader {
     if (this.length < prefaceBytes) return undefined
     const view = new DataView(this.bytes.buffer)
     if (view.getUint32(checksumOffset, true) !== this.checksum(this.bytes.subarray(0, checksumOffset))) {
-      throw new TransportError('COPYCAT_TRANSPORT_HANDSHAKE', `the peer's preface has a wrong checksum`)
+      throw new TransportError('COPYCAT_TRANSPORT_HANDSHAKE', "the peer's preface has an invalid checksum")
     }
     const name = this.bytes.subarray(nameOffset, nameOffset + nameBytes)
     const end = name.indexOf(0)
@@ -121,20 +121,21 @@ export function negotiateVersion(own: Preface, peer: Preface): number {
   if (own.transportName !== peer.transportName) {
     throw new TransportError(
       'COPYCAT_TRANSPORT_HANDSHAKE',
-      `this side uses the transport "${own.transportName}", the peer uses "${peer.transportName}"`,
+      `this side uses the transport "${own.transportName}", but the peer uses "${peer.transportName}"`,
     )
   }
   if (!isSameMethod(own.flags & 0xf, peer.flags & 0xf)) {
     throw new TransportError(
       'COPYCAT_TRANSPORT_HANDSHAKE',
-      `this side ${demandOf(own.flags)}, the peer ${demandOf(peer.flags)}: see the option secrets of the transport`,
+      `this side ${demandOf(own.flags)}, but the peer ${demandOf(peer.flags)}: see the transport's secrets option`,
     )
   }
   const version = Math.min(own.maxVersion, peer.maxVersion)
   if (version < own.minVersion || version < peer.minVersion) {
     throw new TransportError(
       'COPYCAT_TRANSPORT_HANDSHAKE',
-      `this side supports framing ${own.minVersion} to ${own.maxVersion}, the peer ${peer.minVersion} to ${peer.maxVersion}`,
+      `this side supports framing ${own.minVersion} to ${own.maxVersion}, but the peer supports ${peer.minVersion} to `
+        + `${peer.maxVersion}`,
     )
   }
   if (peer.maxFrameBytes < lowestMaxFrameBytes) {

@@ -43,7 +43,11 @@ export function resolveSecrets(secrets: Secrets): readonly KnownSecret[] {
   const names = Object.keys(clients)
   for (const key of Object.keys(secrets)) {
     if (key !== 'members' && key !== 'clients')
-      throw new ConfigurationError(`secrets.${key}`, '(hidden)', 'must be absent: there are secrets.members and secrets.clients')
+      throw new ConfigurationError(
+        `secrets.${key}`,
+        '(hidden)',
+        'is unknown: the valid keys are secrets.members and secrets.clients',
+      )
   }
   if (names.length > maxClientNames || names.includes(''))
     throw new ConfigurationError('secrets.clients', '(hidden)', `must have 1 to ${maxClientNames} names`)
@@ -63,7 +67,7 @@ function listOf(option: string, secrets: readonly Secret[], identity: PeerIdenti
     const value = textOrBytes(option, secret)
     const bytes = typeof value === 'string' ? new TextEncoder().encode(value) : value.slice()
     if (bytes.length < minSecretBytes)
-      throw new ConfigurationError(option, '(hidden)', `must have at least ${minSecretBytes} bytes each`)
+      throw new ConfigurationError(option, '(hidden)', `must each be at least ${minSecretBytes} bytes long`)
     return { bytes, identity }
   })
 }
@@ -80,10 +84,10 @@ function textOrBytes(option: string, secret: Secret): string | Uint8Array {
     try {
       return process.getBuiltinModule('node:fs').readFileSync(secret.file, 'utf8').trimEnd()
     } catch (error) {
-      throw new ConfigurationError(option, secret, `must name a file that can be read: ${(error as Error).message}`)
+      throw new ConfigurationError(option, secret, `must name a readable file: ${(error as Error).message}`)
     }
   }
-  throw new ConfigurationError(option, '(hidden)', 'must be texts, bytes, { file } or { env }')
+  throw new ConfigurationError(option, '(hidden)', 'must be strings, bytes, { file } or { env }')
 }
 
 /** With one secret for two names, the client's identity would be ambiguous. */
@@ -93,7 +97,7 @@ function checkAreDifferent(known: readonly KnownSecret[]): void {
     const key = bytes.join()
     const owner = owners.get(key) ?? identity
     if (owner.role !== identity.role || owner.name !== identity.name)
-      throw new ConfigurationError('secrets', '(hidden)', 'must be different for members and for each name of clients')
+      throw new ConfigurationError('secrets', '(hidden)', 'must be different for the members and for each client name')
     owners.set(key, owner)
   }
 }

@@ -43,7 +43,7 @@ it('no frame is delivered from a batch with any changed bit', () => {
       decoder.decode(batch.with(bit >> 3, batch[bit >> 3]! ^ (1 << (bit & 7))))
       // A longer batch may have been announced.
       decoder.decode(new Uint8Array(1 << 20))
-    }).toThrow(/wrong tag|announced/)
+    }).toThrow(/invalid authentication tag|announced/)
     expect(received).toEqual([])
   }
 })

@@ -58,7 +58,7 @@ describe('Handshake', () => {
     const answers: Uint8Array[] = []
     expect(() => server.push(Buffer.concat(sent), (answer) => answers.push(answer))).toThrow('does not know the secret')
     expect(answers).toEqual([new Uint8Array(32).fill(1)])
-    expect(() => client.push(answers[0]!, () => {})).toThrow('it has another secret')
+    expect(() => client.push(answers[0]!, () => {})).toThrow('it has a different secret')
   })
 
   it('T10: has the same result for chunks of any size', () => {
@@ -161,7 +161,7 @@ describe('Handshake', () => {
     expect(run([secret], undefined).error).toMatchObject({
       code: 'COPYCAT_TRANSPORT_HANDSHAKE',
       message: expect.stringMatching(
-        /this side (requires a|has no) secret, the peer (requires a|has no) secret: see the option secrets/,
+        /this side (requires a|has no) secret, but the peer (requires a|has no) secret: see the transport's secrets option/,
       ),
     })
   })

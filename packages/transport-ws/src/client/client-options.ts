@@ -48,7 +48,7 @@ export function resolveDialOptions(options: WebSocketDialOptions & AccessOptions
   } = definedOptions(options)
   checkDuration('connectTimeout', connectTimeout)
   if (!/^\/[\w\-./~%]*$/.test(path))
-    throw new ConfigurationError('path', path, 'must be the path of a URL: it begins with / and has no query')
+    throw new ConfigurationError('path', path, 'must be a URL path that starts with / and has no query')
   return Object.freeze({
     context,
     logger: rateLimitedLogger(context, logger),

@@ -137,7 +137,8 @@ export class StandardSocket implements ClientSocket, ByteStream {
         undefined,
         new TransportError(
           'COPYCAT_TRANSPORT_CONNECT_FAILED',
-          `cannot open a WebSocket to ${this.remoteAddress}: there is no server, or it refuses this page`,
+          `cannot open a WebSocket to ${this.remoteAddress}: `
+            + 'there is no server, or it does not accept connections from this page',
           { cause: error },
         ),
       )

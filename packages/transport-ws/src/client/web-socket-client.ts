@@ -58,7 +58,7 @@ export class WebSocketClient implements Transport {
   async listen(): Promise<TransportServer> {
     throw new TransportError(
       'COPYCAT_TRANSPORT_LISTEN_FAILED',
-      'a browser cannot listen; on Node.js, use WebSocketTransport of @copycat/transport-ws',
+      'a browser cannot listen; on Node.js, use WebSocketTransport from @copycat/transport-ws',
     )
   }
 

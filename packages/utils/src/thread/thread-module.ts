@@ -22,7 +22,7 @@ export function threadModule(specifier: string, from: string): string {
       // Not found: try the next location.
     }
   }
-  const rule = `must run beside ${name}.js or an installed package: add the entry point ${specifier} to the bundle`
+  const rule = `must run next to ${name}.js or an installed package: add the entry point ${specifier} to the bundle`
   throw new ConfigurationError('thread', file, rule)
 }
 
