@@ -221,11 +221,6 @@ export class HandlerTable {
     return this.find(bytes, 0, bytes.length, false)
   }
 
-  /** Finds the class of the operation at `start`, whether it is a command or a query. @throws {UnknownOperationError} */
-  findAny(bytes: Uint8Array, start: number, end: number): Registration {
-    return this.named.find(bytes, start, end) ?? this.unmatched(bytes, start, end, false)
-  }
-
   /** The `allowedOverQuota` of the class of the operation at `start`; false if it has none. */
   allowedOverQuota(bytes: Uint8Array, start: number, end: number): boolean | 'reserve' {
     return this.named.find(bytes, start, end)?.type.allowedOverQuota ?? false

@@ -63,10 +63,6 @@ export class ReadRounds {
     return this.#waiting > 0
   }
 
-  get isUrgent(): boolean {
-    return this.#isUrgent
-  }
-
   /** Whether {@link maxOut} rounds are in flight, so that no further one may start. */
   get isFull(): boolean {
     return this.#out.length >= maxOut

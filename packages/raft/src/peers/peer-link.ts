@@ -136,10 +136,10 @@ export class PeerLink {
   }
 
   /** @throws (rejects) when there is no connection, or it fails. */
-  request(type: number, parts: Parts, timeout: number = requestTimeout): Promise<Uint8Array> {
+  request(type: number, parts: Parts): Promise<Uint8Array> {
     if (this.connection === undefined)
       return Promise.reject(new ClosedError(`there is no connection to member ${this.member}`, { outcome: 'not-applied' }))
-    return this.connection.request(type, parts, { timeout })
+    return this.connection.request(type, parts, { timeout: requestTimeout })
   }
 
   private dial(): void {

@@ -25,12 +25,10 @@ export interface SnapshotsOfLog {
   readonly corrupt: (LogPosition & { readonly error: StorageCorruptionError }) | undefined
 }
 
-/** The result of log recovery: the opened segments, any torn write, and the amount of data. */
+/** The result of log recovery: the opened segments, and any torn write. */
 export interface RecoveredLog {
   readonly segments: readonly Segment[]
   readonly torn: TornWrite | undefined
-  readonly blocks: number
-  readonly bytes: number
 }
 
 /** Receives the blocks of the log during recovery. */
@@ -55,8 +53,6 @@ interface Progress {
   lastTime: number
   /** The highest index that any valid header records as synced. */
   mark: LogIndex
-  blocks: number
-  bytes: number
 }
 
 /**
@@ -115,7 +111,7 @@ async function recover(
   for (const leftover of leftovers) await fileSystem.unlink(leftover)
   if (torn !== undefined) await cutTail(opened.at(-1)!.file, torn)
   await makeDurable(directory, opened.at(-1), progress)
-  return { segments: opened, torn, blocks: progress.blocks, bytes: progress.bytes }
+  return { segments: opened, torn }
 }
 
 /**
@@ -141,7 +137,7 @@ function checkStart(first: Segment | undefined, { newest, corrupt }: SnapshotsOf
 function progressFrom(first: Segment | undefined, visitor: LogVisitor): Progress {
   const { firstIndex, previousTerm } = first ?? { firstIndex: 1, previousTerm: 0 }
   visitor.start({ index: firstIndex - 1, term: previousTerm })
-  return { nextIndex: firstIndex, lastTerm: previousTerm, lastTime: 0, mark: 0, blocks: 0, bytes: 0 }
+  return { nextIndex: firstIndex, lastTerm: previousTerm, lastTime: 0, mark: 0 }
 }
 
 /**
@@ -214,11 +210,9 @@ async function scanSegment(segment: Segment, progress: Progress, checksum: Check
       progress.nextIndex += stored.count
       progress.lastTerm = stored.term
       progress.lastTime = stored.time
-      progress.blocks += 1
       visitor.block(blockOf(stored, body))
     }
     offset += blockHeaderBytes + stored.bodyBytes
-    progress.bytes += blockHeaderBytes + stored.bodyBytes
   }
 }
 

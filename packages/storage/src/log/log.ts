@@ -16,11 +16,7 @@ export interface LogRecovery {
   readonly torn?: TornWrite
   /** The blocks of kind `configuration`, ascending. A server needs them before it can take part in its cluster. */
   readonly configurations: readonly Block[]
-  readonly blocks: number
   readonly entries: number
-  readonly bytes: number
-  /** How long the recovery took, in milliseconds. */
-  readonly duration: number
 }
 
 /**

@@ -53,8 +53,7 @@ export class SegmentedLog implements Log {
    * @throws (rejects) as `MemberStorage.openLog`.
    */
   static async open(directory: LogDirectory, options: SegmentedLogOptions, snapshots: SnapshotsOfLog): Promise<SegmentedLog> {
-    const { context, logger, cacheBytes } = options
-    const begun = context.monotonic()
+    const { logger, cacheBytes } = options
     await makeDirectoryDurably(directory.fileSystem, directory.path)
     const contents = new LogContents(new RecentBlocks(cacheBytes, directory.checksum))
     const configurations: Block[] = []
@@ -63,7 +62,7 @@ export class SegmentedLog implements Log {
       contents.recoverFrom(start)
       configurations.length = 0
     }
-    const { segments, torn, blocks, bytes } = await recoverLog(directory, snapshots, {
+    const { segments, torn } = await recoverLog(directory, snapshots, {
       start: restart,
       block: (block) => {
         contents.recover(block)
@@ -98,7 +97,7 @@ export class SegmentedLog implements Log {
       throw error
     }
     const entries = contents.lastIndex - contents.start.index
-    const found = { configurations, blocks, entries, bytes, duration: context.monotonic() - begun }
+    const found = { configurations, entries }
     return new SegmentedLog(directory, options, contents, files, torn === undefined ? found : { ...found, torn })
   }
 
