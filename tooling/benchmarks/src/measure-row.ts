@@ -4,11 +4,11 @@ import type { BenchOptions } from './options.ts'
 import type { Row } from './rows.ts'
 import type { System } from './systems/system.ts'
 
-/** Measures one row with a new session. The warm-up before the windows is not counted. */
+/** Measures one row with new sessions. The warm-up before the windows is not counted. */
 export async function measureRow(system: System, row: Row, client: LoadClient, options: BenchOptions): Promise<MetricEvent> {
   const { operation, inFlight } = row
   const { keys, warmUp, duration } = options
-  await client.open(await system.address(row.connection))
+  await client.open(await system.address(row.connection), row.clients)
   try {
     await client.run({ operation, inFlight, keys, duration: warmUp })
     const windows: WindowMetrics[] = []

@@ -4,12 +4,21 @@ export type Operation = 'write' | 'read' | 'serializable' | 'lock'
 /** The server to which the client is connected. */
 export type Connection = 'leader' | 'follower'
 
+/**
+ * How the clients reach the servers: each one is tied to a single server, or is given the addresses of the whole `cluster` and
+ * chooses for itself, as in an application.
+ */
+export type Route = Connection | 'cluster'
+
 /** One line of the table. */
 export interface Row {
   readonly id: string
   readonly operation: Operation
+  /** Operations in flight, over all clients. */
   readonly inFlight: number
-  readonly connection: Connection
+  readonly connection: Route
+  /** Number of clients, each with its own connection and session. They all run in one process. */
+  readonly clients: number
   /** Operations a second. */
   readonly target?: number
   /** The target as a part of the result of the same row at the leader. */
@@ -37,7 +46,11 @@ const goals: Readonly<Record<string, Goals>> = {
 
 function row(operation: Operation, inFlight: number, connection: Connection): Row {
   const id = `${operation}-${inFlight}-${connection}`
-  return { id, operation, inFlight, connection, ...goals[id] }
+  return { id, operation, inFlight, connection, clients: 1, ...goals[id] }
+}
+
+function writesOf(clients: number, inFlight: number): Row {
+  return { id: `write-${inFlight}-from-${clients}-clients`, operation: 'write', inFlight, connection: 'cluster', clients }
 }
 
 /** All rows, in the order in which they are measured. */
@@ -46,4 +59,7 @@ export const rows: readonly Row[] = [
     (['write', 'read'] as const).flatMap((operation) => [1, 64, 512].map((inFlight) => row(operation, inFlight, connection))),
   ),
   row('serializable', 64, 'follower'),
+  writesOf(8, 64),
+  writesOf(8, 512),
+  writesOf(1_000, 1_000),
 ]

@@ -15,10 +15,11 @@ interface Build {
   readonly client: LoadClient
 }
 
-/** The result of one window: operations a second, and the CPU seconds of the servers for each operation. */
+/** The result of one window: operations a second, and the CPU seconds that each operation costs the servers and the clients. */
 export interface Pace {
   readonly rate: number
-  readonly cpu: number
+  readonly serverCpu: number
+  readonly clientCpu: number
 }
 
 /** Milliseconds of a window. It is short, so that both builds run at the same speed of the machine. */
@@ -47,12 +48,14 @@ export async function compareBuilds(checkout: string, directory: string, options
 /** Formats the results of all pairs of windows as one line. The other build comes first in each pair. */
 export function ratioLine(name: string, pairs: readonly (readonly [Pace, Pace])[]): string {
   const ratios = ascending(pairs.map(([theirs, ours]) => ours.rate / theirs.rate))
-  const cpu = middle(ascending(pairs.map(([theirs, ours]) => ours.cpu / theirs.cpu)))
+  const [servers, clients] = (['serverCpu', 'clientCpu'] as const).map((part) =>
+    middle(ascending(pairs.map(([theirs, ours]) => ours[part] / theirs[part]))).toFixed(2),
+  )
   const [theirRate, ourRate] = [0, 1].map((at) => whole(middle(ascending(pairs.map((pair) => pair[at]!.rate)))))
   const [least, median, most] = [ratios[0]!, middle(ratios), ratios.at(-1)!].map((ratio) => ratio.toFixed(2))
   return (
     `${name}: ${median} times the other build (${least} to ${most} in ${pairs.length} pairs of windows), `
-    + `${ourRate} to ${theirRate} ops/s; CPU of an operation ${cpu.toFixed(2)} times`
+    + `${ourRate} to ${theirRate} ops/s; CPU of an operation ${servers} times in the servers, ${clients} in the clients`
   )
 }
 
@@ -79,16 +82,20 @@ async function start(program: Program, directory: string, keys: number): Promise
 
 async function measureByTurns(
   builds: readonly Build[],
-  { operation, inFlight, connection }: Row,
+  { operation, inFlight, connection, clients }: Row,
   { pairs, warmUp, keys }: BenchOptions,
 ): Promise<(readonly [Pace, Pace])[]> {
   const run = async ({ system, client }: Build, milliseconds: number): Promise<Pace> => {
     const before = await system.cpu()
     const result: WindowResult = await client.run({ operation, inFlight, keys, duration: milliseconds })
-    return { rate: (result.operations / result.duration) * 1_000, cpu: ((await system.cpu()) - before) / result.operations }
+    return {
+      rate: (result.operations / result.duration) * 1_000,
+      serverCpu: ((await system.cpu()) - before) / result.operations,
+      clientCpu: result.cpu / result.operations,
+    }
   }
   for (const build of builds) {
-    await build.client.open(await build.system.address(connection))
+    await build.client.open(await build.system.address(connection), clients)
     await run(build, warmUp)
   }
   const paces: (readonly [Pace, Pace])[] = []

@@ -32,7 +32,7 @@ export function formatTable(measurements: readonly MetricEvent[]): string[] {
           ]
         : ['', '', '', '']
     return [
-      `${system} ${row.operation} ${row.inFlight} ${row.connection}`,
+      `${system} ${row.id.replaceAll('-', ' ')}`,
       whole(min),
       whole(median),
       whole(max),

@@ -26,28 +26,34 @@ function countingStore(): Store & { readonly calls: string[]; most: number } {
 describe('runWindow', () => {
   it('keeps exactly so many operations in flight and counts them', async () => {
     const store = countingStore()
-    const result = await runWindow(store, { operation: 'read', inFlight: 8, keys: 1000, duration: 20 })
+    const result = await runWindow([store], { operation: 'read', inFlight: 8, keys: 1000, duration: 20 })
     expect(store.most).toBe(8)
     expect(result.operations).toBeGreaterThan(8)
     expect(result.operations).toBeLessThanOrEqual(store.calls.length)
     expect(store.calls.length - result.operations).toBeLessThanOrEqual(8)
   })
 
+  it('gives each client an equal share of the operations in flight', async () => {
+    const stores = [countingStore(), countingStore(), countingStore()]
+    await runWindow(stores, { operation: 'write', inFlight: 12, keys: 1000, duration: 20 })
+    expect(stores.map(({ most }) => most)).toEqual([4, 4, 4])
+  })
+
   it('writes values of 100 bytes', async () => {
     const store = countingStore()
-    await runWindow(store, { operation: 'write', inFlight: 1, keys: 1000, duration: 5 })
+    await runWindow([store], { operation: 'write', inFlight: 1, keys: 1000, duration: 5 })
     expect(store.calls.every((call) => call.startsWith('put key-') && call.endsWith(' 100'))).toBe(true)
   })
 
   it('fails when an operation fails', async () => {
     const store = { ...countingStore(), get: () => Promise.reject(new Error('gone')) }
-    await expect(runWindow(store, { operation: 'read', inFlight: 2, keys: 1000, duration: 5 })).rejects.toThrow('gone')
+    await expect(runWindow([store], { operation: 'read', inFlight: 2, keys: 1000, duration: 5 })).rejects.toThrow('gone')
   })
 
   it('fails when the store has no reads of this level', async () => {
-    await expect(runWindow(countingStore(), { operation: 'serializable', inFlight: 1, keys: 1000, duration: 5 })).rejects.toThrow(
-      'no serializable reads',
-    )
+    await expect(
+      runWindow([countingStore()], { operation: 'serializable', inFlight: 1, keys: 1000, duration: 5 }),
+    ).rejects.toThrow('no serializable reads')
   })
 })
 

@@ -10,8 +10,9 @@ export class LoadClient {
     this.program = startProgram(new URL('./load-process.ts', import.meta.url), {}, nodeOptions)
   }
 
-  async open(address: StoreAddress): Promise<void> {
-    await this.call({ type: 'open', address })
+  /** @param clients number of clients that share the load of each window. */
+  async open(address: StoreAddress, clients: number = 1): Promise<void> {
+    await this.call({ type: 'open', address, clients })
   }
 
   async fill(keys: number): Promise<void> {

@@ -2,24 +2,29 @@ import type { LoadReply, LoadRequest, StoreAddress } from './messages.ts'
 import { failOver, fill, runWindow } from './run-window.ts'
 import type { Store } from './store.ts'
 
-/** The client process. The main process tells it to open a store and to put load on it. */
-let store: Store | undefined
+/** Clients that connect at the same time. More would overflow the listen backlog of a server. */
+const connectBatch = 50
+
+/** The client process. The main process tells it to open clients of a store and to put load on it. */
+const stores: Store[] = []
 
 async function carryOut(request: LoadRequest): Promise<LoadReply> {
   switch (request.type) {
     case 'open':
-      store = await open(request.address)
+      while (stores.length < request.clients) {
+        const length = Math.min(connectBatch, request.clients - stores.length)
+        stores.push(...(await Promise.all(Array.from({ length }, () => open(request.address)))))
+      }
       return {}
     case 'fill':
-      await fill(opened(), request.keys)
+      await fill(opened()[0]!, request.keys)
       return {}
     case 'run':
       return { result: await runWindow(opened(), request.window) }
     case 'failOver':
-      return { outage: await failOver(opened(), request.pid, request.signal) }
+      return { outage: await failOver(opened()[0]!, request.pid, request.signal) }
     case 'close':
-      await opened().close()
-      store = undefined
+      await Promise.all(stores.splice(0).map((store) => store.close()))
       return {}
   }
 }
@@ -39,9 +44,9 @@ async function open(address: StoreAddress): Promise<Store> {
   }
 }
 
-function opened(): Store {
-  if (store === undefined) throw new Error('no store is open')
-  return store
+function opened(): readonly Store[] {
+  if (stores.length === 0) throw new Error('no store is open')
+  return stores
 }
 
 process.on('message', (request: LoadRequest) => {

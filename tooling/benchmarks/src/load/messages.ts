@@ -6,11 +6,13 @@ export interface StoreAddress {
   readonly kind: 'copycat' | 'etcd' | 'zookeeper' | 'redis' | 'redis-replicas'
   readonly host: string
   readonly port: number
+  /** All members of a Copycat cluster. If this is set, the client gets these addresses instead of the one above. */
+  readonly members?: readonly { readonly host: string; readonly port: number }[]
 }
 
 /** A request to the load process. It answers each one with a {@link LoadReply}. */
 export type LoadRequest =
-  | { readonly type: 'open'; readonly address: StoreAddress }
+  | { readonly type: 'open'; readonly address: StoreAddress; readonly clients: number }
   /** Puts every key once, so that reads find something. */
   | { readonly type: 'fill'; readonly keys: number }
   | { readonly type: 'run'; readonly window: LoadWindow }

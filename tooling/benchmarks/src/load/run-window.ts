@@ -34,9 +34,15 @@ export async function fill(store: Store, keys: number): Promise<void> {
   }
 }
 
-/** Keeps `inFlight` operations in flight during the window. Operations that end after the window are awaited, but not counted. */
-export async function runWindow(store: Store, { operation, inFlight, keys, duration }: LoadWindow): Promise<WindowResult> {
-  const calls = await callsOf(store, operation, inFlight)
+/**
+ * Keeps `inFlight` operations in flight during the window, spread evenly over the clients in `stores`. Operations that finish
+ * after the window are awaited, but not counted.
+ */
+export async function runWindow(
+  stores: readonly Store[],
+  { operation, inFlight, keys, duration }: LoadWindow,
+): Promise<WindowResult> {
+  const calls = await callsOf(stores, operation, inFlight)
   const names = Array.from({ length: keys }, (_, number) => keyOf(number))
   const latencies = new Latencies()
   const cpuBefore = process.cpuUsage()
@@ -85,8 +91,9 @@ export async function failOver(store: Store, pid: number, signal: NodeJS.Signals
 }
 
 /** The call of each lane. */
-async function callsOf(store: Store, operation: Operation, inFlight: number): Promise<Call[]> {
-  if (operation !== 'lock') return Array.from({ length: inFlight }, () => callOf(store, operation))
+async function callsOf(stores: readonly Store[], operation: Operation, inFlight: number): Promise<Call[]> {
+  if (operation !== 'lock') return Array.from({ length: inFlight }, (_, lane) => callOf(stores[lane % stores.length]!, operation))
+  const store = stores[0]!
   if (store.openLocker === undefined) throw new Error('this store has no lock')
   const opened = lockers.get(store) ?? []
   lockers.set(store, opened)

@@ -1,5 +1,5 @@
 import { ProcessCluster } from '@copycat-tooling/chaos'
-import type { Connection } from '../rows.ts'
+import type { Route } from '../rows.ts'
 import type { StoreAddress } from '../load/messages.ts'
 import type { System } from './system.ts'
 
@@ -17,10 +17,11 @@ export class CopycatSystem implements System {
     return new CopycatSystem(await ProcessCluster.start({ directory, nodeOptions }))
   }
 
-  async address(connection: Connection): Promise<StoreAddress> {
+  async address(route: Route): Promise<StoreAddress> {
     const leader = await this.cluster.leader()
-    const { host, port } = this.cluster.members.find(({ id }) => (id === leader) === (connection === 'leader'))!
-    return { kind: 'copycat', host, port }
+    const { host, port } = this.cluster.members.find(({ id }) => (id === leader) === (route !== 'follower'))!
+    if (route !== 'cluster') return { kind: 'copycat', host, port }
+    return { kind: 'copycat', host, port, members: this.cluster.members.map((each) => ({ host: each.host, port: each.port })) }
   }
 
   async cpu(): Promise<number> {

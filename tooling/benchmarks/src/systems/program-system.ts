@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { connect } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { StoreAddress } from '../load/messages.ts'
-import type { Connection } from '../rows.ts'
+import type { Connection, Route } from '../rows.ts'
 import { cpuOf, kill } from './programs.ts'
 import type { System } from './system.ts'
 
@@ -47,9 +47,10 @@ export class ProgramSystem implements System {
     }
   }
 
-  /** A single server also stands in for a follower. */
-  async address(connection: Connection): Promise<StoreAddress> {
-    const { port } = this.setup.servers[Math.max(0, (await this.roles()).indexOf(connection))]!
+  /** A single server also stands in for a follower. For `cluster`, the clients get the leader's address. */
+  async address(route: Route): Promise<StoreAddress> {
+    const role = route === 'cluster' ? 'leader' : route
+    const { port } = this.setup.servers[Math.max(0, (await this.roles()).indexOf(role))]!
     return { kind: this.setup.kind, host, port }
   }
 

@@ -1,11 +1,11 @@
 import type { StoreAddress } from '../load/messages.ts'
-import type { Connection } from '../rows.ts'
+import type { Route } from '../rows.ts'
 
 /** The servers of a system that is measured. */
 export interface System {
   readonly name: string
   /** Where a client of this row connects to. */
-  address(connection: Connection): Promise<StoreAddress>
+  address(route: Route): Promise<StoreAddress>
   /** CPU seconds that all servers have used. */
   cpu(): Promise<number>
   leaderPid(): Promise<number>

@@ -6,11 +6,11 @@ import type { StoreAddress } from '../messages.ts'
 import type { Store } from '../store.ts'
 
 /** A `DistributedMap` behind one client with one session and default options. */
-export async function openCopycatStore({ host, port }: StoreAddress): Promise<Store> {
+export async function openCopycatStore({ host, port, members = [{ host, port }] }: StoreAddress): Promise<Store> {
   const transport = new TcpTransport()
   const clients: CopycatClient[] = []
   const connect = async (): Promise<CopycatClient> => {
-    clients.push(await CopycatClient.open({ members: [{ host, port }], transport }))
+    clients.push(await CopycatClient.open({ members, transport }))
     return clients.at(-1)!
   }
   const client = await connect()
