@@ -5,6 +5,7 @@ import { DistributedJobQueue } from '@copycat/resources-jobs'
 import type { Address } from '@copycat/transport'
 import { TcpTransport } from '@copycat/transport-tcp'
 import { type BackendFactory, createRedisBackend, Queue, Worker } from 'bullmq'
+import type { StoreAddress } from '../load/messages.ts'
 
 /** Calls of `add` in flight, and jobs that run at a time beside them. */
 const inFlight = 64
@@ -58,8 +59,11 @@ export async function openBullmqOnCopycat([server]: readonly Address[]): Promise
   return { ...queue, [Symbol.asyncDispose]: async () => queue[Symbol.asyncDispose]().then(() => client.close()) }
 }
 
-export function openBullmq({ host, port }: Address, backend: BackendFactory = createRedisBackend): JobQueue {
-  const connection = { host, port }
+export function openBullmq(
+  { host, port, enableAutoPipelining = false }: Pick<StoreAddress, 'host' | 'port' | 'enableAutoPipelining'>,
+  backend: BackendFactory = createRedisBackend,
+): JobQueue {
+  const connection = { host, port, enableAutoPipelining }
   const queue = new Queue('mails', { connection, defaultJobOptions: { removeOnComplete: completedCount } }, backend)
   return {
     add: () => queue.add('mail', mail),

@@ -10,6 +10,7 @@ import {
   openCopycatJobs,
   workOffBacklog,
 } from './job-queues.ts'
+import { type OpenProbe, type Probe, warmedUp, withFasterPipelining } from './probe.ts'
 import type { Connection, Operation } from '../rows.ts'
 import { memoryOf } from '../systems/programs.ts'
 import type { System } from '../systems/system.ts'
@@ -19,12 +20,6 @@ export interface Contender {
   readonly system: System
   readonly kind: StoreAddress['kind']
   readonly client: LoadClient
-}
-
-/** Takes one figure after the other of a contender. */
-export interface Probe {
-  take(): Promise<number>
-  close?(): Promise<void>
 }
 
 /** A line of the table. */
@@ -57,7 +52,7 @@ export const lines: readonly Line[] = [
   rate('writes a second, 512 in flight', 'write', 512),
   { ...rate('up-to-date reads a second, one at a time', 'read', 1), without: ['zookeeper'] },
   { ...rate('up-to-date reads a second, 64 in flight', 'read', 64), without: ['zookeeper'] },
-  rate('reads that may be old, 64 in flight', 'serializable', 64, 'follower'),
+  rate('possibly stale reads a second, 64 in flight', 'serializable', 64, 'follower'),
   rate('locks a second, one client', 'lock', 1),
   rate('locks a second, 16 clients for one lock', 'lock', 16),
   jobs('jobs added a second, 64 in flight', addOnly),
@@ -65,19 +60,24 @@ export const lines: readonly Line[] = [
   jobs('jobs a second, added and run, 64 at a time', addAndWork),
   jobs('BullMQ on Copycat, off a backlog', workOffBacklog, openBullmqOnCopycat),
   jobs('BullMQ on Copycat, added and run', addAndWork, openBullmqOnCopycat),
-  { title: 'µs of processor in all servers for a write', best: 'lowest', figures: 3, open: processorTime },
-  { title: 'MiB of memory of the leader', best: 'lowest', figures: 1, open: memory },
+  { title: 'µs of server CPU time per write', best: 'lowest', figures: 3, open: processorTime },
+  { title: 'MiB of memory on the leader', best: 'lowest', figures: 1, open: memory },
   { title: 'ms without writes, leader killed', best: 'lowest', figures, without: withoutFailover, open: outage('SIGKILL') },
   { title: 'ms without writes, leader frozen', best: 'lowest', figures: 3, without: withoutFailover, open: outage('SIGSTOP') },
 ]
 
 function rate(title: string, operation: Operation, inFlight: number, connection: Connection = 'leader'): Line {
-  const open = async ({ system, client }: Contender): Promise<Probe> => {
+  const open = async ({ system, kind, client }: Contender): Promise<Probe> => {
     const take = async (): Promise<number> =>
       ((await client.run({ operation, inFlight, keys, duration })).operations * 1_000) / duration
-    await client.open(await system.address(connection))
-    await take()
-    return { take, close: () => client.close() }
+    const address = await system.address(connection)
+    const connect: OpenProbe = async (enableAutoPipelining) => {
+      await client.open({ ...address, enableAutoPipelining })
+      return { take, close: () => client.close() }
+    }
+    // A connection with one call at a time has nothing to pipeline, and each client of the lock has its own connection.
+    const callsOverlap = inFlight > 1 && operation !== 'lock'
+    return kind.startsWith('redis') && callsOverlap ? withFasterPipelining(connect) : warmedUp(connect)
   }
   return { title, best: 'highest', figures, open }
 }
@@ -85,17 +85,18 @@ function rate(title: string, operation: Operation, inFlight: number, connection:
 function jobs(title: string, workload: JobWorkload, openOnCopycat: typeof openCopycatJobs = openCopycatJobs): Line {
   const open: Line['open'] = async ({ system, kind }, isQuick) => {
     const address = await system.address('leader')
-    const queue = kind === 'copycat' ? await openOnCopycat([address]) : openBullmq(address)
-    const take = (): Promise<number> => workload(queue, isQuick ? 500 : 10_000)
-    await take()
-    return { take, close: async () => queue[Symbol.asyncDispose]() }
+    const connect: OpenProbe = async (enableAutoPipelining) => {
+      const queue = kind === 'copycat' ? await openOnCopycat([address]) : openBullmq({ ...address, enableAutoPipelining })
+      return { take: () => workload(queue, isQuick ? 500 : 10_000), close: async () => queue[Symbol.asyncDispose]() }
+    }
+    return kind === 'copycat' ? warmedUp(connect) : withFasterPipelining(connect)
   }
   return { title, best: 'highest', figures, without: ['etcd', 'zookeeper', 'redis-replicas'], open }
 }
 
-/** This figure does not depend on how much a client can send, which limits etcd. */
+/** This figure does not depend on how much a client can send, which limits etcd. Pipelining saves Redis system calls. */
 async function processorTime({ system, client }: Contender): Promise<Probe> {
-  await client.open(await system.address('leader'))
+  await client.open({ ...(await system.address('leader')), enableAutoPipelining: true })
   const take = async (): Promise<number> => {
     const before = await system.cpu()
     const { operations } = await client.run({ operation: 'write', inFlight: 64, keys, duration })

@@ -13,7 +13,9 @@ import { redisSetups, startRedis } from '../systems/redis-system.ts'
 import type { System } from '../systems/system.ts'
 import { startZooKeeper, zooKeeperJar } from '../systems/zookeeper-system.ts'
 import { whole } from '../table.ts'
-import { type Contender, keys, type Line, lines, type Probe } from './lines.ts'
+import { type Contender, keys, type Line, lines } from './lines.ts'
+import type { Probe } from './probe.ts'
+import { settings } from './settings.ts'
 import { type Result, tableOf } from './table.ts'
 
 const usage = `pnpm compare [options]
@@ -35,10 +37,13 @@ async function* startSystems(directory: string): AsyncGenerator<System> {
 
 /** Fills the store, and lets Java and Node.js compile their code. */
 async function warmUp({ system, client }: Contender, duration: number): Promise<void> {
-  await client.open(await system.address('leader'))
-  await client.fill(keys)
-  await client.run({ operation: 'write', inFlight: 64, keys, duration })
-  await client.close()
+  // The two halves differ only for Redis, whose client is measured in both ways.
+  for (const enableAutoPipelining of [false, true]) {
+    await client.open({ ...(await system.address('leader')), enableAutoPipelining })
+    await client.fill(keys)
+    await client.run({ operation: 'write', inFlight: 64, keys, duration: duration / 2 })
+    await client.close()
+  }
 }
 
 /** The contenders take turns, so that a change in the speed of the machine hits them all. */
@@ -52,7 +57,8 @@ async function measure(line: Line, contenders: readonly Contender[], isQuick: bo
   for (const [at, probe] of probes.entries()) {
     if (probe === undefined) continue
     await probe.close?.()
-    console.error(`${line.title}; ${contenders[at]!.system.name}: ${figures[at]!.map(whole).join(' ')}`)
+    const setting = probe.isPipelined === undefined ? '' : `, enableAutoPipelining ${probe.isPipelined ? 'on' : 'off'}`
+    console.error(`${line.title}; ${contenders[at]!.system.name}${setting}: ${figures[at]!.map(whole).join(' ')}`)
   }
   return { ...line, figures }
 }
@@ -91,7 +97,7 @@ async function main(chosen: readonly Line[], isQuick: boolean): Promise<void> {
     const names = contenders.map(({ system, kind }) =>
       kind === 'copycat' ? `Copycat ${versionIn('node_modules/@copycat/core')}` : system.name,
     )
-    console.log(`\n${tableOf(names, results)}\n\n${description}`)
+    console.log(`\n${tableOf(names, results)}\n\n${description}\n\n${settings}`)
   } finally {
     await Promise.all([...contenders.map(({ client }) => client.stop()), ...systems.map((system) => system.stop())])
     await rm(directory, { recursive: true, force: true })

@@ -2,8 +2,8 @@ import type { LoadReply, LoadRequest, StoreAddress } from './messages.ts'
 import { failOver, fill, runWindow } from './run-window.ts'
 import type { Store } from './store.ts'
 
-/** Clients that connect at the same time. More would overflow the listen backlog of a server. */
-const connectBatch = 50
+/** Clients that connect at the same time. With many more, a busy machine misses their connect timeout. */
+const connectBatch = 10
 
 /** The client process. The main process tells it to open clients of a store and to put load on it. */
 const stores: Store[] = []

@@ -8,6 +8,8 @@ export interface StoreAddress {
   readonly port: number
   /** All members of a Copycat cluster. If this is set, the client gets these addresses instead of the one above. */
   readonly members?: readonly { readonly host: string; readonly port: number }[]
+  /** For Redis: whether `ioredis` sends the commands of one turn of the event loop together. */
+  readonly enableAutoPipelining?: boolean
 }
 
 /** A request to the load process. It answers each one with a {@link LoadReply}. */

@@ -5,7 +5,7 @@ import { ProgramSystem } from './program-system.ts'
 import { versionOf } from './programs.ts'
 import type { System } from './system.ts'
 
-/** Starts three etcd servers with default options. */
+/** Starts three etcd servers with default options, which its tuning guide recommends for a local network. */
 export async function startEtcd(program: string, directory: string): Promise<System> {
   const ports = await freePorts(6)
   const members = ['a', 'b', 'c'].map((name, at) => ({ name, peers: urlOf(ports[2 * at]!), port: ports[2 * at + 1]! }))

@@ -9,6 +9,13 @@ import type { System } from './system.ts'
 /** Where Debian's package puts ZooKeeper. The file names the other libraries that it needs. */
 export const zooKeeperJar = '/usr/share/java/zookeeper.jar'
 
+/**
+ * Work that the administrator's guide lets you turn off without losing durability: access control, which no other system does
+ * here either, and a running digest of the data. Its `flushDelay` is left off, because callers who wait for their writes would
+ * wait for the delay as well.
+ */
+export const zooKeeperProperties: readonly string[] = ['zookeeper.skipACL=yes', 'zookeeper.digest.enabled=false']
+
 /** Starts three ZooKeeper servers with the time-outs of its sample configuration. They sync each write by default. */
 export async function startZooKeeper(java: string, directory: string): Promise<System> {
   const ports = await freePorts(9)
@@ -31,7 +38,8 @@ export async function startZooKeeper(java: string, directory: string): Promise<S
     writeFileSync(path.join(dataDir, 'myid'), String(id))
     writeFileSync(configuration, lines.join('\n'))
     // ZooKeeper's own script for starting a server sets this heap.
-    return { port, args: ['-Xmx1000m', '-cp', zooKeeperJar, 'org.apache.zookeeper.server.quorum.QuorumPeerMain', configuration] }
+    const jvm = ['-Xmx1000m', ...zooKeeperProperties.map((property) => `-D${property}`)]
+    return { port, args: [...jvm, '-cp', zooKeeperJar, 'org.apache.zookeeper.server.quorum.QuorumPeerMain', configuration] }
   })
   const name = `ZooKeeper ${versionOf(java, ['-cp', zooKeeperJar, 'org.apache.zookeeper.version.VersionInfoMain'])}`
   return ProgramSystem.start({ name, kind: 'zookeeper', program: java, servers, roleAt })

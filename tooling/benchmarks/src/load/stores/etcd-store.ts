@@ -3,9 +3,12 @@ import type { StoreAddress } from '../messages.ts'
 import type { Store } from '../store.ts'
 import { type EtcdLock, openEtcdLock } from './etcd-lock.ts'
 
-/** etcd through gRPC, with the client `etcd3` and its default options. */
+/** The client's CPU time limits etcd here, so gRPC skips its per-call bookkeeping. `etcd3` retries by itself. */
+export const grpcOptions = { 'grpc.enable_channelz': 0, 'grpc.enable_retries': 0 } as const
+
+/** etcd through gRPC, with the client `etcd3`. */
 export function openEtcdStore(address: StoreAddress): Store {
-  const client = new Etcd3({ hosts: `${address.host}:${address.port}` })
+  const client = new Etcd3({ hosts: `${address.host}:${address.port}`, grpcOptions })
   const locks: EtcdLock[] = []
   return {
     put: (key, value) => client.put(key).value(value).exec(),

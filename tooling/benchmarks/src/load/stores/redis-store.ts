@@ -11,10 +11,10 @@ const release = "return redis.call('get', KEYS[1]) == ARGV[1] and redis.call('de
 type Durably = <Result>(write: Promise<Result>) => Promise<Result>
 
 /** Redis with the client `ioredis`. */
-export function openRedisStore({ kind, host, port }: StoreAddress): Store {
+export function openRedisStore({ kind, host, port, enableAutoPipelining = false }: StoreAddress): Store {
   const clients: Redis[] = []
   const connect = (): readonly [Redis, Durably] => {
-    const client = new Redis({ host, port })
+    const client = new Redis({ host, port, enableAutoPipelining })
     clients.push(client)
     return [client, kind === 'redis' ? (write) => write : withReplica(client)]
   }

@@ -3,7 +3,7 @@ import type { StoreAddress } from '../messages.ts'
 import type { Store } from '../store.ts'
 
 /** Milliseconds between attempts to connect. The default of one second would count as a part of each failover. */
-const spinDelay = 20
+export const spinDelay = 20
 
 /** ZooKeeper with the client `node-zookeeper-client`. It has no `sync`, so every read may be old. */
 export async function openZooKeeperStore({ host, port }: StoreAddress): Promise<Store> {

@@ -1,0 +1,14 @@
+import { grpcOptions } from '../load/stores/etcd-store.ts'
+import { spinDelay } from '../load/stores/zookeeper-store.ts'
+import { zooKeeperProperties } from '../systems/zookeeper-system.ts'
+
+const code = (settings: readonly string[]): string => settings.map((setting) => `\`${setting}\``).join(' and ')
+
+/** The settings of each system, as a list in Markdown. */
+export const settings: string = [
+  '- Copycat: default options.',
+  `- etcd: default server options; ${code(Object.entries(grpcOptions).map((entry) => entry.join('=')))} in the client.`,
+  `- ZooKeeper: its sample configuration with ${code(zooKeeperProperties)}; \`spinDelay=${spinDelay}\` in the client.`,
+  '- Redis that syncs: `appendfsync always` and no snapshots; with three servers, also `WAIT 1`.',
+  '- ioredis, also under BullMQ: where calls overlap, `enableAutoPipelining` on or off, whichever was faster in the warm-up.',
+].join('\n')
