@@ -20,7 +20,7 @@ import {
 } from '@copycat/resources-coordination'
 import { DistributedJobQueue } from '@copycat/resources-jobs'
 
-/** All resources of Copycat, for the option `resources` of a replica. */
+/** All of Copycat's built-in resource types, for the `resources` option of a replica. */
 export const allResources: readonly ResourceType[] = Object.freeze([
   DistributedAtomicLong,
   DistributedAtomicValue,

@@ -5,7 +5,7 @@ import { CopycatBackend } from './client/copycat-backend.ts'
 import { Host } from './client/host.ts'
 import type { BackendOptions } from './client/job-processing.ts'
 
-/** Options of {@link createBackend}. */
+/** Options for {@link createBackend}. */
 export interface BullMQBackendOptions {
   /**
    * The path of the resource that holds the queues, or a function that gives the path for each queue. Each resource has its own
@@ -16,8 +16,8 @@ export interface BullMQBackendOptions {
 }
 
 /**
- * Makes Copycat a backend of BullMQ. Pass the result to BullMQ's `setDefaultBackendFactory`, or as the last argument of a
- * constructor. The option `connection` of queues and workers is not used then, but workers demand one: pass `{}`.
+ * Makes Copycat a BullMQ backend. Pass the result to BullMQ's `setDefaultBackendFactory`, or as the last argument of a
+ * constructor. The `connection` option of queues and workers is then ignored, but workers require one: pass `{}`.
  *
  * The resource is created when a queue is first used. The replicas must have `BullMQQueues` among their `resources`.
  * @param copycat a client or a replica. Closing a queue leaves it open.
@@ -43,12 +43,12 @@ export function createBackend(copycat: Copycat, options: BullMQBackendOptions = 
 }
 
 /**
- * Completes a job together with the other writes of a transaction. Those then take effect exactly once, however often the job
- * runs. The job stays completed, whatever its processor returns or throws afterwards.
+ * Completes a job together with the other writes of a transaction. Those then take effect exactly once, no matter how often the
+ * job runs. The job stays completed, whatever its processor returns or throws afterwards.
  * @param job a job that a worker in this process has fetched through the same client or replica as the transaction.
  * @param returnValue the result of the job, in place of what the processor returns.
  * @throws {ConfigurationError} when the job is not on Copycat, or has no lock. The transaction rejects with `LockLostError`
- * if the lock has ended, and with `ApplicationError` if the job has unprocessed or failed children.
+ * if the lock was lost, and with `ApplicationError` if the job has unprocessed or failed children.
  */
 export function completeInTransaction<Data, Result>(
   transaction: Transaction,

@@ -33,19 +33,22 @@ import {
 import { checkCluster } from './connection/check-cluster.ts'
 import { isSameAddress } from './connection/connection-strategy.ts'
 
-/** Options of an {@link AdminClient}. */
+/** Options for an {@link AdminClient}. */
 export interface AdminClientOptions {
   /** Addresses of some members. The client learns the others from them. */
   readonly members: readonly MemberAddress[]
   /** Must authenticate with the members' secret, or with the secret of a client that has the `admin` permission. */
   readonly transport: Transport
-  /** The id of the cluster, as `copycat status` shows it. The client refuses the servers of every other one. @default none */
+  /**
+   * The id of the cluster, as `copycat status` shows it. The client rejects servers that belong to any other cluster.
+   * @default none
+   */
   readonly clusterId?: string
-  /** What the audit log shows beside the calls of this client. It is not authenticated. @default host and process id */
+  /** What the audit log shows next to this client's calls. It is not authenticated. @default host and process id */
   readonly name?: string
   /** @default `new SystemContext()` */
   readonly context?: Context
-  /** Milliseconds in which a member must answer. Membership changes have a `timeout` of their own. @default 5000 */
+  /** Milliseconds in which a member must answer. Membership changes have their own `timeout`. @default 5000 */
   readonly timeout?: number
 }
 
@@ -115,9 +118,9 @@ export class AdminClient extends ClusterAdmin implements AsyncDisposable {
 
   /**
    * Reads a consistent snapshot of the cluster's state while the cluster keeps running, with everything that was acknowledged
-   * before. Write the bytes to a file, best with `publishFile` of `@copycat/storage`, which makes it durable. To restore it, pass
-   * the file as the option `restore` to the replicas of a new cluster.
-   * @param write called with the bytes in their order. Called with an offset of 0 once more if the backup restarts.
+   * before. Write the bytes to a file, ideally with `publishFile` from `@copycat/storage`, which makes it durable. To restore it,
+   * pass the file as the `restore` option to the replicas of a new cluster.
+   * @param write called with the bytes in order. Called with an offset of 0 once more if the backup restarts.
    * @throws (rejects) as all methods do, and what `write` throws.
    */
   async backup(write: (bytes: Uint8Array, offset: number) => unknown): Promise<ReadableSnapshot> {

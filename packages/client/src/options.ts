@@ -21,15 +21,18 @@ import { defaultsOf, type OptionTable, rulesOf, withTuning } from '@copycat/util
 import { checkRecoveryStrategy, type RecoveryStrategy } from './recovery.ts'
 import { type ConnectionStrategy, leaderFirst, withFallback } from './connection/connection-strategy.ts'
 
-/** Options of `RaftClient.open`. */
+/** Options for `RaftClient.open`. */
 export interface RaftClientOptions {
-  /** Addresses of some servers, at least one of which must be right. The client learns the others from the cluster. */
+  /** Addresses of some servers, at least one of which must be reachable. The client learns the others from the cluster. */
   readonly members: readonly MemberAddress[]
   readonly transport: Transport
-  /** The id of the cluster, as `copycat status` shows it. The client refuses the servers of every other one. @default none */
+  /**
+   * The id of the cluster, as `copycat status` shows it. The client rejects servers that belong to any other cluster.
+   * @default none
+   */
   readonly clusterId?: string
   /**
-   * What operators see beside the sessions, locks and deletions of this client; at most 100 characters. It is not authenticated:
+   * What operators see next to the sessions, locks and deletions of this client; at most 100 characters. It is not authenticated:
    * permissions and limits use the name of a secret or a certificate.
    * @default host and process id, as in `web-1/4711`; none in a browser
    */
@@ -41,7 +44,7 @@ export interface RaftClientOptions {
   /** Encodes operations and results that have no codec of their own. @default `new Serializer()` */
   readonly serializer?: Serializer
   /**
-   * Session timeout in milliseconds: the cluster may end the session when it has not heard from the client for so long. 0: the
+   * Session timeout in milliseconds: the cluster may end the session when it has not heard from the client for this long. 0: the
    * cluster's default.
    * @default 0
    */
@@ -51,9 +54,9 @@ export interface RaftClientOptions {
   /** Aborts the opening: `open` rejects with `AbortedError`. Has no effect after that. */
   readonly signal?: AbortSignal
   /**
-   * Milliseconds after which a call without a `timeout` of its own rejects with `TimeoutError`. Blocking calls (`lock`,
-   * `campaign`, `take`, `await`) end only if the cluster cannot be reached, or has no majority, for so long. Listeners never end
-   * for this reason. `Infinity`: no limit.
+   * Milliseconds after which a call without its own `timeout` rejects with `TimeoutError`. Blocking calls (`lock`,
+   * `campaign`, `take`, `await`) time out only if the cluster cannot be reached, or has no majority, for this long. Listeners
+   * never end for this reason. `Infinity`: no limit.
    * @default 30_000
    */
   readonly callTimeout?: number
@@ -72,11 +75,11 @@ export interface RaftClientOptions {
   readonly stallThreshold?: number
   /** Which servers to try, and in which order. @default leaderFirst */
   readonly strategy?: ConnectionStrategy
-  /** Largest command in bytes. Larger ones are refused with `ConfigurationError`. @default 8 MiB */
+  /** Largest command in bytes. Larger ones are rejected with `ConfigurationError`. @default 8 MiB */
   readonly maxEntrySize?: number
 }
 
-/** Options of `RaftClient.drain`. @inline */
+/** Options for `RaftClient.drain`. @inline */
 export interface ClientDrainOptions {
   /** Total milliseconds to wait for running handlers and then for calls in flight. @default 10000 */
   readonly timeout?: number

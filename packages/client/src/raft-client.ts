@@ -9,8 +9,8 @@ import type { SessionRecovery } from './recovery.ts'
 import type { ClientStall } from './stall-watch.ts'
 
 /**
- * A client of a Raft cluster. It has one session at a time. The cluster applies its commands once and in the order of the calls,
- * whichever server the client talks to. Every call settles.
+ * A client of a Raft cluster. It has one session at a time. The cluster applies its commands once and in the order they were
+ * submitted, whichever server the client talks to. Every call settles.
  */
 export class RaftClient {
   static readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'RaftClient')
@@ -30,7 +30,7 @@ export class RaftClient {
     return new RaftClient(await ClientCore.open(resolveRaftClientOptions(options)))
   }
 
-  /** The current session. After a recovery it is another object. */
+  /** The current session. After a recovery it is a different object. */
   get session(): RaftSession {
     return this.core.session
   }
@@ -58,14 +58,14 @@ export class RaftClient {
     return this.core.submit(operation, options)
   }
 
-  /** Calls `callback` with each new state of the session, also after a recovery, as `onStateChange` of the session does. */
+  /** Calls `callback` with each new state of the session, including after a recovery, as `onStateChange` of the session does. */
   onStateChange(callback: (state: SessionState) => void): Listener {
     return this.core.onStateChange(callback)
   }
 
   /**
-   * Calls `callback` when a new session has replaced one that the cluster had ended. That happens only with the option
-   * `recovery`. It is called before any waiting call is sent, so that it can restore what the old session held.
+   * Calls `callback` when a new session has replaced one that the cluster had ended. That only happens with the `recovery`
+   * option. It is called before any waiting call is sent, so that it can restore what the old session held.
    */
   onRecover(callback: (recovery: SessionRecovery) => void): Listener {
     return this.core.onRecover(callback)
@@ -81,7 +81,7 @@ export class RaftClient {
 
   /**
    * Settles every call, ends the session and releases all resources. If the cluster does not answer within a second, the session
-   * expires later by itself. Closing twice does nothing.
+   * expires on its own later. Closing twice does nothing.
    */
   close(): Promise<void> {
     return this.core.close()

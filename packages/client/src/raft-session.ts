@@ -50,8 +50,8 @@ export interface SessionEventSource {
 }
 
 /**
- * The session of a {@link RaftClient}: its identity in the cluster from registration to end. When a session has ended and the
- * client registers another one, that is another object.
+ * The session of a {@link RaftClient}: its identity in the cluster from registration until it ends. When a session has ended and
+ * the client registers another one, that is a different object.
  */
 export class RaftSession {
   readonly id: SessionId
@@ -96,9 +96,9 @@ export class RaftSession {
   }
 
   /**
-   * Time of the monotonic clock until which the session is guaranteed to be alive unless it is renewed. No server ends it before,
-   * as long as the clocks drift no more than allowed: sending time of the last acknowledged renewal + timeout × (1 - 2 × drift) -
-   * margin.
+   * The time on the monotonic clock until which the session is guaranteed to be alive unless it is renewed. No server ends it
+   * earlier, as long as the clocks drift no more than allowed:
+   * sending time of the last acknowledged renewal + timeout × (1 - 2 × drift) - margin.
    */
   get validUntil(): number {
     return this.renewedAt.monotonic + this.timeout * (1 - 2 * drift) - this.timeout * margin
@@ -139,7 +139,7 @@ export class RaftSession {
   }
 
   /**
-   * Calls `callback` where events are missing, in order with {@link onReceive}. Events are lost when this client has too many
+   * Calls `callback` wherever events are missing, in order with {@link onReceive}. Events are lost when this client has too many
    * unacknowledged ones (`maxEventsPerSession`, `maxUnacknowledgedBytes`), or when a new session has replaced one that ended.
    */
   onGap(callback: () => void): Listener {

@@ -28,7 +28,7 @@ export type RecoveryStrategy = RecoveryAction | ((loss: SessionLoss) => Recovery
 export interface SessionRecovery {
   readonly previous: RaftSession
   readonly session: RaftSession
-  /** The client may have missed events of the log entries with `after` < index <= `through`. */
+  /** The client may have missed events from the log entries with `after` < index <= `through`. */
   readonly missed: { readonly after: LogIndex; readonly through: LogIndex }
 }
 

@@ -13,7 +13,7 @@ export class SessionLease {
   private controller: AbortController | undefined
   private reason: CopycatError | undefined
 
-  /** @param assess reads the clocks and ends the lease if its time is over. */
+  /** @param assess reads the clocks and ends the lease if it has run out. */
   constructor(assess: () => void) {
     this.assess = assess
   }

@@ -63,7 +63,7 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
 
   /**
    * Opens the client, as {@link CopycatClient.open} does. Until then, calls reject with `ClosedError`. A client that was closed,
-   * or has failed to open, cannot be opened again.
+   * or failed to open, cannot be opened again.
    */
   async open(): Promise<this> {
     if (this.closing !== undefined) throw new ClosedError('the client is closed', { outcome: 'not-applied' })
@@ -80,14 +80,14 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
   }
 
   /**
-   * Calls `callback` when a new session has replaced one that the cluster had ended, as `onRecover` of `RaftClient` does. Only
-   * with the option `recovery`.
+   * Calls `callback` when a new session has replaced one that the cluster had ended, like `RaftClient.onRecover`. Only
+   * with the `recovery` option.
    */
   onRecover(callback: (recovery: SessionRecovery) => void): Listener {
     return this.client.onRecover(callback)
   }
 
-  /** Calls `callback` with each new state of the session, also after a recovery. It may be registered before the opening. */
+  /** Calls `callback` with each new state of the session, including after a recovery. It may be registered before the opening. */
   onStateChange(callback: (state: SessionState) => void): Listener {
     return this.states.add(callback)
   }
@@ -96,7 +96,7 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
     return this.failures.add(callback)
   }
 
-  /** Calls `callback` after the event loop was blocked, as `onStall` of `RaftClient` does. */
+  /** Calls `callback` after the event loop was blocked, like `RaftClient.onStall`. */
   onStall(callback: (stall: ClientStall) => void): Listener {
     return this.client.onStall(callback)
   }
@@ -104,8 +104,8 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
   /**
    * Checks the health with a linearizable read, which may take a second. The client can write if a majority has just confirmed
    * the leader and the session is certain to be alive. Problems: `COPYCAT_NO_RESPONSE`, `COPYCAT_SESSION_SUSPENDED`, or the code
-   * of the error with which the read failed. A client that opens (`COPYCAT_STARTING`) or drains is live, but not ready. A
-   * client that waits for all members to support a resource type (`COPYCAT_UNKNOWN_RESOURCE`) stays ready.
+   * of the error with which the read failed. A client that is opening (`COPYCAT_STARTING`) or draining is live, but not ready. A
+   * client that is waiting for all members to support a resource type (`COPYCAT_UNKNOWN_RESOURCE`) stays ready.
    */
   async health(): Promise<Health> {
     if (this.parts === undefined || this.closing !== undefined) return this.healthWhileNotOpen()
@@ -132,14 +132,14 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
   }
 
   /**
-   * Stops starting new work, as a drain does first: workers and map watches end, and election listeners are signalled to stop.
-   * Calls are accepted until {@link drain} or {@link close}.
+   * Stops starting new work, which is the first step of a drain: workers and map watches stop, and election listeners are
+   * signaled to stop. Calls are accepted until {@link drain} or {@link close}.
    */
   quiesce(): void {
     this.parts?.client.quiesce()
   }
 
-  /** Lets the work in progress and the calls in flight end, then closes, as `drain` of `RaftClient` does. */
+  /** Waits for work in progress and calls in flight to finish, then closes, like `RaftClient.drain`. */
   drain(options?: ClientDrainOptions): Promise<void> {
     if (this.closing !== undefined) return this.closing
     if (this.parts === undefined) return this.close()
@@ -155,7 +155,7 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
     return draining
   }
 
-  /** Closes the client, as `close` of `RaftClient` does. Aborts an opening, and cuts short a {@link drain}. */
+  /** Closes the client, like `RaftClient.close`. Aborts opening if it is still in progress, and cuts short a {@link drain}. */
   close(failure?: Error): Promise<void> {
     if (this.closing === undefined) this.changedAt = Math.floor(this.options.context.wall())
     this.opening.abort()

@@ -19,14 +19,15 @@ export interface Copycat extends AsyncDisposable {
   exists(path: string, options?: ReadOptions): Promise<boolean>
   /** The `type` of the resource at `path`, such as `map`, or undefined when there is none. */
   typeOf(path: string, options?: ReadOptions): Promise<string | undefined>
-  /** The resource at `path`, or undefined when there is none. @throws {ResourceTypeError} when it is of another type. */
+  /** The resource at `path`, or undefined when there is none. @throws {ResourceTypeError} when it is of a different type. */
   get<R extends Resource>(path: string, type: ResourceType<R>, options?: ReadOptions): Promise<R | undefined>
   /**
    * The resource at `path`. Creates it if there is none, so calling this again is safe.
    *
-   * While members lack the type, as in a rolling update, it resolves at once, and the resource is created as soon as all have it.
-   * Until then, calls on the resource reject with `UnknownResourceError`, and a warning is logged every minute. Workers,
-   * listeners and local copies can be set up, and start by themselves. `waitUntilCreated` of the resource waits for that moment.
+   * If some members don't have the type yet, as in a rolling update, the call resolves immediately, and the resource is created
+   * as soon as they all do. Until then, calls on the resource reject with `UnknownResourceError`, and a warning is logged every
+   * minute. Workers, listeners and local copies can be set up, and start automatically. Call the resource's `waitUntilCreated` to
+   * wait for that.
    * @throws {ResourceTypeError} when the path holds a resource of another type.
    * @throws {UnknownResourceError} when this is a replica whose own `resources` lack the type.
    */
@@ -39,23 +40,23 @@ export interface Copycat extends AsyncDisposable {
   delete(path: string, options?: DeleteOptions): Promise<boolean>
   /**
    * The paths that start with `prefix`, in ascending order of UTF-16 code units. More than 1000 paths take several queries. A
-   * resource that is created or deleted meanwhile may or may not be included.
+   * resource that is created or deleted in the meantime may or may not be included.
    */
   keys(prefix?: string, options?: ReadOptions): Promise<string[]>
   /**
    * Reads and changes several resources in one step: all writes take effect, or none. Resolves with what `body` returns.
    *
-   * If something that `body` has read was changed meanwhile, it runs again, so it must only calculate. If it throws, nothing is
-   * written. A transaction that only reads sees a consistent snapshot of all its resources, and writes no log entry.
-   * @param options `timeout` is for all runs together, and ends the call with the outcome `not-applied`. Writes that were sent
-   * before get the same time for their answer; without an answer the outcome is `unknown`.
+   * If anything that `body` read has changed in the meantime, it runs again, so it must not have side effects. If it throws,
+   * nothing is written. A transaction that only reads sees a consistent snapshot of all its resources, and writes no log entry.
+   * @param options `timeout` covers all runs together, and ends the call with the outcome `not-applied`. Writes that were already
+   * sent get the same amount of time for a response; without one, the outcome is `unknown`.
    * @throws what `body` throws; {LockLostError} when a required lock, leadership or job was lost; {ResourceDeletedError};
    *   {TooLargeError} for more than 1,024 reads and writes, or when more than 8 MiB must be read again.
    */
   transaction<T>(body: TransactionBody<T>, options?: CallOptions): Promise<T>
   /**
    * Whether this client or replica is alive, ready and able to write, and which problems it has. Resolves within about a second,
-   * whatever is wrong.
+   * no matter what is wrong.
    */
   health(): Promise<Health>
   /**
@@ -64,7 +65,7 @@ export interface Copycat extends AsyncDisposable {
    */
   onFailure(callback: (failure: Error) => void): Listener
   /**
-   * Graceful shutdown. No new work begins: workers and map watches end, and election listeners are signalled to stop. It waits
+   * Graceful shutdown. No new work starts: workers and map watches stop, and election listeners are signaled to stop. It waits
    * for these listeners and for running jobs, up to the timeout, and accepts calls until then. Finally it lets the calls in
    * flight settle, and releases what the session holds.
    */

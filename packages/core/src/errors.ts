@@ -1,8 +1,8 @@
 import { CopycatError, type CopycatErrorOptions, type InstanceTest, shareClass } from '@copycat/utils'
 
 /**
- * The resource of this instance was deleted, and the call had no effect. An instance belongs to one creation of its path, so it
- * stays unusable when the path is created again. Call `get` or `create` for a new instance.
+ * The resource of this instance was deleted, and the call had no effect. An instance is tied to the resource that existed when it
+ * was opened, so it stays unusable when the path is created again. Call `get` or `create` for a new instance.
  */
 export class ResourceDeletedError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'ResourceDeletedError')
@@ -60,8 +60,8 @@ export class ResourceTypeError extends CopycatError {
 }
 
 /**
- * A lock, permit, leadership or job is lost or may be lost: the session lease has ended, it was released, or the resource was
- * deleted. Another client may hold the resource now.
+ * A lock, permit, leadership or job was lost or may have been lost: the session lease has ended, it was released, or the resource
+ * was deleted. Another client may hold the resource now.
  */
 export class LockLostError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'LockLostError')
@@ -71,7 +71,7 @@ export class LockLostError extends CopycatError {
   }
 }
 
-/** A local copy is older than its option `maxAge` allows. Its reads work again when it has caught up. */
+/** A local copy is older than its `maxAge` option allows. Reads work again once it has caught up. */
 export class StaleCopyError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'StaleCopyError')
 

@@ -7,7 +7,7 @@ import type { TransactionBody } from './transaction/transaction.ts'
 /** The methods of {@link Copycat} that find, create, delete and change resources. */
 export type ResourceCalls = Pick<Copycat, 'exists' | 'typeOf' | 'get' | 'create' | 'delete' | 'keys' | 'transaction'>
 
-/** The base of every {@link Copycat} that has a life cycle of its own, and passes the calls on resources on to something else. */
+/** The base of every {@link Copycat} that has its own life cycle and forwards resource calls to another object. */
 export abstract class ForwardingCopycat implements ResourceCalls {
   async exists(path: string, options?: ReadOptions): Promise<boolean> {
     return this.forward(options, (target) => target.exists(path, options))

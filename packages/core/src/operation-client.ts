@@ -4,7 +4,7 @@ import type { Consistency } from '@copycat/protocol'
 import type { Channel, Listener, SessionId, Timer } from '@copycat/utils'
 import type { DecodeErrorOptions } from './codecs/value-decoder.ts'
 
-/** Options of every call. */
+/** Options for every call. */
 export interface CallOptions {
   /**
    * Cancels the call when it fires. The call rejects with `AbortedError`; its outcome is `not-applied` if nothing was sent yet,
@@ -26,7 +26,7 @@ export interface DeleteOptions extends CallOptions {
   readonly force?: boolean
 }
 
-/** Options of calls that only read. */
+/** Options for calls that only read. */
 export interface ReadOptions extends CallOptions {
   /** The weakest consistency that the caller accepts. @default LINEARIZABLE */
   readonly consistency?: Consistency
@@ -50,7 +50,7 @@ export interface QueryRequirements extends OperationOptions {
   readonly maxStaleness?: number
 }
 
-/** What resources need of a client. */
+/** What resources need from a client. */
 export interface OperationClient {
   /**
    * Sends a command. `write` is called once, before this method returns. `decode` receives a view: it must copy what it keeps.
@@ -71,15 +71,17 @@ export interface OperationClient {
    * everything that works on the same session must take its numbers from here.
    */
   nextRequest(): number
-  /** Resolves after a random wait around `average` milliseconds (100). For operations that are sent again after a refusal. */
+  /**
+   * Resolves after a random wait around `average` milliseconds (100). For operations that are sent again after being rejected.
+   */
   backoff(average?: number): Promise<void>
-  /** Milliseconds after which a call without a timeout of its own rejects, or `Infinity`. */
+  /** Milliseconds after which a call without its own timeout rejects, or `Infinity`. */
   readonly callTimeout: number
   /** Milliseconds since the client sent the last message that the cluster has acknowledged. */
   readonly millisSinceLastAck: number
   /** The current time of this process's monotonic clock, in milliseconds. */
   monotonic(): number
-  /** Why calls get no answer, for the messages of timeouts. */
+  /** Why calls are getting no response, for use in timeout messages. */
   readonly unavailableReason?: string
   /** Calls `callback` after this many milliseconds by this process's clock. */
   after(milliseconds: number, callback: () => void): Timer
@@ -108,7 +110,7 @@ export interface OperationClient {
    * @returns a function to call when the work is done.
    */
   beginWork(outlivesSession?: boolean): () => void
-  /** The id of the present session. No other session of the cluster ever has it. */
+  /** The id of the current session. No other session of the cluster ever has it. */
   readonly sessionId: SessionId
   /** The session timeout that the cluster has granted, in milliseconds. */
   readonly sessionTimeout: number
@@ -130,7 +132,7 @@ export interface OperationClient {
   onGap(callback: () => void): Listener
 }
 
-/** Options of listening to a resource. Without a `timeout`, registering waits until the cluster can be reached. */
+/** Options for listening to a resource. Without a `timeout`, registering waits until the cluster can be reached. */
 export interface ListenerOptions extends CallOptions, DecodeErrorOptions {
   /**
    * Called when events may be missing, because this client had too many unacknowledged events and the cluster dropped some,

@@ -2,7 +2,7 @@ import type { CallOptions } from './operation-client.ts'
 
 /** Whether a stored value outlives the client session that stored it. */
 export const PersistenceMode: Readonly<{ PERSISTENT: 'PERSISTENT'; EPHEMERAL: 'EPHEMERAL' }> = Object.freeze({
-  /** The value stays until it is removed or its time to live is over. */
+  /** The value stays until it is removed or its time to live has run out. */
   PERSISTENT: 'PERSISTENT',
   /** The value is also removed when the session that stored it ends. */
   EPHEMERAL: 'EPHEMERAL',
@@ -10,9 +10,9 @@ export const PersistenceMode: Readonly<{ PERSISTENT: 'PERSISTENT'; EPHEMERAL: 'E
 export type PersistenceMode = (typeof PersistenceMode)[keyof typeof PersistenceMode]
 
 /**
- * Options of storing a value. The last successful write decides: overwriting a value replaces its time to live, its persistence
+ * Options for storing a value. The last successful write decides: overwriting a value replaces its time to live, its persistence
  * and its owner. A write whose condition fails changes nothing. The methods that call a function with the current value, such as
- * `compute` and `update`, keep what no option sets.
+ * `compute` and `update`, keep any of these that the options don't set.
  */
 export interface WriteOptions extends CallOptions {
   /**
@@ -25,5 +25,5 @@ export interface WriteOptions extends CallOptions {
   readonly persistence?: PersistenceMode | undefined
 }
 
-/** The options that say how long a value stays. A write in a transaction has only these. */
+/** The options that say how long a value is kept. A write in a transaction accepts only these. */
 export type RetentionOptions = Pick<WriteOptions, 'ttl' | 'persistence'>

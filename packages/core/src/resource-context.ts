@@ -84,14 +84,14 @@ export class ResourceContext {
   }
 
   /**
-   * Whether the resource is not created yet, because members lack its type. Operations are refused meanwhile. Long-lived objects,
-   * such as workers, skip their first operation and start when the gap callback fires: see {@link onGap}.
+   * Whether the resource is not created yet, because members lack its type. Until it is, operations are rejected. Long-lived
+   * objects, such as workers, skip their first operation and start when the gap callback fires: see {@link onGap}.
    */
   get isCreationPending(): boolean {
     return this.uncreated?.isPending === true
   }
 
-  /** Resolves when the resource exists. Rejects as `waitUntilCreated` of `Resource` does. */
+  /** Resolves when the resource exists. Rejects like `Resource.waitUntilCreated`. */
   async waitUntilCreated(options: CallOptions = {}): Promise<void> {
     await this.uncreated?.wait(options)
   }
@@ -145,10 +145,10 @@ export class ResourceContext {
   }
 
   /**
-   * Sends an operation that must not get lost. Default options and their limits do not apply, and the operation is sent again as
-   * long as overloaded servers refuse it. It fails only when the session, the resource or the client has ended.
+   * Sends an operation that must not get lost. Default options and their limits do not apply, and the operation is sent again for
+   * as long as overloaded servers reject it. It fails only when the session, the resource or the client has ended.
    * @param isWanted called before the operation is sent again. If it returns false, the call rejects with the refusal: a request
-   * that was withdrawn meanwhile must not arrive later.
+   * that was withdrawn in the meantime must not arrive later.
    * @param whileDraining whether the operation is sent while the client drains. New requests must not be.
    */
   async submitWithRetry<R>(
@@ -174,10 +174,10 @@ export class ResourceContext {
   }
 
   /**
-   * Sends a command that withdraws or releases something, as {@link submitWithRetry} does, also while the client drains. Resolves
-   * when it is applied, or when the session lease ends: then nobody may rely any more on what the session held, and the client
-   * continues trying without its caller.
-   * @param options limit how long the caller waits. The client continues trying after that.
+   * Sends a command that withdraws or releases something, as {@link submitWithRetry} does, even while the client drains. Resolves
+   * when it is applied, or when the session lease ends: nobody may then rely on what the session held, and the client keeps
+   * trying in the background.
+   * @param options limit how long the caller waits. The client keeps trying after that.
    * @throws (rejects) {TimeoutError} {AbortedError}
    */
   async release(write: (out: BufferOutput) => void, options: CallOptions = {}): Promise<void> {
@@ -215,7 +215,7 @@ export class ResourceContext {
     await namingCall('release', this.path, released)
   }
 
-  /** Milliseconds after which a call without a timeout of its own rejects, or `Infinity`. */
+  /** Milliseconds after which a call without its own timeout rejects, or `Infinity`. */
   get callTimeout(): number {
     return this.client.callTimeout
   }
@@ -225,7 +225,7 @@ export class ResourceContext {
     return this.client.millisSinceLastAck
   }
 
-  /** Why calls get no answer, for the messages of timeouts. */
+  /** Why calls are getting no response, for use in timeout messages. */
   get unavailableReason(): string {
     return unavailableReasonOf(this.client)
   }
@@ -260,7 +260,7 @@ export class ResourceContext {
     return this.events.onAbort(signal, callback)
   }
 
-  /** Calls `callback` once when the current session lease ends. If it has ended already, calls it in a later microtask. */
+  /** Calls `callback` once when the current session lease ends. If it has already ended, calls it in a later microtask. */
   onLeaseEnd(callback: () => void): Listener {
     return this.events.onLeaseEnd(callback)
   }

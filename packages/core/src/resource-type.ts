@@ -4,7 +4,7 @@ import { checkInteger, ConfigurationError } from '@copycat/utils'
 import type { ResourceContext } from './resource-context.ts'
 import type { Resource } from './resource.ts'
 
-/** A class of resources. Clients construct it, and replicas run its state machine. */
+/** A resource class. Clients construct it, and replicas run its state machine. */
 export interface ResourceType<R extends Resource = Resource> {
   new (context: ResourceContext): R
   readonly name: string
@@ -18,9 +18,9 @@ export interface ResourceType<R extends Resource = Resource> {
    */
   readonly version: number
   /**
-   * The code revision: the version of the state machine's behaviour (not etcd's revision). Raise it whenever the state
-   * machine would treat a command differently, and keep the old behaviour for an older `commit.revision`. The cluster
-   * upgrades when all members have the new code, and existing resources live on.
+   * The code revision: the version of the state machine's behavior (not etcd's revision). Raise it whenever the state
+   * machine would treat a command differently, and keep the old behavior for an older `commit.revision`. The cluster
+   * upgrades when all members have the new code, and existing resources are kept.
    * @default the `revision` of the state machine's class, or else its highest `since`, or 1
    */
   readonly revision?: number
@@ -31,8 +31,9 @@ export interface ResourceType<R extends Resource = Resource> {
    */
   readonly hasMetrics?: boolean
   /**
-   * Whether the state machine evicts old entries while `executor.isOverQuota`, like a cache, because strangers choose its keys.
-   * Such resources share a tenth of the memory quota, and are over quota beyond that even while plenty of memory is free.
+   * Whether the state machine evicts old entries while `executor.isOverQuota`, like a cache, because its keys come from untrusted
+   * callers. Such resources share a tenth of the memory quota, and are over quota beyond that even while plenty of memory is
+   * free.
    * @default false
    */
   readonly evictsOverQuota?: boolean

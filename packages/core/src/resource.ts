@@ -38,15 +38,15 @@ const strongestFirst: readonly Consistency[] = ['LINEARIZABLE', 'LINEARIZABLE_LE
  * Base class of replicated objects. A subclass has methods that {@link submit} operations to the state machine that its class
  * names (see `ResourceType`). It has no state of its own: all instances of a path work on the same replicated state.
  *
- * An instance belongs to one creation of its path. After `copycat.delete(path)`, its calls fail with `ResourceDeletedError`,
- * even if the path was created again.
+ * An instance is tied to the resource that existed when it was opened. After `copycat.delete(path)`, its calls fail with
+ * `ResourceDeletedError`, even if the path was created again.
  */
 export abstract class Resource {
   static readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'Resource')
 
   /**
    * Whether {@link withOptions} accepts `ttl` and `persistence`. A resource that reads them from {@link callDefaults} overrides
-   * this with true. All others refuse them, so that they are not ignored silently.
+   * this with true. All others reject them, so that they are not ignored silently.
    */
   protected readonly supportsRetention: boolean = false
 
@@ -83,11 +83,11 @@ export abstract class Resource {
   }
 
   /**
-   * Resolves when the resource exists. That is at once, unless `create` has returned it while members lacked its type, as they
-   * do in a rolling update. Do not let the readiness of a member wait for this: the update would never reach the other members.
+   * Resolves when the resource exists. That is immediate, unless `create` returned it while members lacked its type, as they
+   * do in a rolling update. Do not make a member's readiness depend on this: the update would never reach the other members.
    * @param options without a `timeout`, it waits as long as the client is open.
    * @throws (rejects) {TimeoutError} {AbortedError} {ClosedError}; {ResourceTypeError} when another type has taken the path
-   * meanwhile; {ResourceDeletedError} when this client has deleted the path; {ForbiddenError}
+   * in the meantime; {ResourceDeletedError} when this client has deleted the path; {ForbiddenError}
    */
   async waitUntilCreated(options?: CallOptions): Promise<void> {
     checkOptions(options, callRules)
@@ -103,7 +103,7 @@ export abstract class Resource {
   }
 
   /**
-   * Whether the resource is not created yet, because members lack its type. Operations reject meanwhile. A long-lived object,
+   * Whether the resource is not created yet, because members lack its type. Until it is, operations reject. A long-lived object,
    * such as a worker, should skip its first operation then: {@link onGap} is called when it can begin.
    */
   protected get isCreationPending(): boolean {
@@ -130,14 +130,14 @@ export abstract class Resource {
     return this.#context.lease
   }
 
-  /** Calls `callback` once when the current {@link lease} ends. If it has ended already, calls it in a later microtask. */
+  /** Calls `callback` once when the current {@link lease} ends. If it has already ended, calls it in a later microtask. */
   protected onLeaseEnd(callback: () => void): Listener {
     return this.#context.onLeaseEnd(callback)
   }
 
   /**
-   * Whether the application has begun to drain or close its client on purpose. Then endless iterations end without an error,
-   * and nothing asks the cluster for more work.
+   * Whether the application has begun to drain or close its client on purpose. From then on, endless iterations finish without an
+   * error, and nothing asks the cluster for more work.
    */
   protected get isClosing(): boolean {
     return this.#context.closing.aborted
@@ -148,7 +148,7 @@ export abstract class Resource {
     return this.#context.after(milliseconds, callback)
   }
 
-  /** Calls `callback` once when the application begins to drain or close its client; never if it has begun already. */
+  /** Calls `callback` once when the application begins to drain or close its client; never if it has already begun. */
   protected onClosing(callback: () => void): Listener {
     return this.#context.onAbort(this.#context.closing, callback)
   }
@@ -198,10 +198,10 @@ export abstract class Resource {
 
   /**
    * Sends an operation that must not get lost, and that does no harm when it arrives twice. Default options and their limits do
-   * not apply, and the operation is sent again as long as overloaded servers refuse it. It fails only when the session, the
+   * not apply, and the operation is sent again for as long as overloaded servers reject it. It fails only when the session, the
    * resource or the client has ended.
    * @param isWanted called before the operation is sent again. If it returns false, the call rejects with the refusal: a request
-   * that was withdrawn meanwhile must not arrive later. @default always true
+   * that was withdrawn in the meantime must not arrive later. @default always true
    */
   protected submitWithRetry<O extends Command<unknown> | Query<unknown>>(
     operation: O,
@@ -218,9 +218,9 @@ export abstract class Resource {
   /**
    * Sends a command that withdraws or releases something. It must not get lost, and is sent while the client drains too. If the
    * session, the resource or the client has ended, there is nothing left to release, and the call resolves. It also resolves if
-   * the session lease has ended or ends meanwhile: what was held counts as lost then, and the client continues trying without the
-   * caller.
-   * @param options limit how long the caller waits, by default for `callTimeout`. The client continues trying after that.
+   * the session lease has ended or ends in the meantime: whatever was held is then considered lost, and the client keeps trying
+   * in the background.
+   * @param options limit how long the caller waits, by default for `callTimeout`. The client keeps trying after that.
    * @throws (rejects) {TimeoutError} {AbortedError}
    */
   protected async submitRelease(command: Command<unknown>, options?: CallOptions): Promise<void> {
@@ -256,7 +256,7 @@ export abstract class Resource {
    * when the cluster has the subscription. It continues in a new session if the current one ends, and ends when the resource is
    * deleted.
    * @param callback must return what the application's listener returns: if that is a promise, its rejection is logged, and
-   * otherwise would end the process.
+   * otherwise would crash the process.
    */
   protected subscribe<T>(
     type: EventType<T>,

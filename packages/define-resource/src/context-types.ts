@@ -20,8 +20,8 @@ export interface ReadonlyTable<V> {
   get(key: string): Frozen<V> | undefined
   has(key: string): boolean
   /**
-   * The rows in the order of their keys, by UTF-16 code units. The table may change meanwhile. Each row counts as one of the
-   * handler's 10,000 steps.
+   * The rows in the order of their keys, by UTF-16 code units. The table may change during the iteration. Each row counts as one
+   * of the handler's 10,000 steps.
    */
   entries(range?: TableRange): Iterable<[key: string, value: Frozen<V>]>
 }
@@ -31,9 +31,9 @@ export interface Table<V> extends Omit<ReadonlyTable<V>, 'get' | 'entries'> {
   get(key: string): V | undefined
   /** See {@link ReadonlyTable.entries}. */
   entries(range?: TableRange): Iterable<[key: string, value: V]>
-  /** Stores the value as it is when the handler returns. @throws {TypeError} when it is `undefined`, or no plain data. */
+  /** Stores the value as it is when the handler returns. @throws {TypeError} when it is `undefined`, or not plain data. */
   set(key: string, value: V): void
-  /** @returns whether the key was there. */
+  /** @returns whether the key existed. */
   delete(key: string): boolean
 }
 
@@ -78,7 +78,7 @@ export interface CommandContext<State, Code extends string = never, Events = obj
 > {
   readonly state: { -readonly [K in keyof State]: State[K] }
   readonly timers: { readonly [Name in Timer]: NamedTimers }
-  /** Sends a copy of the value to all who listen to this event. */
+  /** Sends a copy of the value to all listeners for this event. */
   emit<Name extends keyof Events>(
     name: Name,
     ...value: undefined extends Events[Name] ? [value?: Frozen<Events[Name]>] : [value: Frozen<Events[Name]>]

@@ -16,17 +16,17 @@ import type {
 
 /**
  * What an operator can do with a cluster. The `Cluster` of a server and the `AdminClient` both have these methods, and differ in
- * how a call reaches a server. A `Cluster` asks its own server. An `AdminClient` asks one member after the other, so it finds the
+ * how a call reaches a server. A `Cluster` asks its own server. An `AdminClient` asks one member after another, so it finds the
  * leader by itself, and rejects with a `TimeoutError` where a `Cluster` rejects with a `NotLeaderError`. Below, "this server" is
  * the one that is asked.
  */
 export abstract class ClusterAdmin {
   /**
-   * Transfers leadership to the member `to`, or to the voter with the longest log. Only a leader does it. Requests of clients
+   * Transfers leadership to the member `to`, or to the voter with the longest log. Only the leader can do this. Client requests
    * wait for it, usually for one round trip and at most for an election timeout. Resolves with the new leader. An `AdminClient`
-   * also resolves if `to` leads already.
+   * also resolves if `to` is already the leader.
    * @throws (rejects) {ConfigurationError} when `to` is not another voter; {NotLeaderError}; {LeadershipTransferError} when the
-   * other member did not take over in time, and this server goes on leading; {IndeterminateError} when this server has stepped
+   * other member did not take over in time, and this server remains the leader; {IndeterminateError} when this server has stepped
    * down, and no new leader was known for 30 seconds; {ClosedError}.
    */
   transferLeadership(to?: MemberId): Promise<MemberId> {
@@ -34,9 +34,9 @@ export abstract class ClusterAdmin {
   }
 
   /**
-   * Changes some of the limits for the whole cluster. Only a leader does it. The options of members have no
-   * effect on a cluster that exists. Resolves when the change is committed and applied here.
-   * @throws (rejects) {ConfigurationError}; {NotLeaderError}; {IndeterminateError} when leadership was lost meanwhile.
+   * Changes some of the limits for the whole cluster. Only the leader can do this. Members' options have no effect on an existing
+   * cluster. Resolves when the change is committed and applied here.
+   * @throws (rejects) {ConfigurationError}; {NotLeaderError}; {IndeterminateError} when leadership was lost in the meantime.
    */
   setLimits(limits: Partial<ClusterLimits>): Promise<void> {
     return this.call('setLimits', [limits])
@@ -52,11 +52,11 @@ export abstract class ClusterAdmin {
   }
 
   /**
-   * Upgrades to the new code revisions that all members have, without waiting for `upgradeAfter`. Afterwards no rollback is
-   * possible. Only the leader can do it. Resolves with these revisions when the upgrade is committed, and with none if nothing
+   * Upgrades to the new code revisions that all members have, without waiting for `upgradeAfter`. You cannot roll back
+   * afterwards. Only the leader can do it. Resolves with these revisions when the upgrade is committed, and with none if nothing
    * was waiting.
    * @throws (rejects) `COPYCAT_VERSION`, which names the members that have an older release or are not connected;
-   *   {NotLeaderError}; {IndeterminateError} when leadership was lost meanwhile.
+   *   {NotLeaderError}; {IndeterminateError} when leadership was lost in the meantime.
    */
   upgrade(): Promise<RevisionUpgrade[]> {
     return this.call('upgrade', [])
@@ -72,10 +72,10 @@ export abstract class ClusterAdmin {
   }
 
   /**
-   * Ends a session. Works on any server. All that belongs to the session is removed, as if it had expired. Its client learns that
-   * an operator ended it. Resolves with false when there was no such session.
+   * Ends a session. Works on any server. Everything that belongs to the session is removed, as if it had expired. Its client
+   * learns that an operator ended it. Resolves with false when there was no such session.
    * @throws (rejects) {ConfigurationError}; {NotLeaderError}, with an outcome that is `unknown` when the leader was asked and did
-   * not answer; {IndeterminateError} when leadership was lost meanwhile.
+   * not answer; {IndeterminateError} when leadership was lost in the meantime.
    */
   endSession(id: SessionId): Promise<boolean> {
     return this.call('endSession', [id])
@@ -95,12 +95,12 @@ export abstract class ClusterAdmin {
   }
 
   /**
-   * Adds a server to the cluster. The server must run, opened with `join: true`. It also asks for this by itself, so a call only
-   * serves to wait for it. A new voter first gets the whole state, and then its vote. Works on any server, as all changes of the
-   * members do. Each of them resolves when the change is committed, and does no harm if it is repeated.
+   * Adds a server to the cluster. The server must be running, opened with `join: true`. It also asks to join on its own, so this
+   * call only serves to wait for that. A new voter first gets the whole state, and then its vote. Works on any server, as all
+   * membership changes do. Each of them resolves when the change is committed, and does no harm if it is repeated.
    * @param member where the others reach the server.
-   * @throws (rejects) {ConfigurationError}; {TimeoutError} with what the change waits for: a majority, a member that does not
-   * answer, or another change; {ClosedError}.
+   * @throws (rejects) {ConfigurationError}; {TimeoutError} with what the change is waiting for: a majority, a member that does
+   * not answer, or another change; {ClosedError}.
    */
   join(member: Member, options?: NewMemberOptions): Promise<void> {
     return this.call('join', [member, options], options)
@@ -117,8 +117,8 @@ export abstract class ClusterAdmin {
   }
 
   /**
-   * Removes a member, whether it runs or not. A running one stops with `COPYCAT_REMOVED`. To come back, it needs `join: true` at
-   * its next start; an initial member also needs an empty data directory.
+   * Removes a member, whether or not it is running. A running one stops with `COPYCAT_REMOVED`. To come back, it needs
+   * `join: true` at its next start; an initial member also needs an empty data directory.
    *
    * In a cluster of two voters, neither has a quorum alone. If one is lost, call this on the other with `force: true`. That one
    * has everything that was acknowledged, and continues as the only voter; then a new server can join. With `force`, **you
@@ -135,8 +135,8 @@ export abstract class ClusterAdmin {
   }
 
   /**
-   * Replaces a member with a new server, in one step, so that the cluster never has fewer votes. The server must run, opened with
-   * `join: true`. @throws as {@link join}.
+   * Replaces a member with a new server, in one step, so that the cluster never has fewer votes. The server must be running,
+   * opened with `join: true`. @throws as {@link join}.
    */
   replace(id: MemberId, by: Member, options?: MembershipOptions): Promise<void> {
     return this.call('replace', [id, by, options], options)

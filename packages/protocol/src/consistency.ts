@@ -1,10 +1,10 @@
 /**
  * The weakest consistency that the caller of a query accepts. A server may give more.
  * - `LINEARIZABLE`: the query sees every write that was acknowledged to any client before the query was submitted.
- * - `LINEARIZABLE_LEASE`: the same, but the leader answers by its leader lease, without asking the other servers. Leader leases
- *   must be switched on in the cluster, and the servers' clocks must keep the promised accuracy.
- * - `SERIALIZABLE`: the query sees at least what this client has seen before. Any server may answer that is in contact with the
- *   leader.
+ * - `LINEARIZABLE_LEASE`: the same, but the leader answers based on its leader lease, without asking the other servers. Leader
+ *   leases must be enabled in the cluster, and the servers' clocks must keep the promised accuracy.
+ * - `SERIALIZABLE`: the query sees at least what this client has seen before. Any server that is in contact with the leader may
+ *   answer.
  */
 export const Consistency: Readonly<{
   LINEARIZABLE: 'LINEARIZABLE'

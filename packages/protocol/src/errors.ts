@@ -8,7 +8,10 @@ import {
   shareClass,
 } from '@copycat/utils'
 
-/** The server does not lead and knows no leader to forward the request to, or leadership changed before anything was logged. */
+/**
+ * The server is not the leader and knows of no leader to forward the request to, or leadership changed before anything was
+ * logged.
+ */
 export class NotLeaderError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'NotLeaderError')
 
@@ -29,7 +32,7 @@ export class NotLeaderError extends CopycatError {
   }
 }
 
-/** The server or client has too much to do. Try again later. */
+/** The server or client is overloaded. Try again later. */
 export class OverloadedError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'OverloadedError')
 

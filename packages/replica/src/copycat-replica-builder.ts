@@ -78,7 +78,7 @@ export class CopycatReplicaBuilder<Replica> implements Builder<Replica> {
     return this.with({ openTimeout })
   }
 
-  /** Sets any options, also those that have no method of their own. */
+  /** Sets any options, including those that have no method of their own. */
   with(options: Collected): CopycatReplicaBuilder<Replica> {
     return new CopycatReplicaBuilder(this.make, { ...this.options, ...options })
   }

@@ -135,7 +135,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
   }
 
   /**
-   * The Raft server of this replica, for its status and for operators. It is available already while the replica is opening,
+   * The Raft server of this replica, for its status and for operators. It is available even while the replica is opening,
    * unless it runs in a worker thread. @throws {ClosedError} before that.
    */
   get server(): ReplicaServer {
@@ -144,7 +144,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
     return server
   }
 
-  /** The health of this replica. Resolves within about a second, whatever is wrong. */
+  /** The health of this replica. Resolves within about a second, no matter what is wrong. */
   async health(): Promise<Health> {
     const { running, host } = this
     if (host === undefined || (running === undefined && host.server.state !== 'failed')) {
@@ -177,8 +177,8 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
   }
 
   /**
-   * Calls `callback` when a new session has replaced the one of the replica's own client, as `onRecover` of `RaftClient` does.
-   * Only with the option `recovery`.
+   * Calls `callback` when a new session has replaced the one of the replica's own client, like `RaftClient.onRecover`.
+   * Only with the `recovery` option.
    * @throws {ClosedError} unless the replica is open.
    */
   onRecover(callback: (recovery: SessionRecovery) => void): Listener {
@@ -186,8 +186,8 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
   }
 
   /**
-   * Calls `callback` with each new state of the replica's session, also after a recovery. A listener may be registered before the
-   * replica opens; it gets `CONNECTED` once the session is registered.
+   * Calls `callback` with each new state of the replica's session, including after a recovery. A listener may be registered
+   * before the replica opens; it gets `CONNECTED` once the session is registered.
    */
   onStateChange(callback: (state: SessionState) => void): Listener {
     return this.states.add(callback)
@@ -198,7 +198,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
   }
 
   /**
-   * Calls `callback` after the event loop of the application was blocked, as `onStall` of `RaftClient` does.
+   * Calls `callback` after the event loop of the application was blocked, like `RaftClient.onStall`.
    * @throws {ClosedError} unless the replica is open.
    */
   onStall(callback: (stall: ClientStall) => void): Listener {
@@ -206,17 +206,17 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
   }
 
   /**
-   * Stops starting new work, as a drain does first: workers and map watches end, and election listeners are signalled to stop.
-   * Calls are accepted until {@link drain} or {@link close}.
+   * Stops starting new work, which is the first step of a drain: workers and map watches stop, and election listeners are
+   * signaled to stop. Calls are accepted until {@link drain} or {@link close}.
    */
   quiesce(): void {
     this.running?.client.quiesce()
   }
 
   /**
-   * Shuts the replica down gracefully, as `drain` of {@link Copycat} describes. It waits for the application's work in progress,
-   * ends the session, which releases what it holds, transfers leadership if it leads, and closes. That takes about a second
-   * longer than `timeout` at most, also without a majority.
+   * Shuts the replica down gracefully, as described under {@link Copycat.drain}. It waits for the application's work in progress,
+   * ends the session, which releases what it holds, transfers leadership if it is the leader, and closes. That takes at most
+   * about a second longer than `timeout`, even without a majority.
    * @throws (rejects) {ConfigurationError}
    */
   async drain({ timeout = 10_000 }: ClientDrainOptions = {}): Promise<void> {
@@ -231,9 +231,9 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
   }
 
   /**
-   * Ends the session and stops the server, which stays a member of the cluster. Aborts an opening, and cuts short a {@link
-   * drain}. Closing twice does nothing. If the disk does not answer, closing takes 3 seconds, and the directory stays locked
-   * until the disk answers or the process ends.
+   * Ends the session and stops the server, which stays a member of the cluster. Aborts opening if it is still in progress, and
+   * cuts short a {@link drain}. Closing twice does nothing. If the disk does not respond, closing takes 3 seconds, and the
+   * directory stays locked until the disk responds or the process exits.
    */
   close(): Promise<void> {
     return this.end()

@@ -19,14 +19,14 @@ import {
 import { IdleConnections } from './idle-connections.ts'
 import { handleStopSignals } from './stop-signals.ts'
 
-/** Options of {@link drainOnSignals}. */
+/** Options for {@link drainOnSignals}. */
 export interface SignalDrainOptions extends ClientDrainOptions {
   /**
    * Called first. Draining begins when the promise that it returns has settled. It is the place to close an HTTP server whose
-   * requests use the replica. The idle connections of a closed HTTP server are ended, so that they do not hold it up.
+   * requests use the replica. The idle connections of a closed HTTP server are closed, so that they do not hold it up.
    */
   readonly before?: () => unknown
-  /** Milliseconds after which draining begins although `before` has not ended. @default half of `timeout`: 5000 */
+  /** Milliseconds after which draining begins even if `before` has not finished. @default half of `timeout`: 5000 */
   readonly beforeTimeout?: number
   /**
    * Whether the process exits a second after the drain if something still keeps it alive, and whether a failure of the replica or
@@ -66,10 +66,10 @@ let drainsInFlight = 0
 
 /**
  * Drains a replica or a client when the process is asked to stop, and then exits with code 0. That means SIGTERM and SIGINT, and
- * also SIGHUP and SIGUSR2 unless the application listens for them. A second signal exits at once, with 128 plus its number. When
- * the replica or client fails permanently, the process shuts down in the same way with exit code 1, so that its supervisor
- * restarts it, except if the member was removed on purpose.
- * @param copycat need not be open yet: the opening is aborted then, and rejects with `COPYCAT_CLOSED`.
+ * also SIGHUP and SIGUSR2 unless the application listens for them. A second signal exits immediately, with code 128 plus the
+ * signal's number. When the replica or client fails permanently, the process shuts down in the same way with exit code 1, so that
+ * its supervisor restarts it, unless the member was removed on purpose.
+ * @param copycat need not be open yet: opening is then aborted, and rejects with `COPYCAT_CLOSED`.
  * @returns a listener; after its `close()`, signals have their usual effect again.
  * @throws {ConfigurationError}
  */

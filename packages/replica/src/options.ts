@@ -12,7 +12,7 @@ import { type ModuleReference, plainData, plainReference } from './thread/module
 import type { ThreadOptions } from './thread/server-thread.ts'
 import type { ThreadResource, ThreadStart } from './thread/thread-messages.ts'
 
-/** Options of a `CopycatReplica`, wherever its server runs. */
+/** Options for a `CopycatReplica`, wherever its server runs. */
 interface CommonOptions extends Omit<RaftServerOptions, 'stateMachine' | 'transport' | 'storage' | 'context'> {
   /**
    * What the replica's own client does when the cluster has ended its session: `close`, after which every call fails, `recover`,
@@ -21,16 +21,20 @@ interface CommonOptions extends Omit<RaftServerOptions, 'stateMachine' | 'transp
    */
   readonly recovery?: RecoveryStrategy
   /**
-   * Milliseconds after which a call through this replica rejects, as `callTimeout` of `CopycatClient.open` says. @default 30_000
+   * Milliseconds after which a call through this replica rejects, like the `callTimeout` option of `CopycatClient.open`. @default
+   * 30_000
    */
   readonly callTimeout?: number
   /** Shortest stall of the event loop that the replica's own client reports, in milliseconds. @default 1000 */
   readonly stallThreshold?: number
-  /** The name that operators see for the replica's own client, as `name` of `CopycatClient.open`. @default host and process id */
+  /**
+   * The name that operators see for the replica's own client, like the `name` option of `CopycatClient.open`.
+   * @default host and process id
+   */
   readonly name?: string
 }
 
-/** Options of a `CopycatReplica` whose server runs in the application's thread. */
+/** Options for a `CopycatReplica` whose server runs in the application's thread. */
 export interface CopycatReplicaOptions extends CommonOptions {
   /**
    * Where the server runs. With `worker`, the cluster stays healthy while the application blocks its event loop. The blocked
@@ -42,7 +46,7 @@ export interface CopycatReplicaOptions extends CommonOptions {
   readonly transport: Transport
   readonly storage: Storage
   readonly context?: NonNullable<RaftServerOptions['context']>
-  /** The types of resources that this replica can run. A resource can be created once every replica lists its type. */
+  /** The resource types that this replica can run. A resource can be created once every replica lists its type. */
   readonly resources: readonly ResourceType[]
   /**
    * Encodes operations and results of resources. All replicas and clients need one with the same settings. @default `new
@@ -53,8 +57,9 @@ export interface CopycatReplicaOptions extends CommonOptions {
 }
 
 /**
- * Options of a `CopycatReplica` whose server runs in a worker thread. Objects cannot be sent to a thread, so it constructs them
- * anew. Built-in transports, storage and resources know how. All others need a reference to their module.
+ * Options for a `CopycatReplica` whose server runs in a worker thread. Objects cannot be sent to a thread, so it constructs its
+ * own copies. Built-in transports, storage and resources support this out of the box. All others need a reference to their
+ * module.
  */
 export interface WorkerReplicaOptions extends CommonOptions {
   readonly thread: 'worker'
@@ -66,7 +71,7 @@ export interface WorkerReplicaOptions extends CommonOptions {
   readonly resources: readonly (ResourceType | URL | ModuleReference)[]
   /** A `Serializer`, constructed once in each of the two threads. @default `new Serializer()` */
   readonly serializer?: ModuleReference
-  /** Options of the thread itself. */
+  /** Options for the thread itself. */
   readonly threadOptions?: ThreadOptions
   /** Not available: a clock cannot be sent to a thread. */
   readonly context?: never

@@ -15,7 +15,7 @@ export type ProbeHandler = (request: unknown, response: ProbeResponse) => void
 
 /**
  * A liveness probe, which decides whether the process should be restarted: the answer is 503 when the replica has failed or was
- * closed. A replica that still opens is live.
+ * closed. A replica that is still opening is live.
  * @param copycat a replica or a client, which need not be open yet.
  */
 export function livenessHandler(copycat: Pick<Copycat, 'health'>): ProbeHandler {
@@ -24,7 +24,7 @@ export function livenessHandler(copycat: Pick<Copycat, 'health'>): ProbeHandler 
 
 /**
  * A readiness probe, which decides whether requests may be sent to this process, and whether the next member may be restarted:
- * the answer is 200 when the replica is ready. It is 503 while the replica opens, drains, or has no leader.
+ * the answer is 200 when the replica is ready. It is 503 while the replica is opening, is draining, or has no leader.
  * @param copycat a replica or a client, which need not be open yet.
  */
 export function readinessHandler(copycat: Pick<Copycat, 'health'>): ProbeHandler {

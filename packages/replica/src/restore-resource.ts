@@ -39,15 +39,15 @@ export interface RestoredResource {
 }
 
 /**
- * Writes one resource of a backup into a cluster that runs, by ordinary commands. So the client needs the permissions `create`,
- * `read` and `write`, and others see the resource fill. Values whose time to live has ended since are left out, and so are
- * ephemeral ones. It works for every resource whose state machine has the method `recreate`: maps, sets, queues, job queues,
- * atomic values and counters. The file and the resource must fit into memory.
+ * Restores one resource from a backup into a running cluster, using ordinary commands. The client therefore needs the `create`,
+ * `read` and `write` permissions, and other clients see the resource fill up. Values that have expired since the backup are left
+ * out, and so are ephemeral ones. It works for every resource whose state machine has the method `recreate`: maps, sets, queues,
+ * job queues, atomic values and counters. The file and the resource must fit in memory.
  *
  * A resource from `defineResource` is restored with its version and its timers. That bypasses its handlers, so the client also
- * needs the permission `admin`, the path must be free, and the resource rejects calls until it is complete.
+ * needs the `admin` permission, the path must be free, and the resource rejects calls until it is complete.
  * @throws (rejects) {ConfigurationError} before anything is changed: the backup has no such resource, it cannot be restored, or
- * it exists without `merge`. As `readBackup` and as the commands do; then a part may have been written.
+ * it exists without `merge`. As `readBackup` and as the commands do; in that case, part of the resource may have been written.
  */
 export async function restoreResource(copycat: Copycat, options: RestoreResourceOptions): Promise<RestoredResource> {
   checkOptions(options, { file: true, path: true, resources: true, to: true, merge: true, serializer: true, context: true })

@@ -18,7 +18,7 @@ export interface AtomicLongView {
 
 /**
  * A replicated 64-bit integer. It starts at 0. Results are of type `bigint`, because a `number` is not exact above 2^53.
- * Arguments can be a `bigint`, or a `number` that is a safe integer. If a result does not fit into 64 bits (-2^63 to 2^63 - 1),
+ * Arguments can be a `bigint`, or a `number` that is a safe integer. If a result does not fit in 64 bits (-2^63 to 2^63 - 1),
  * the call rejects with `ApplicationError` and changes nothing.
  */
 export class DistributedAtomicLong extends Resource {

@@ -44,7 +44,7 @@ import { ValueStateMachine } from './value-state-machine.ts'
 
 /** A change of a {@link DistributedAtomicValue}. */
 export interface ValueChange<T> {
-  /** `expire`: the value's time to live is over, or the session that owned it has ended. */
+  /** `expire`: the value's time to live has run out, or the session that owned it has ended. */
   readonly type: Exclude<ChangeType, 'remove'>
   /** The new value; undefined after `expire`. */
   readonly value: T | undefined
@@ -52,7 +52,7 @@ export interface ValueChange<T> {
   readonly previous: T | undefined
   /**
    * Whether there was a previous value that is missing here, because the event would have been too large: more than 4 MiB with
-   * all values. A previous value that this program cannot decode is missing too.
+   * all values. A previous value that this process cannot decode is missing too.
    */
   readonly isPreviousMissing: boolean
   /** Index of the log entry that changed the value. It is higher for each later change. */
@@ -123,8 +123,9 @@ export class DistributedAtomicValue<T> extends Resource {
   }
 
   /**
-   * Sets the value if the current one equals `expected`. If `expected` is `undefined`, no value matches too. Returns whether it
-   * set the value. It does not notice a value that was changed and then changed back; {@link setIfVersion} does.
+   * Sets the value if the current one equals `expected`. If `expected` is `undefined`, it also matches when there is no value.
+   * Returns whether it set the value. It does not notice a value that was changed and then changed back; {@link setIfVersion}
+   * does.
    */
   compareAndSet(expected: T | undefined, value: T, options?: WriteOptions): Promise<boolean> {
     return this.write(
@@ -154,8 +155,8 @@ export class DistributedAtomicValue<T> extends Resource {
   }
 
   /**
-   * Replaces the value by the result of `change`, and returns it. If another client writes the value meanwhile, the update starts
-   * again with the new value. So no write is lost.
+   * Replaces the value with the result of `change`, and returns it. If another client writes the value in the meantime, the
+   * update starts again with the new value. This way, no write is lost.
    *
    * The value keeps its time to live, its persistence and its owner, except where the options or `withOptions` set them.
    * @param change called once for each attempt. If it throws, the update rejects with this error.

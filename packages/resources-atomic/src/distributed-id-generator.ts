@@ -87,9 +87,9 @@ interface Block {
 }
 
 /**
- * Generates unique numbers: positive safe integers. Each instance fetches them in blocks, so most calls need no message. The ids
- * of one instance ascend. Across instances they grow only roughly with time, and some are never used. After the restore of a
- * backup they continue near 2^51, so store them in 64 bits.
+ * Generates unique numbers: positive safe integers. Each instance fetches them in blocks, so most calls need no request. Ids from
+ * one instance always increase. Across instances they increase only roughly with time, and some are never used. After a backup is
+ * restored, they continue near 2^51, so store them in 64 bits.
  *
  * If the generator is deleted and created again, it may repeat ids. Instances of the deleted generator discard their ids as
  * soon as their session learns of the deletion. From then on they reject every call.

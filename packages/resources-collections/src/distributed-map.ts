@@ -36,7 +36,7 @@ export class DistributedMap<K, V> extends ObservableMap<K, V> {
    * the end of a session, and when the reader is too slow. When the application drains or closes its client, the watch ends
    * without an error.
    * @throws {ResourceDeletedError} after the last change, if the map is deleted; {SessionExpiredError} or {ClosedError} if the
-   * client has lost its session and gets no other.
+   * client has lost its session and does not get a new one.
    */
   async *watch(options: WatchOptions<K> = {}): AsyncGenerator<MapChange<K, V> | MapGap, void, undefined> {
     checkOptions(options, watchRules)
@@ -56,8 +56,8 @@ export class DistributedMap<K, V> extends ObservableMap<K, V> {
 
   /**
    * Iterates over the keys and values, in the order in which the keys were created. Each page is one query. A key that exists
-   * during the whole iteration appears exactly once, and no key appears twice. Changes during the iteration may be visible or
-   * not.
+   * during the whole iteration appears exactly once, and no key appears twice. Changes during the iteration may or may not be
+   * visible.
    */
   entries(options?: IterationOptions): AsyncGenerator<[K, V], void, undefined> {
     return this.entriesOf(readPages(this.query, 'entries', options), options)

@@ -31,8 +31,8 @@ import { keyEnd, keyStart, MultiMapStateMachine, pairKey, pairOf } from './multi
 import { multiMapView, type MultiMapView } from './map/transaction-views.ts'
 
 /**
- * A change of a {@link DistributedMultiMap}: a pair was added, removed, or has expired. It expires when its time to live is over,
- * or when the session that owns it ends.
+ * A change of a {@link DistributedMultiMap}: a pair was added, removed, or has expired. It expires when its time to live has run
+ * out, or when the session that owns it ends.
  */
 export interface MultiMapChange<K, V> {
   readonly type: Exclude<ChangeType, 'update'>
@@ -59,7 +59,7 @@ export class DistributedMultiMap<K, V> extends Resource {
   protected override readonly supportsRetention: boolean = true
 
   /**
-   * Adds a value to a key. Returns false if the key has this value already. The existing value then keeps its persistence, its
+   * Adds a value to a key. Returns false if the key already has this value. The existing value then keeps its persistence, its
    * time to live and its owner.
    */
   async add(key: K, value: V, options?: WriteOptions): Promise<boolean> {
@@ -92,8 +92,8 @@ export class DistributedMultiMap<K, V> extends Resource {
   /**
    * Replaces all values of a key in one step, and returns the previous ones. The persistence and time to live of this call apply
    * to all new values.
-   * @throws {ResultTooLargeError} if the previous values do not fit into an answer (about 16 MiB). Then nothing has changed. Use
-   * {@link delete} to remove them one by one. {ConfigurationError} for more than 20 000 values.
+   * @throws {ResultTooLargeError} if the previous values do not fit in an answer (about 16 MiB). In that case, nothing changes.
+   * Use {@link delete} to remove them one by one. {ConfigurationError} for more than 20,000 values.
    */
   async replaceValues(key: K, values: Iterable<V>, options?: WriteOptions): Promise<V[]> {
     checkOptions(options, writeRules)
@@ -123,7 +123,7 @@ export class DistributedMultiMap<K, V> extends Resource {
     return this.submit(new CountOf(this.keyBytes(key)), options)
   }
 
-  /** Returns the number of pairs of a key and a value. */
+  /** Returns the number of key-value pairs. */
   async size(options?: ReadOptions): Promise<number> {
     checkOptions(options, readRules)
     return this.submit(new Size(), options)
@@ -141,7 +141,7 @@ export class DistributedMultiMap<K, V> extends Resource {
 
   /**
    * Iterates over the pairs, in the order in which they were added. Each page is one query. A pair that exists during the whole
-   * iteration appears exactly once, and no pair appears twice. Changes during the iteration may be visible or not.
+   * iteration appears exactly once, and no pair appears twice. Changes during the iteration may or may not be visible.
    */
   entries(options?: IterationOptions): AsyncGenerator<[K, V], void, undefined> {
     const decoder = new ValueDecoder(this, options)
@@ -177,7 +177,7 @@ export class DistributedMultiMap<K, V> extends Resource {
     return this.listen('', listener, options)
   }
 
-  /** Does the same as {@link onChange}, for the changes of one key. */
+  /** Same as {@link onChange}, for the changes of one key. */
   async onChangeOf(key: K, listener: (change: MultiMapChange<K, V>) => void, options?: ListenerOptions): Promise<Listener> {
     return this.listen(opaqueText(this.keyBytes(key)), listener, options)
   }

@@ -15,8 +15,8 @@ export interface QueueView<T> {
 
 /**
  * A replicated first-in, first-out queue. It delivers each item **at most once**: {@link poll} and {@link take} remove the item
- * permanently. The item is lost if the process then dies or cannot decode it, and may be lost if the call fails with the outcome
- * `unknown`. For work that must be done, use `DistributedJobQueue`.
+ * permanently. The item is lost if the process then crashes or cannot decode it, and may be lost if the call fails with the
+ * outcome `unknown`. For work that must be done, use `DistributedJobQueue`.
  */
 export class DistributedQueue<T> extends Resource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedQueue')
@@ -48,13 +48,14 @@ export class DistributedQueue<T> extends Resource {
   }
 
   /**
-   * Removes the first item and returns it. If the queue is empty, it waits for one. Waiting clients are served in the order of
-   * their calls, but {@link poll} does not wait for its turn.
+   * Removes the first item and returns it. If the queue is empty, it waits for one. Waiting clients are served in the order they
+   * called, but {@link poll} does not wait for its turn.
    *
    * `signal` and `timeout` limit the waiting, and cancelling loses no item. Once there is an item, the call removes it, which can
    * take up to the client's `callTimeout`.
-   * @throws (rejects) {AbortedError} if the signal fires; {TimeoutError} if the time is over; {SessionExpiredError} if the
-   *   session ends meanwhile; {ClosedError} if the client drains or closes. With the outcome `not-applied`, no item was removed.
+   * @throws (rejects) {AbortedError} if the signal fires; {TimeoutError} if the timeout expires; {SessionExpiredError} if the
+   *   session ends in the meantime; {ClosedError} if the client drains or closes. With the outcome `not-applied`, no item was
+   *   removed.
    */
   async take(options: WaitOptions = {}): Promise<T> {
     checkOptions(options, callRules)

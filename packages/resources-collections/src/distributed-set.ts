@@ -46,7 +46,7 @@ export class DistributedSet<T> extends Resource {
   protected override readonly supportsRetention: boolean = true
 
   /**
-   * Adds a value. Returns false if the set has this value already. The existing value then keeps its persistence, its time to
+   * Adds a value. Returns false if the set already has this value. The existing value then keeps its persistence, its time to
    * live and its owner.
    */
   async add(value: T, options?: WriteOptions): Promise<boolean> {
@@ -87,7 +87,7 @@ export class DistributedSet<T> extends Resource {
 
   /**
    * Iterates over the values, in the order in which they were added. Each page is one query. A value that exists during the whole
-   * iteration appears exactly once, and no value appears twice. Changes during the iteration may be visible or not.
+   * iteration appears exactly once, and no value appears twice. Changes during the iteration may or may not be visible.
    */
   values(options?: IterationOptions): AsyncGenerator<T, void, undefined> {
     const decoder = new ValueDecoder(this, options)
@@ -111,8 +111,8 @@ export class DistributedSet<T> extends Resource {
   }
 
   /**
-   * Calls `listener` with every value that leaves the set later: it was removed, its time to live is over, or the session that
-   * owns it has ended. Resolves when the cluster has registered the listener.
+   * Calls `listener` with every value that leaves the set later: it was removed, its time to live has run out, or the session
+   * that owns it has ended. Resolves when the cluster has registered the listener.
    */
   async onRemove(listener: (value: T) => void, options?: ListenerOptions): Promise<Listener> {
     checkListening(listener, options)

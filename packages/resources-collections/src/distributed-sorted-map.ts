@@ -22,8 +22,8 @@ import { RemoveKeys, RemoveRange } from './sorted-map/sorted-map-operations.ts'
 import { SortedMapStateMachine } from './sorted-map/sorted-map-state-machine.ts'
 
 /**
- * A replicated map whose keys are strings, in the order of their code points. It has all methods of `DistributedMap`, and can
- * also read, watch, copy and remove keys by their prefix. A key must not be empty, and must have no lone surrogate.
+ * A replicated map whose keys are strings, in the order of their code points. It has all the methods of `DistributedMap`, and can
+ * also read, watch, copy and remove keys by their prefix. A key must not be empty, and must not contain a lone surrogate.
  */
 export class DistributedSortedMap<V> extends ObservableMap<string, V> {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedSortedMap')
@@ -37,7 +37,7 @@ export class DistributedSortedMap<V> extends ObservableMap<string, V> {
 
   /**
    * Iterates over the keys and values of a range, in the order of the keys. Each page is one query. A key that exists during the
-   * whole iteration appears exactly once, and no key appears twice. Changes during the iteration may be visible or not.
+   * whole iteration appears exactly once, and no key appears twice. Changes during the iteration may or may not be visible.
    */
   entries(options?: RangeOptions): AsyncGenerator<[string, V], void, undefined> {
     return this.entriesOf(readRange(this.query, 'entries', options), options)
@@ -58,8 +58,8 @@ export class DistributedSortedMap<V> extends ObservableMap<string, V> {
   }
 
   /**
-   * Iterates over the later changes of all keys, of one `key`, or of the keys with a `prefix`, as `watch` of `DistributedMap`
-   * does. Any prefix works. Servers filter by its part up to the last `/`, so a prefix that ends with `/` costs least.
+   * Iterates over the later changes of all keys, of one `key`, or of the keys with a `prefix`, like `DistributedMap.watch`. Any
+   * prefix works. Servers filter by the part up to the last `/`, so a prefix that ends with `/` is cheapest.
    */
   async *watch(options: WatchOptions<string> & KeyPrefix = {}): AsyncGenerator<MapChange<string, V> | MapGap, void, undefined> {
     checkOptions(options, { ...watchRules, ...prefixRules })
@@ -79,7 +79,7 @@ export class DistributedSortedMap<V> extends ObservableMap<string, V> {
 
   /**
    * Removes the keys of a range, or all keys. One step removes up to 1,000 keys or about 256 KiB, the lowest keys first. Others
-   * can see the map between two steps. If a later step fails, the earlier ones remain, whatever the outcome of the error says.
+   * can see the map between two steps. If a later step fails, the earlier ones remain, regardless of the error's outcome.
    * @throws {ConfigurationError} if the range, or its `prefix`, `from` or `to`, is given as `undefined`, and for an empty prefix.
    * To remove all keys, leave them out.
    */
@@ -108,7 +108,7 @@ export class DistributedSortedMap<V> extends ObservableMap<string, V> {
 
   /**
    * Removes these keys in one step, and returns how many of them existed.
-   * @throws {ConfigurationError} for more than 20 000 keys.
+   * @throws {ConfigurationError} for more than 20,000 keys.
    */
   async deleteAll(keys: Iterable<string>, options?: CallOptions): Promise<number> {
     checkOptions(options, callRules)

@@ -17,7 +17,7 @@ function checkStrong(option: string, value: unknown): void {
     throw new ConfigurationError(option, value, 'must be LINEARIZABLE or LINEARIZABLE_LEASE for this resource')
 }
 
-/** Base class of resources with which processes coordinate. Their reads never return old state. */
+/** Base class of resources that processes use to coordinate. Their reads never return stale state. */
 export abstract class CoordinationResource extends Resource {
   /** @throws {ConfigurationError} on `SERIALIZABLE`. */
   override withOptions(options: ReadOptions & WriteOptions): this {
@@ -38,7 +38,7 @@ export abstract class CoordinationResource extends Resource {
     )
   }
 
-  /** Calls the option `onDelete`, if there is one. An error that it throws is logged. */
+  /** Calls the `onDelete` option, if there is one. An error that it throws is logged. */
   protected notifyDeleted(callback: ListenerOptions['onDelete']): void {
     if (callback === undefined) return
     const listeners = new Listeners<void>(this.logger)

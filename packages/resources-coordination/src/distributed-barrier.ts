@@ -160,7 +160,7 @@ export class DistributedBarrier extends CoordinationResource {
   }
 
   /**
-   * Sets the number of parties if no client has set it before. Returns the number. Every client may call it at its start. If the
+   * Sets the number of parties if no client has set it before. Returns the number. Every client may call it at startup. If the
    * stored number differs, it is kept, and a warning is logged. {@link setParties} changes it.
    */
   async initialize(parties: number, options?: CallOptions): Promise<number> {
@@ -171,7 +171,10 @@ export class DistributedBarrier extends CoordinationResource {
     return stored
   }
 
-  /** Sets the number of parties, for all clients and for the current round. If at least that many wait already, they all pass. */
+  /**
+   * Sets the number of parties, for all clients and for the current round. If at least that many are already waiting, they all
+   * pass.
+   */
   async setParties(parties: number, options?: CallOptions): Promise<void> {
     checkOptions(options, callRules)
     checkInteger('parties', parties, 1)
@@ -180,8 +183,8 @@ export class DistributedBarrier extends CoordinationResource {
 
   /**
    * Arrives at the barrier and waits for the other parties. Resolves with the number of the round, from 1, when all have arrived.
-   * @throws {BarrierBrokenError} if another party leaves before; {AbortedError} if the signal fires, and {TimeoutError} if the
-   * timeout is over, which both break the round; {SessionExpiredError} if the session ends; {ApplicationError} before
+   * @throws {BarrierBrokenError} if another party leaves first; {AbortedError} if the signal fires, and {TimeoutError} if the
+   * timeout expires, which both break the round; {SessionExpiredError} if the session ends; {ApplicationError} before
    * {@link initialize}.
    */
   async await(options: AcquireOptions = {}): Promise<number> {

@@ -154,8 +154,8 @@ export class DistributedCountDownLatch extends CoordinationResource {
 
   /**
    * Resolves when the count is 0.
-   * @throws {AbortedError} if the signal fires; {TimeoutError} if the timeout is over; {SessionExpiredError} if the session ends
-   * meanwhile.
+   * @throws {AbortedError} if the signal fires; {TimeoutError} if the timeout expires; {SessionExpiredError} if the session ends
+   * in the meantime.
    */
   async await(options: AcquireOptions = {}): Promise<void> {
     checkOptions(options, callRules)

@@ -171,8 +171,8 @@ export interface GroupMembership extends AsyncDisposable {
   /** Index of the log entry with which the member joined. It changes when the client joins again with a new session. */
   readonly id: LogIndex
   /**
-   * Leaves the group. Resolves when the cluster has removed the member, or when the session lease ends meanwhile. The options
-   * limit how long the caller waits; the client continues trying after that.
+   * Leaves the group. Resolves when the cluster has removed the member, or when the session lease ends in the meantime. The
+   * options limit how long the caller waits; the client keeps trying after that.
    */
   leave(options?: CallOptions): Promise<void>
 }
@@ -195,7 +195,7 @@ export class DistributedGroup<T> extends CoordinationResource {
 
   /**
    * Adds a member to the group. Each call adds another one. If the session ends and the client gets a new one, the member joins
-   * again as the youngest. If the group is deleted, the membership ends, and the option `onDelete` is called.
+   * again as the newest member. If the group is deleted, the membership ends, and the `onDelete` option is called.
    */
   async join(metadata: T, joining: JoinOptions = {}): Promise<GroupMembership> {
     checkOptions(joining, joinRules)
@@ -270,7 +270,7 @@ export class DistributedGroup<T> extends CoordinationResource {
   }
 
   /**
-   * Returns the members, the oldest first. It reports and leaves out members whose metadata this program cannot decode.
+   * Returns the members, the oldest first. It reports and leaves out members whose metadata this process cannot decode.
    * @throws {ResultTooLargeError} for more than 20,000 members.
    */
   async members(options: StrongReadOptions & DecodeErrorOptions = {}): Promise<GroupMember<T>[]> {
@@ -302,7 +302,7 @@ export class DistributedGroup<T> extends CoordinationResource {
   }
 
   /**
-   * Calls `listener` with every member that leaves later, also because its session has ended. Resolves when the cluster has
+   * Calls `listener` with every member that leaves later, including because its session has ended. Resolves when the cluster has
    * registered the listener.
    */
   async onLeave(listener: (member: GroupMember<T>) => void, options?: ListenerOptions): Promise<Listener> {

@@ -25,17 +25,17 @@ import { type AcquireOptions, PermitResource, type ObtainOptions } from './permi
 /** The current leader. */
 export interface Leader<T> {
   readonly epoch: LogIndex
-  /** Number of the leader's session. */
+  /** Id of the leader's session. */
   readonly session: SessionId
-  /** The `data` that the leader passed to its campaign. Undefined if it passed none, or if this program cannot decode it. */
+  /** The `data` that the leader passed to its campaign. Undefined if it passed none, or if this process cannot decode it. */
   readonly data: T | undefined
 }
 
-/** Options of {@link DistributedLeaderElection.campaign}. */
+/** Options for {@link DistributedLeaderElection.campaign}. */
 export interface CampaignOptions<T> extends AcquireOptions {
   /**
-   * What the other processes learn about this candidate when it leads, for example its address. It can be anything that the
-   * serializer supports. @default nothing
+   * What the other processes learn about this candidate when it is the leader, for example its address. It can be anything that
+   * the serializer supports. @default nothing
    */
   readonly data?: T | undefined
 }
@@ -47,7 +47,7 @@ const campaignRules: OptionRules<CampaignOptions<unknown>> = Object.freeze({ ...
 const candidacyRules: OptionRules<CandidacyOptions<unknown>> = Object.freeze({ onDelete: checkCallback, data: true })
 
 /**
- * Elects one leader at a time. Candidates are elected in the order in which they came.
+ * Elects one leader at a time. Candidates are elected in the order in which they arrived.
  * @typeParam T the type of the candidates' `data`.
  */
 export class DistributedLeaderElection<T = unknown> extends PermitResource {
@@ -64,8 +64,8 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
 
   /**
    * Adds a candidate, and resolves when it is elected: `await using leadership = await election.campaign()`.
-   * @throws {AbortedError} if the signal fires; {TimeoutError} if the timeout is over; {SessionExpiredError} if the session ends
-   * meanwhile; {LockLostError} if the session lease had ended when the result of the election arrived.
+   * @throws {AbortedError} if the signal fires; {TimeoutError} if the timeout expires; {SessionExpiredError} if the session ends
+   * in the meantime; {LockLostError} if the session lease had ended when the result of the election arrived.
    */
   async campaign(options: CampaignOptions<T> = {}): Promise<Leadership> {
     checkOptions(options, campaignRules)
@@ -78,16 +78,15 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
    * the leadership is over. Resolves when the cluster has registered the candidate.
    *
    * If the listener returns a promise, it is called again only after this promise has settled, and the candidate does not
-   * campaign before that. So the job of the leader never runs twice in this process, and no other process waits for a leader that
-   * is still busy with its last term.
+   * campaign before that. This way, the leader's work never runs twice in this process, and no other process waits for a leader
+   * that is still busy with its last term.
    *
-   * If the listener fails, the error is logged and the leadership ends, so that another candidate gets its turn. The failed one
-   * is a candidate again after a second. An `AbortError` is not a failure after the signal has fired.
+   * If the listener fails, the error is logged and the leadership ends, so that another candidate gets its turn. The failed
+   * candidate campaigns again after a second. An `AbortError` is not a failure after the signal has fired.
    *
-   * After {@link resign} it is a candidate again, at the end of the queue, and also with a new session after the end of the old
-   * one. Closing the listener ends the candidacy and the leadership, and so does draining or closing the client. Draining waits
-   * until the promise of the listener has settled. If the election is deleted, the candidacy ends, and the option `onDelete` is
-   * called.
+   * After {@link resign} it campaigns again from the end of the queue, as it does with a new session after the old one has ended.
+   * Closing the listener ends the candidacy and the leadership, and so does draining or closing the client. Draining waits until
+   * the listener's promise has settled. If the election is deleted, the candidacy ends, and the `onDelete` option is called.
    */
   async onElection(listener: ElectionListener, options: CandidacyOptions<T> = {}): Promise<Listener> {
     checkCallback('listener', listener)
@@ -126,8 +125,9 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
   }
 
   /**
-   * Calls `listener` with each later leader, or with `undefined` when nobody leads any more. If a leader follows another one at
-   * once, there is one call. Resolves when the cluster has registered the listener. The listener need not be a candidate.
+   * Calls `listener` with each later leader, or with `undefined` when there is no longer a leader. If one leader immediately
+   * succeeds another, there is one call. Resolves when the cluster has registered the listener. The listener need not be a
+   * candidate.
    */
   async onChange(listener: (leader: Leader<T> | undefined) => void, options?: ListenerOptions): Promise<Listener> {
     checkListening(listener, options)
@@ -156,7 +156,7 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
     await Promise.all(leading.map((candidacy) => candidacy.resign(options)))
   }
 
-  /** Asks the cluster whether the leader with this epoch still leads. */
+  /** Asks the cluster whether the leader with this epoch is still the leader. */
   async isLeader(epoch: LogIndex, options?: StrongReadOptions): Promise<boolean> {
     const leader = await this.leader(options)
     return leader?.epoch === epoch

@@ -10,7 +10,7 @@ import { type AcquireOptions, PermitResource, type Wait } from './permits/permit
 import { type StrongReadOptions, strongReadRules } from './coordination-resource.ts'
 
 /**
- * A mutual exclusion lock. Requests get it in FIFO order. When the session of the holder ends, the next request gets it.
+ * A mutual exclusion lock. It is granted in FIFO order. When the holder's session ends, the next request gets it.
  *
  * The lock is not reentrant. It belongs to a {@link LockHandle}, not to a session or an instance: a second `lock()` waits until
  * the first is released.
@@ -30,8 +30,8 @@ export class DistributedLock extends PermitResource {
 
   /**
    * Resolves with a handle when this call has acquired the lock: `await using handle = await lock.lock()`.
-   * @throws {AbortedError} if the signal fires; {TimeoutError} if the timeout is over; {SessionExpiredError} if the session ends
-   * meanwhile; {LockLostError} if the session lease had ended when the grant arrived.
+   * @throws {AbortedError} if the signal fires; {TimeoutError} if the timeout expires; {SessionExpiredError} if the session ends
+   * in the meantime; {LockLostError} if the session lease had ended when the grant arrived.
    */
   async lock(options?: AcquireOptions): Promise<LockHandle> {
     checkOptions(options, callRules)
@@ -68,8 +68,8 @@ export class DistributedLock extends PermitResource {
   /**
    * Releases the lock that this instance holds. The instance cannot tell which task is the caller. If several tasks share an
    * instance, use `release()` of the handle instead.
-   * @throws {NotHeldError} if the instance does not hold the lock. Also once after the lock was lost while another task waited
-   *   for it, because the caller may be the task that lost it.
+   * @throws {NotHeldError} if the instance does not hold the lock. It is also thrown once if the lock was lost while another task
+   *   was waiting for it, because the caller may be the task that lost it.
    */
   async unlock(options?: CallOptions): Promise<void> {
     checkOptions(options, callRules)

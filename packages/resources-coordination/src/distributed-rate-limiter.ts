@@ -31,16 +31,16 @@ const limitRules: OptionRules<RateLimitOptions> = Object.freeze({
 })
 
 /**
- * Limits how often something happens, counted over all instances. While the cluster responds and the limiter is not over quota,
- * no window of `duration` milliseconds has more than `max` tokens of one key. This holds wherever the window begins, also when
- * sessions end, leaders change or processes pause.
+ * Limits how often something happens, counted across all instances. While the cluster responds and the limiter is not over quota,
+ * no window of `duration` milliseconds spends more than `max` tokens for one key. This holds wherever the window begins, even
+ * when sessions end, leaders change or processes pause.
  *
- * An instance leases a block of tokens and spends it locally, so most calls of a busy key send nothing. A block lasts a hundredth
- * of the window, at most a second, and at least two round trips. Unused tokens are then returned. Used tokens become available
- * again one window after the end of their block. So a steady rate of up to 97 % of `max` is never refused, if the window is
- * longer than 200 round trips.
+ * An instance leases a block of tokens and spends it locally, so most calls for a busy key send nothing. A block lasts a
+ * hundredth of the window, at most a second, and at least two round trips. Unused tokens are then returned. Used tokens become
+ * available again one window after the end of their block. So a steady rate of up to 97 % of `max` is never refused, if the
+ * window is longer than 200 round trips.
  *
- * Over quota, the limiter forgets its oldest keys instead of growing, and `health()` of the replicas reports that.
+ * Over quota, the limiter forgets its oldest keys instead of growing, and the replicas' `health()` reports that.
  */
 export class DistributedRateLimiter extends Resource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedRateLimiter')

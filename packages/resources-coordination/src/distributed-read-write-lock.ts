@@ -9,7 +9,7 @@ import { type AcquireOptions, PermitResource } from './permits/permit-resource.t
 const maxReaders = 2 ** 32
 
 /**
- * A lock for either many readers or one writer. Requests get it strictly in their order. A reader waits for a writer that came
+ * A lock for either many readers or one writer. It is granted strictly in request order. A reader waits for a writer that came
  * before it, so that writers do not starve. The lock is not reentrant, and a reader cannot upgrade to a write lock.
  */
 export class DistributedReadWriteLock extends PermitResource {
@@ -34,13 +34,13 @@ export class DistributedReadWriteLock extends PermitResource {
     return (await this.obtain(maxReaders, 'forever', { ...options, operation: 'writeLock' }))!
   }
 
-  /** Does the same as {@link readLock}, but resolves with `undefined` after `timeout` milliseconds of logged time. @default 0 */
+  /** Same as {@link readLock}, but resolves with `undefined` after `timeout` milliseconds of logged time. @default 0 */
   async tryReadLock(timeout: number = 0, options?: AcquireOptions): Promise<LockHandle | undefined> {
     checkOptions(options, callRules)
     return this.obtain(1, timeout, { ...options, operation: 'tryReadLock' })
   }
 
-  /** Does the same as {@link writeLock}, but resolves with `undefined` after `timeout` milliseconds of logged time. @default 0 */
+  /** Same as {@link writeLock}, but resolves with `undefined` after `timeout` milliseconds of logged time. @default 0 */
   async tryWriteLock(timeout: number = 0, options?: AcquireOptions): Promise<LockHandle | undefined> {
     checkOptions(options, callRules)
     return this.obtain(maxReaders, timeout, { ...options, operation: 'tryWriteLock' })

@@ -9,8 +9,8 @@ import type { LockHandle } from './permits/lock-handle.ts'
 import { type AcquireOptions, PermitResource } from './permits/permit-resource.ts'
 
 /**
- * A number of permits that clients hold and release. Requests get permits strictly in their order: a request for few permits
- * waits for an earlier one for many. At first there are no permits: call {@link initialize}. When a session ends, its permits are
+ * A number of permits that clients hold and release. Permits are granted strictly in request order, so a small request waits
+ * behind an earlier large one. At first there are no permits: call {@link initialize}. When a session ends, its permits are
  * released.
  */
 export class DistributedSemaphore extends PermitResource {
@@ -24,7 +24,7 @@ export class DistributedSemaphore extends PermitResource {
   }
 
   /**
-   * Sets the total number of permits if no client has set it before. Returns the total. Every client may call it at its start.
+   * Sets the total number of permits if no client has set it before. Returns the total. Every client may call it at startup.
    * If the stored total differs, it is kept, and a warning is logged. {@link setPermits} changes it.
    */
   async initialize(permits: number, options?: CallOptions): Promise<number> {
@@ -53,7 +53,7 @@ export class DistributedSemaphore extends PermitResource {
   }
 
   /**
-   * Does the same as {@link acquire}, but resolves with `undefined` after `timeout` milliseconds of logged time.
+   * Same as {@link acquire}, but resolves with `undefined` after `timeout` milliseconds of logged time.
    * @default 1 permit, 0 milliseconds
    */
   async tryAcquire(permits: number = 1, timeout: number = 0, options?: AcquireOptions): Promise<LockHandle | undefined> {

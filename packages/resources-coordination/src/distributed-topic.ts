@@ -81,9 +81,9 @@ export interface TopicView<T> {
 }
 
 /**
- * Sends messages to all clients that listen. A session gets each message that is committed while it is subscribed, once and in
- * the order of the log, also if its client changes servers. The messages of one session keep their order. A session also gets its
- * own messages if it listens.
+ * Sends messages to all clients that are listening. A session gets each message that is committed while it is subscribed, once
+ * and in the order of the log, even if its client changes servers. The messages of one session keep their order. A session also
+ * gets its own messages if it listens.
  *
  * The topic does not store messages. A client that subscribes later gets none of the earlier ones, and neither does a new session
  * that replaces one that has ended. Use `DistributedJobQueue` if every message must be processed.

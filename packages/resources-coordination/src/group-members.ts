@@ -12,7 +12,7 @@ export const left: EventType<StoredMember> = new EventType<StoredMember>('left')
 export interface GroupMember<T> {
   /** Index of the log entry with which the member joined. Members with a lower id are older. */
   readonly id: LogIndex
-  /** Number of the member's session. */
+  /** Id of the member's session. */
   readonly session: SessionId
   readonly metadata: T
 }

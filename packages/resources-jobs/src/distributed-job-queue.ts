@@ -74,13 +74,13 @@ const checkState = /* @__PURE__ */ oneOf(jobStates)
 
 /**
  * A replicated queue of jobs with data of the type `T` and results of the type `R`. Workers in any process run them, with
- * retries, delays, priorities, timeouts, steps, groups and rate limits. Schedules add jobs by the calendar.
+ * retries, delays, priorities, timeouts, steps, groups and rate limits. Schedules add jobs at set times.
  *
- * The handler of a job runs at least once, and the job reaches its final state only once. A job starts again only after its
- * previous handler has ended, or its worker has had `lockDuration` to stop that handler.
+ * A job's handler runs at least once, and the job reaches its final state only once. A job starts again only after its
+ * previous handler has finished, or its worker has had `lockDuration` to stop that handler.
  *
  * Data, progress, steps and results keep the types that the serializer knows, such as dates, URLs and registered classes. Other
- * objects arrive as what their `toJSON` returns, or else as their enumerable fields. One with neither is refused.
+ * objects arrive as what their `toJSON` returns, or else as their enumerable fields. An object with neither is rejected.
  */
 export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedJobQueue')
@@ -104,7 +104,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
     return (await this.submitJobs([this.inputOf(data, options)], callOptionsOf(options)))[0]!
   }
 
-  /** Adds up to 1,000 jobs in one step: all or none. The result has an entry for each job, in their order. */
+  /** Adds up to 1,000 jobs in one step: all or none. The result has an entry for each job, in the same order. */
   async addBulk(jobs: Iterable<NewJob<T>>, options?: CallOptions): Promise<AddedJob[]> {
     checkOptions(options, callRules)
     checkIterable('jobs', jobs)
@@ -118,17 +118,17 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   }
 
   /**
-   * Starts a worker, which calls `handler` for each of its jobs. Resolves when the cluster knows the worker, or at once if the
-   * queue is not created yet: then the worker starts when it is. `handler` and the callbacks begin in an empty async context.
-   * A second worker of this client on this queue logs a warning.
-   * @throws (rejects) {QuotaError} when this client has 64 workers of the queue.
+   * Starts a worker, which calls `handler` for each of its jobs. Resolves when the cluster has registered the worker, or at once
+   * if the queue is not created yet: then the worker starts when it is. `handler` and the callbacks begin in an empty async
+   * context. A second worker from this client on this queue logs a warning.
+   * @throws (rejects) {QuotaError} when this client has 64 workers on the queue.
    */
   async work(handler: JobHandler<T, R>, options: WorkOptions<T, R> = {}): Promise<JobWorker> {
     return startWorker(this, handler, options, (command) => this.submit(command, callOptionsOf(options)))
   }
 
   /**
-   * Waits until a job has ended, and returns its result. It goes on in a new session if the present one ends.
+   * Waits until a job has finished, and returns its result. It keeps waiting in a new session if the current one ends.
    * @throws (rejects) {JobFailedError} when the job has failed or was cancelled; {JobNotFoundError} when the job or its result is
    * not kept, or no job has the key; {TimeoutError} {AbortedError}
    */
@@ -188,7 +188,10 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
     return { jobs: jobs.map((job) => infoOf(this['~context'], job)), next: hasMore ? jobs.at(-1)!.job.position : undefined }
   }
 
-  /** Iterates over the jobs in one state, page after page of {@link list}. It sees changes that happen meanwhile. */
+  /**
+   * Iterates over the jobs in one state, fetching one page at a time with {@link list}. It sees changes that happen in the
+   * meantime.
+   */
   async *jobs(state: JobState, options: JobListOptions = {}): AsyncGenerator<JobInfo<T, R>, void, undefined> {
     for (let page = await this.list(state, options); ; page = await this.list(state, { ...options, after: page.next })) {
       yield* page.jobs
@@ -204,11 +207,11 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
 
   /**
    * Cancels a job. A job that is not running is cancelled at once. For an active job the signal fires, and the job is cancelled
-   * when its handler ends or after `lockDuration`; no transaction can complete it any more. Returns false if the job has ended,
-   * or is unknown.
+   * when its handler finishes or after `lockDuration`; a transaction can no longer complete it. Returns false if the job has
+   * already finished or does not exist.
    *
-   * The key of the job is free at once, whatever `keyTtl` says, also if the job had ended. A new job with that key waits until
-   * the old attempt has ended.
+   * The job's key is released immediately, regardless of `keyTtl`, even if the job had already finished. A new job with that key
+   * waits until the old attempt has finished.
    */
   async cancel(job: JobReference, options?: CallOptions): Promise<boolean> {
     checkOptions(options, callRules)
@@ -226,22 +229,22 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
 
   /**
    * Moves a failed job back to `waiting`. It keeps its id and steps, and its attempt count is reset. Returns false if no failed
-   * job has this id, or if another job has its key by now.
+   * job has this id, or if another job now has its key.
    */
   async retry(id: number, options?: CallOptions): Promise<boolean> {
     checkOptions(options, callRules)
     return this.submit(new Retry(selectorOfId(id)), options)
   }
 
-  /** Removes a job that has ended, such as a failed one. Returns false if no such job has this id. */
+  /** Removes a finished job, such as a failed one. Returns false if no such job has this id. */
   async remove(id: number, options?: CallOptions): Promise<boolean> {
     checkOptions(options, callRules)
     return this.submit(new Remove(selectorOfId(id)), options)
   }
 
   /**
-   * Retries the failed jobs that match, and returns how many. It takes many calls, and leaves out jobs that fail meanwhile. If it
-   * rejects, some jobs may be retried.
+   * Retries the failed jobs that match, and returns how many. It makes multiple calls, and skips jobs that fail in the meantime.
+   * If it rejects, some jobs may already have been retried.
    * @param options apply to each of its calls.
    * @throws (rejects) {ConfigurationError} also for a field that is `undefined`, as {@link clean} does.
    */
@@ -251,8 +254,8 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   }
 
   /**
-   * Cancels the matching jobs if they have not ended, and otherwise removes them. Returns how many. It takes many
-   * calls, as {@link retryAll} does.
+   * Cancels the matching jobs if they have not finished, and otherwise removes them. Returns how many. It makes multiple calls,
+   * as {@link retryAll} does.
    * @throws (rejects) {ConfigurationError} also for a field that is `undefined`: a missing variable must not widen the filter.
    */
   async clean(filter: JobCleanFilter, options?: CallOptions): Promise<number> {
@@ -267,7 +270,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
     )
   }
 
-  /** No job starts until {@link resume}. Active jobs go on, and jobs can be added. */
+  /** No job starts until {@link resume}. Active jobs keep running, and jobs can still be added. */
   async pause(options?: CallOptions): Promise<void> {
     checkOptions(options, callRules)
     return this.submit(new Configure({ isPaused: true }), options)
@@ -278,7 +281,10 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
     return this.submit(new Configure({ isPaused: false }), options)
   }
 
-  /** Changes the given settings, for all clients. A lower limit stops no active job. A new rate limit counts from now. */
+  /**
+   * Changes the given settings, for all clients. Lowering a limit does not stop active jobs. A new rate limit applies from now
+   * on.
+   */
   async configure(settings: JobQueueSettingsChange, options?: CallOptions): Promise<void> {
     checkOptions(options, callRules)
     return this.submit(new Configure(settingsChangeOf(settings)), options)
@@ -292,9 +298,9 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
 
   /**
    * Adds one job for each occurrence of `schedule`, however many instances call this. Repeating the same call writes nothing. A
-   * different call with the same name replaces the schedule, and logs a warning with the old and the new one. Call it at each
-   * start, because it also uploads the time zone's UTC offsets for the next ten years. If the clocks of the cluster are set back
-   * by more than five seconds, the occurrences in the repeated time run again.
+   * different call with the same name replaces the schedule, and logs a warning with the old and the new one. Call it at every
+   * startup, because it also uploads the time zone's UTC offsets for the next ten years. If the clocks of the cluster are set
+   * back by more than five seconds, the occurrences in the repeated time run again.
    * @throws (rejects) {TooLargeError} for data above 64 KiB.
    */
   async schedule(name: string, schedule: Schedule, data: T, options: JobRunOptions & CallOptions = {}): Promise<void> {
@@ -318,7 +324,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
     )
   }
 
-  /** Removes a schedule. Jobs that it has added stay. Returns false if there was none. */
+  /** Removes a schedule. Jobs that it already added are kept. Returns false if there was none. */
   async unschedule(name: string, options?: CallOptions): Promise<boolean> {
     checkName('name', name)
     checkOptions(options, callRules)

@@ -1,7 +1,7 @@
 import { CopycatError, type InstanceTest, shareClass } from '@copycat/utils'
 import type { JobError, JobReference } from './job-types.ts'
 
-/** A handler throws it to say that a retry would not help. The job fails at once. */
+/** Throw this from a handler to signal that a retry would not help. The job fails at once. */
 export class UnrecoverableError extends Error {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'UnrecoverableError')
 
@@ -11,7 +11,7 @@ export class UnrecoverableError extends Error {
   }
 }
 
-/** The awaited job has failed, or was cancelled. Its `cause` is the `JobError` of the last failed attempt. */
+/** The awaited job failed or was cancelled. Its `cause` is the `JobError` of the last failed attempt. */
 export class JobFailedError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'JobFailedError')
 

@@ -6,7 +6,7 @@ import type { SessionId } from '@copycat/utils'
  * - `delayed`: it waits for its `delay` or `runAt`, or for the end of a snooze or a sleep.
  * - `retrying`: it waits for the backoff after a failed attempt, or for the delay after repeated interruptions.
  * - `active`: a worker has it.
- * - `completed`, `failed`, `cancelled`: it has ended, and is kept as `retention` says.
+ * - `completed`, `failed`, `cancelled`: it has finished, and is kept according to `retention`.
  */
 export type JobState = 'waiting' | 'delayed' | 'retrying' | 'active' | 'completed' | 'failed' | 'cancelled'
 
@@ -30,14 +30,14 @@ export interface BackoffOptions {
 export interface JobRunOptions {
   /** A label for logs, traces, the console and `clean`. At most 1,024 bytes. @default none */
   readonly name?: string | undefined
-  /** A signed integer of 32 bits. Lower numbers start first. @default 0 */
+  /** A signed 32-bit integer. Lower numbers start first. @default 0 */
   readonly priority?: number | undefined
   /** Jobs of one group share `groupConcurrency` and `groupRateLimit`. At most 1,024 bytes. @default none */
   readonly group?: string | undefined
-  /** The job fails after so many failed attempts. `Infinity`: never. @default 15, which take 1.5 to 3 hours */
+  /** The job fails after this many failed attempts. `Infinity`: never. @default 15, which take 1.5 to 3 hours */
   readonly attempts?: number | undefined
   readonly backoff?: BackoffOptions | undefined
-  /** Milliseconds of logged time after which an attempt has failed, and its signal fires. @default none */
+  /** Milliseconds of logged time after which an attempt fails and its signal fires. @default none */
   readonly attemptTimeout?: number | undefined
   /**
    * A stall fails the job with a `StalledError` once it has been interrupted this many times in a row, by stalls or drains. The
@@ -46,12 +46,12 @@ export interface JobRunOptions {
   readonly maxInterruptions?: number | undefined
   /**
    * The job fails when its attempt fails, stalls, or is stopped after the handler has begun. Only `snooze`, `sleep`, `retry` or a
-   * restored backup starts it again. `attempts` must be 1 or absent. @default false
+   * restored backup starts it again. `attempts` must be 1 or omitted. @default false
    */
   readonly atMostOnce?: boolean | undefined
 }
 
-/** Options of a job. */
+/** Options for a job. */
 export interface JobOptions extends JobRunOptions {
   /** Deduplicates: only one job of the queue has this key at a time. At most 1,024 bytes. @default none */
   readonly key?: string | undefined
@@ -60,15 +60,18 @@ export interface JobOptions extends JobRunOptions {
   /**
    * What happens if another job has the key.
    * - `ignore`: nothing is added.
-   * - `replace`: a job that has never started takes the new data and options, keeps its id, and goes to the end of the line. With
-   *   `delay`, that is debouncing. Otherwise a new job takes the key, and waits until an active attempt of the old job has ended.
-   *   The old job is cancelled instead of running again.
+   * - `replace`: a job that has never started takes the new data and options, keeps its id, and goes to the back of the queue.
+   *   With `delay`, that is debouncing. Otherwise a new job takes the key, and waits until an active attempt of the old job has
+   *   ended. The old job is cancelled instead of running again.
    * @default 'ignore'
    */
   readonly onDuplicate?: 'ignore' | 'replace' | undefined
   /** Milliseconds before the job may start, by the cluster's time of day. A negative delay means now. @default 0 */
   readonly delay?: number | undefined
-  /** When the job may start: a `Date`, or milliseconds since 1970. A past date means now. Not with `delay`. @default now */
+  /**
+   * When the job may start: a `Date`, or milliseconds since 1970. A past date means now. Cannot be combined with `delay`.
+   * @default now
+   */
   readonly runAt?: Date | number | undefined
   /** Links the handler to a trace. At most 512 bytes. @default what a subscriber of `jobsChannel` sets, or none */
   readonly traceContext?: string | undefined
@@ -81,7 +84,7 @@ export interface NewJob<T> extends JobOptions {
 
 /** The result of `add`. */
 export interface AddedJob {
-  /** Later jobs have higher ids, with gaps, also after the restore of a backup. */
+  /** Later jobs have higher ids, with gaps, even after a backup is restored. */
   readonly id: number
   /** False if `id` belongs to an earlier job with the key. That job was left as it is, or replaced, as `onDuplicate` says. */
   readonly isNew: boolean
@@ -94,11 +97,11 @@ export interface JobMetadata {
   readonly key: string | undefined
   readonly group: string | undefined
   readonly priority: number
-  /** The job fails after so many failed attempts. */
+  /** The job fails after this many failed attempts. */
   readonly maxAttempts: number
   /** Milliseconds since 1970, by the cluster's clock. */
   readonly addedAt: number
-  /** The schedule that has added the job, and the time of the occurrence in milliseconds since 1970. */
+  /** The schedule that added the job, and the time of the occurrence in milliseconds since 1970. */
   readonly schedule: { readonly name: string; readonly scheduledAt: number } | undefined
   readonly traceContext: string | undefined
 }
@@ -119,14 +122,14 @@ export interface Job<T> extends JobMetadata, Guard {
    */
   readonly signal: AbortSignal
   /**
-   * Reports how far the attempt is, for `get`. The latest value is sent at most once a second, first after one second, and may be
+   * Reports the attempt's progress, for `get`. The latest value is sent at most once a second, first after one second, and may be
    * lost. @throws {TooLargeError} above 4 KiB.
    */
   updateProgress(value: unknown): void
   /**
-   * Ends the attempt without counting it. After `delay` milliseconds the job goes to the end of the line. It throws, so that the
-   * handler ends; the job is snoozed even if the handler catches that error. Every call snoozes again, also inside a step; to
-   * wait only once, use {@link sleep}.
+   * Ends the attempt without counting it. After `delay` milliseconds the job goes to the back of the queue. It throws, so that
+   * the handler stops; the job is snoozed even if the handler catches that error. Every call snoozes again, also inside a step;
+   * to wait only once, use {@link sleep}.
    */
   snooze(delay: number): never
   /**
@@ -146,7 +149,7 @@ export interface Job<T> extends JobMetadata, Guard {
    * Pauses the job for `delay` milliseconds without occupying a worker. The first call stores the wake-up time as a step called
    * `name`, and ends the attempt as {@link snooze} does. The handler then runs again from the top, and this time the call
    * resolves, so put the work that comes before it into steps.
-   * @throws (rejects) like {@link snooze} until the wake-up time, so let that error end the handler; also like {@link step}.
+   * @throws (rejects) like {@link snooze} until the wake-up time, so let that error propagate; also like {@link step}.
    */
   sleep(name: string, delay: number): Promise<void>
 }
@@ -157,20 +160,20 @@ export interface Job<T> extends JobMetadata, Guard {
  */
 export type JobHandler<T, R> = (job: Job<T>) => R | PromiseLike<R>
 
-/** Options of `work`. `timeout` and `signal` limit only the call that starts the worker. */
+/** Options for `work`. `timeout` and `signal` limit only the call that starts the worker. */
 export interface WorkOptions<T = unknown, R = unknown> extends CallOptions {
-  /** How many handlers of this worker run at a time: 1 to 1000. @default 1 */
+  /** How many jobs this worker runs at once: 1 to 1000. @default 1 */
   readonly concurrency?: number | undefined
   /**
    * Milliseconds for which the worker keeps its jobs after its session has ended, and that a handler has to react to its signal.
    * At least the session timeout. It needs no renewal.
-   * Too low: a blocked event loop makes jobs run twice. Too high: the jobs of a crashed worker wait that long.
+   * If it is too low, a blocked event loop makes jobs run twice. If it is too high, a crashed worker's jobs wait that long.
    * @default 30000, or the session timeout if that is longer
    */
   readonly lockDuration?: number | undefined
   /**
-   * Called when the cluster has accepted that a job of this worker is completed. It is not called if the process ends first, so
-   * do what must happen in the handler. Nothing waits for it, and what it throws is logged. @default nothing
+   * Called when the cluster has recorded one of this worker's jobs as completed. It is not called if the process exits first, so
+   * do anything essential in the handler. Nothing waits for it, and what it throws is logged. @default nothing
    */
   readonly onCompleted?: ((job: Job<T>, result: R) => unknown) | undefined
   /** Like {@link onCompleted}, for each failed attempt. `willRetry` is false if the job will not run again. @default nothing */
@@ -187,14 +190,14 @@ export interface WorkerCloseOptions {
   readonly timeout?: number | undefined
 }
 
-/** Processes jobs until it is closed. It keeps its jobs when a new session replaces the present one. */
+/** Processes jobs until it is closed. It keeps its jobs when a new session replaces the current one. */
 export interface JobWorker extends AsyncDisposable {
   /**
-   * Whether it takes jobs. It closes by itself when its client drains, closes or is lost. It also closes, with a warning in the
-   * log, when the queue is deleted, or the client loses its permission.
+   * Whether the worker is accepting jobs. It closes automatically when its client drains, closes or is lost. It also closes, with
+   * a warning in the log, when the queue is deleted, or the client loses its permission.
    */
   readonly isOpen: boolean
-  /** Takes no more jobs, and waits until its handlers have ended and the cluster has their reports. */
+  /** Stops accepting jobs, and waits until the running handlers have finished and the cluster has recorded their outcomes. */
   close(options?: WorkerCloseOptions): Promise<void>
 }
 
@@ -212,23 +215,23 @@ export interface JobError {
 /** A job as `get` and `list` return it. Dates are milliseconds since 1970, by the cluster's clock. */
 export interface JobInfo<T, R> extends JobMetadata {
   readonly state: JobState
-  /** When it got this state. */
+  /** When the job entered this state. */
   readonly since: number
-  /** Undefined if the job is completed or cancelled and its data had more than 512 bytes, which the queue then drops. */
+  /** Undefined if the job is completed or cancelled and its data was larger than 512 bytes, which the queue then drops. */
   readonly data: T | undefined
-  /** Present if this program cannot decode the data, the progress, a step or the result. */
+  /** Present if this process cannot decode the data, the progress, a step or the result. */
   readonly decodeFailure?: DecodeFailure
-  /** Attempts so far, with the active one. */
+  /** Attempts so far, including the active one. */
   readonly attempts: number
   /** Attempts that stalled or were stopped by a drain since the job last stored a step, failed, snoozed or was retried. */
   readonly interruptions: number
   /** When a delayed or retrying job may start. */
   readonly dueAt: number | undefined
-  /** The session of the worker that has the job. Undefined also while that worker has no session. */
+  /** The session of the worker that has the job. Also undefined while that worker has no session. */
   readonly session: SessionId | undefined
   /** The latest value that the latest attempt has passed to `updateProgress`. */
   readonly progress: unknown
-  /** The stored steps, in the order in which they ended. */
+  /** The stored steps, in the order in which they finished. */
   readonly steps: readonly { readonly name: string; readonly value: unknown }[]
   /** The error of the last failed attempt. For a completed job: why its result was not kept. */
   readonly error: JobError | undefined
@@ -252,13 +255,13 @@ export interface JobPage<T, R> {
   readonly next: number | undefined
 }
 
-/** Selects jobs for `retryAll` and `clean`. A job must match all fields. A field that is `undefined` is refused. */
+/** Selects jobs for `retryAll` and `clean`. A job must match all fields. A field that is `undefined` is rejected. */
 export interface JobFilter {
   /** @default any name */
   readonly name?: string
   /** @default any group */
   readonly group?: string
-  /** Only jobs that have had their state for at least so many milliseconds. @default 0 */
+  /** Only jobs that have been in their state for at least this many milliseconds. @default 0 */
   readonly age?: number
 }
 
@@ -273,9 +276,9 @@ export interface JobCounts extends Readonly<Record<JobState, number>> {
   readonly dropped: number
   /** Workers that have a session. */
   readonly workers: number
-  /** Handlers of these workers that still run, although they have lost their jobs. */
+  /** Handlers of these workers that are still running although they have lost their jobs. */
   readonly abandoned: number
-  /** Milliseconds for which the first waiting job has waited, without its delay. 0: none waits. */
+  /** How long the first waiting job has been waiting, in milliseconds, not counting its delay. 0 if no job is waiting. */
   readonly oldestWaitingAge: number
   readonly isPaused: boolean
 }
@@ -292,14 +295,14 @@ export interface JobRetention {
   readonly age: number
 }
 
-/** The settings of a queue. They hold for all its workers together. `Infinity` is no limit. */
+/** The settings of a queue. They apply across all of its workers. `Infinity` means no limit. */
 export interface JobQueueSettings {
-  /** Jobs that are active at a time. @default Infinity */
+  /** The maximum number of jobs that can be active at once. @default Infinity */
   readonly globalConcurrency: number
-  /** Jobs of one group that are active at a time. @default Infinity */
+  /** The maximum number of jobs in one group that can be active at once. @default Infinity */
   readonly groupConcurrency: number
   /**
-   * Each group runs one job at a time, and a job that has started blocks the rest of its group until it ends, also during its
+   * Each group runs one job at a time, and a job that has started blocks the rest of its group until it ends, even during its
    * backoff and snoozes. @default false
    */
   readonly orderedGroups: boolean
@@ -313,7 +316,7 @@ export interface JobQueueSettings {
      * stay for a minute, so that `result` after `add` finds its job. @default { count: 1000, age: Infinity }
      */
     readonly completed: JobRetention
-    /** `health()` of the replicas reports when `count` removes failed jobs. @default { count: Infinity, age: 30 days } */
+    /** The replicas' `health()` reports when `count` removes failed jobs. @default { count: Infinity, age: 30 days } */
     readonly failed: JobRetention
   }
 }
@@ -384,12 +387,12 @@ export type Schedule = CronSchedule | IntervalSchedule
 export interface ScheduleInfo<T> {
   readonly name: string
   readonly schedule: Schedule
-  /** Undefined if this program cannot decode it. */
+  /** Undefined if this process cannot decode it. */
   readonly data: T | undefined
   /** The next occurrence. */
   readonly next: number
   /** The latest job that the schedule has added, and its occurrence. */
   readonly last: { readonly id: number; readonly scheduledAt: number } | undefined
-  /** How many occurrences added no job, because an earlier job had not ended. */
+  /** How many occurrences added no job, because an earlier job had not finished. */
   readonly skipped: number
 }

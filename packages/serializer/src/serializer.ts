@@ -38,7 +38,7 @@ export class Serializer {
    * Only the class itself can read its `#private` fields, so such a class needs `writeObject` and `readObject`, or a
    * `typeSerializer`. It is rejected otherwise, but the check cannot see private fields that were compiled for a target before
    * ES2022.
-   * @param id 0 to 65535 without 128 to 255. The bytes contain it, so it must never change. A class without an id is written by
+   * @param id 0 to 65535 excluding 128 to 255. The bytes contain it, so it must never change. A class without an id is written by
    * its name. This needs more bytes, and a minifier must not change the name.
    * @throws {RegistrationError} if the class, the id or the name is already registered, the id is reserved, the class is built
    * in, or its contents would be lost. Subclasses must be registered separately.
@@ -140,8 +140,8 @@ export class Serializer {
   }
 
   /**
-   * Like {@link readObject}, for what every server of a cluster must read alike and in little time: the operations of clients. It
-   * refuses errors, regular expressions and URLs, because the engine interprets their text. It also refuses references
+   * Like {@link readObject}, for what every server of a cluster must read identically and quickly: the operations of clients. It
+   * rejects errors, regular expressions and URLs, because the engine interprets their text. It also rejects references
    * and values with more than 100,000 parts, so that the work for an operation is bounded by its size.
    * @throws {SerializationError}
    */

@@ -1,6 +1,6 @@
 import type { SessionId } from '@copycat/utils'
 
-/** A client's session, as a state machine sees it. It is the same object from registration to end. */
+/** A client's session, as a state machine sees it. It is the same object from registration until it ends. */
 export interface ClientSession {
   readonly id: SessionId
   /** Whether the session is open. It is already false when `onUnregister`, `onExpire` and `onClose` run. */

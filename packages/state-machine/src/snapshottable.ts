@@ -6,9 +6,9 @@ export interface Snapshottable {
   /**
    * Captures the state as it is now. The call itself must be quick: `VersionedMap` captures at once, whatever its size, and small
    * state may be copied. The chunks are made one by one, when the caller takes them. Commands continue to change the state
-   * meanwhile; their changes must not show in the chunks. The caller takes all chunks, or ends the iteration by `return()`.
+   * in the meantime; their changes must not show in the chunks. The caller takes all chunks, or ends the iteration by `return()`.
    *
-   * Equal states give equal chunks, whatever the order of the commands was.
+   * Equal states give equal chunks, regardless of the order of the commands was.
    * @returns chunks of at most `maxSnapshotChunkBytes` bytes each. The caller may keep them.
    */
   snapshot(): Iterable<Uint8Array>
@@ -19,7 +19,7 @@ export interface Snapshottable {
    */
   install(chunks: Iterable<Uint8Array>): void
   /**
-   * Does the same as {@link install}, as a generator that yields after at most a few milliseconds of work. A member then installs
+   * Same as {@link install}, as a generator that yields after at most a few milliseconds of work. A member then installs
    * a large state without blocking its event loop. It calls no handler and no hook until the generator has ended. If the member
    * stops, it drops the generator, and may install another snapshot over the incomplete state.
    *

@@ -25,9 +25,9 @@ import { NodeFileSystem } from './node/node-file-system.ts'
  */
 export type StorageLevel = 'DISK' | 'MEMORY'
 
-/** Options of {@link Storage}. */
+/** Options for {@link Storage}. */
 export interface StorageOptions {
-  /** A folder that only this member uses. Required for level `DISK`. */
+  /** A directory that only this member uses. Required for level `DISK`. */
   readonly directory?: string
   /** @default 'DISK' */
   readonly level?: StorageLevel
@@ -68,7 +68,7 @@ const minSegmentSize = 4 * 1024 * 1024
  */
 const memorySegmentSize = 1024 * 1024
 
-/** Says where and how a member stores its log, term, vote and identity. */
+/** Specifies where and how a member stores its log, term, vote and identity. */
 export class Storage {
   static readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'Storage')
 
@@ -103,9 +103,9 @@ export class Storage {
   }
 
   /**
-   * Locks and opens the directory of a member. Makes it if there is none.
+   * Locks and opens the directory of a member. Creates it if it does not exist.
    * @throws (rejects) {StorageLockedError} {StorageMismatchError} {StorageCorruptionError}
-   * @throws (rejects) {StorageFailedError} when the disk is full or fails, with the error of the system as `cause`
+   * @throws (rejects) {StorageFailedError} when the disk is full or fails, with the system error as `cause`
    */
   open(member: StorageMember): Promise<MemberStorage> {
     return this.openDirectory(member)
@@ -141,7 +141,7 @@ export class Storage {
   }
 
   /**
-   * Copies a snapshot to a file. Without the option `fileSystem`, that is a file of this machine, also at level `MEMORY`.
+   * Copies a snapshot to a file. Without the `fileSystem` option, that is a file of this machine, also at level `MEMORY`.
    * @throws (rejects) {StorageFailedError}
    */
   writeBackup(snapshot: StoredSnapshot, file: string): Promise<void> {

@@ -16,26 +16,26 @@ type ReplicaSettings = Pick<
   | 'logger'
 >
 
-/** Options of a `TestCluster`. */
+/** Options for a `TestCluster`. */
 export interface TestClusterOptions extends ReplicaSettings {
   /** Number of members, 1 to 9. @default 3 */
   readonly size?: number
   /**
-   * `virtual`: time passes only in `advance`, in `until`, and in methods of the cluster that wait for something, and there as
-   * fast as the machine can. `real`: the clock of the system.
+   * `virtual`: time passes only in `advance`, in `until`, and in methods of the cluster that wait for something, where it runs as
+   * fast as the machine allows. `real`: the system clock.
    * @default 'virtual'
    */
   readonly time?: 'virtual' | 'real'
   /**
-   * Real milliseconds for which virtual time stands still while a handler of a job or of a leader may be waiting for real I/O,
-   * such as a database. After that, the handler is taken to wait for the cluster, and time goes on. @default 2000
+   * Real milliseconds for which virtual time stands still while a job handler or an election listener may be waiting for real
+   * I/O, such as a database. After that, the handler is assumed to be waiting for the cluster, and time moves on. @default 2000
    */
   readonly ioTimeout?: number
   /** Seed of all randomness. On virtual time, a test with the same seed runs the same way each time. @default 1 */
   readonly seed?: number
 }
 
-/** Options of a client of a test cluster. */
+/** Options for a client of a test cluster. */
 export type TestClientOptions = Omit<RaftClientOptions, 'members' | 'transport' | 'context'>
 
 /** The defaults of {@link TestClusterOptions}, except those of the replicas. */

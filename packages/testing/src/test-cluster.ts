@@ -52,7 +52,7 @@ const hostOf = (id: MemberId): string => `member-${id}`
 
 /** A cluster for tests: replicas and clients in this process, with a network and disks in memory. */
 export class TestCluster implements AsyncDisposable {
-  /** Ids of all members, from 1 on, whether they run or not. */
+  /** Ids of all members, starting at 1, whether or not they are running. */
   readonly members: readonly MemberId[]
   private readonly options: ResolvedTestClusterOptions
   private readonly time: PassingTime
@@ -95,13 +95,13 @@ export class TestCluster implements AsyncDisposable {
     return cluster
   }
 
-  /** The replica of a member that runs. @throws {ConfigurationError} when it does not run. */
+  /** The replica of a running member. @throws {ConfigurationError} when it is not running. */
   replica(id: MemberId): CopycatReplica {
     return this.life(id).replica
   }
 
   /**
-   * Opens a client on a host of its own. Closing the cluster closes the client too.
+   * Opens a client on its own host. Closing the cluster closes the client too.
    * @throws (rejects) as `CopycatClient.open` does.
    */
   async client(options: TestClientOptions = {}): Promise<CopycatClient> {
@@ -138,7 +138,7 @@ export class TestCluster implements AsyncDisposable {
 
   /**
    * Lets this many milliseconds pass. On virtual time, everything that is due by then has happened when this resolves; with 0,
-   * everything that is due already. In spans of more than an hour, periods in which nothing is due are skipped.
+   * everything that is already due. In spans of more than an hour, periods in which nothing is due are skipped.
    * @throws (rejects) {ConfigurationError}
    */
   async advance(milliseconds: number): Promise<void> {
@@ -155,7 +155,7 @@ export class TestCluster implements AsyncDisposable {
     return this.time.until(promise, timeout)
   }
 
-  /** Milliseconds since 1970 on the clock of the cluster. */
+  /** Milliseconds since 1970 on the cluster's clock. */
   now(): number {
     return this.time.context.wall()
   }
@@ -174,9 +174,9 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * Ends a participant as SIGKILL or a power failure does: it cannot close its session, and a member loses what it had not synced
-   * to its disk. Its calls in flight reject as time passes, and it logs nothing more.
-   * @throws (rejects) {ConfigurationError} when it does not run.
+   * Kills a participant, as SIGKILL or a power failure would: it cannot close its session, and a member loses what it had not
+   * synced to its disk. Its calls in flight reject as time passes, and it logs nothing more.
+   * @throws (rejects) {ConfigurationError} when it is not running.
    */
   async kill(participant: Participant): Promise<void> {
     const life = this.life(participant)
@@ -196,9 +196,9 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * Starts members again with what is on their disks. Resolves when they know a leader and have a session, which needs a
+   * Restarts members from what is on their disks. Resolves when they know a leader and have a session, which needs a
    * majority.
-   * @throws (rejects) {ConfigurationError} when one of them runs; as `CopycatReplica.open` does.
+   * @throws (rejects) {ConfigurationError} when one of them is running; as `CopycatReplica.open` does.
    */
   async restart(...ids: readonly MemberId[]): Promise<void> {
     for (const id of ids) {
@@ -209,9 +209,9 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * One step of a rolling update or rollback: drains the member if it runs, and starts it with other code on the same disk.
-   * Resolves when it may vote again, so that the next member can follow.
-   * @throws (rejects) as {@link restart}, also with the reason why the member stops with this code.
+   * One step of a rolling update or rollback: drains the member if it is running, and starts it with different code on the same
+   * disk. Resolves when it may vote again, so that the next member can follow.
+   * @throws (rejects) as {@link restart} does, or with the reason why the member cannot run this code.
    */
   async update(id: MemberId, resources: readonly ResourceType[]): Promise<void> {
     if (this.lives.has(id)) {
@@ -229,16 +229,16 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * Stops a participant as SIGSTOP does. Time goes on, but nothing of the participant runs until {@link resume}.
-   * @throws {ConfigurationError} when it does not run.
+   * Pauses a participant, as SIGSTOP would. Time keeps passing, but none of the participant's code runs until {@link resume}.
+   * @throws {ConfigurationError} when it is not running.
    */
   pause(participant: Participant): void {
     this.life(participant).process.pause()
   }
 
   /**
-   * Continues a paused participant. Everything that became due in the meantime happens now, timers first.
-   * @throws {ConfigurationError} when it does not run.
+   * Resumes a paused participant. Everything that became due in the meantime happens now, timers first.
+   * @throws {ConfigurationError} when it is not running.
    */
   resume(participant: Participant): void {
     this.life(participant).process.resume()

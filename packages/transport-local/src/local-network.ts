@@ -25,7 +25,7 @@ export class LocalNetwork {
   /**
    * Separates hosts of different groups, and replaces an earlier partition. A host in no group still reaches all others.
    * Connections between separated hosts are lost: no message arrives, and neither side is notified. New connections time out. A
-   * host is the name in an address, or the option `host` of a transport that connects.
+   * host is the name in an address, or the `host` option of a transport that connects.
    */
   partition(...groups: readonly (readonly string[])[]): void {
     this.heal()

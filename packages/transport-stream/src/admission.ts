@@ -5,17 +5,17 @@ import { ClientConnections } from './client-connections.ts'
 import { ConnectionLoad } from './connection-load.ts'
 import { ConnectionScheduler } from './connection-scheduler.ts'
 
-/** Limits for the connections of a server. `Infinity` switches a limit off. */
+/** Limits for the connections of a server. `Infinity` disables a limit. */
 export interface AdmissionLimits {
   /**
-   * Most connections of a server at the same time. Further ones are closed immediately. Each client gets a share of them, half at
-   * most. @default 20 000
+   * The maximum number of simultaneous connections to a server. Further ones are closed immediately. Each client gets a share of
+   * them, half at most. @default 20,000
    */
   readonly maxConnections?: number
   /**
-   * Most bytes that the server keeps in memory for messages that have not arrived completely, and for answers that their clients
-   * do not read. A client that needs more than its share loses connections. Members of the cluster do not count. The server never
-   * uses more than half of the memory of its process for this. @default 512 MiB
+   * The maximum number of bytes that the server keeps in memory for messages that have not arrived completely, and for answers
+   * that their clients do not read. A client that needs more than its share loses connections. Members of the cluster do not
+   * count. The server never uses more than half of the memory of its process for this. @default 512 MiB
    */
   readonly maxBufferedBytes?: number
 }

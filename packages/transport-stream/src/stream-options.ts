@@ -12,8 +12,8 @@ export interface StreamLimits {
   readonly maxFrameBytes?: number
   /**
    * After this many milliseconds without data, the peer gets a ping. After three such intervals, the connection is closed. A peer
-   * that vanishes without notice is detected only in this way, so lower values detect it sooner. Servers with many thousand idle
-   * clients can use higher values. `Infinity` switches the heartbeat off. @default 1000
+   * that vanishes without notice is detected only in this way, so lower values detect it sooner. Servers with many thousands of
+   * idle clients can use higher values. `Infinity` disables the heartbeat. @default 1000
    */
   readonly heartbeatInterval?: number
   /** Milliseconds until the handshake must be complete, including authentication. @default 1000 */

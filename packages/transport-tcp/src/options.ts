@@ -14,11 +14,11 @@ import type { TransportOptions } from '@copycat/transport'
 import { TlsSettings } from './tls-options.ts'
 import type { TlsOptions } from './tls-options.ts'
 
-/** Options of `TcpTransport`, including the limits for its connections. */
+/** Options for `TcpTransport`, including the limits for its connections. */
 export interface TcpTransportOptions extends TransportOptions, StreamLimits, AdmissionLimits, AccessOptions {
   /** Timeout of `connect` in milliseconds, including TLS and the handshake. @default 1000 */
   readonly connectTimeout?: number
-  /** Certificates for TLS. Either both sides or none must use TLS. @default no encryption */
+  /** Certificates for TLS. Either both sides use TLS or neither does. @default no encryption */
   readonly tls?: TlsOptions
 }
 

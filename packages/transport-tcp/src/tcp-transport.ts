@@ -38,8 +38,8 @@ export class TcpTransport implements Transport {
 
   /**
    * @throws (rejects) `TransportError` `…_CONNECT_FAILED`, `…_CONNECT_TIMEOUT`, `…_HANDSHAKE` or `…_AUTHENTICATION`;
-   * `AbortedError`; `ClosedError` if the transport is closed before or meanwhile; `ConfigurationError` if the secrets do not
-   * determine which identity to use. All are `not-applied`.
+   * `AbortedError`; `ClosedError` if the transport is closed before or in the meantime; `ConfigurationError` if the secrets do
+   * not determine which identity to use. All are `not-applied`.
    */
   async connect(address: Address, options: ConnectOptions = {}): Promise<Connection> {
     return this.dialer.connect(`${address.host}:${address.port}`, options, (events) =>
@@ -59,7 +59,7 @@ export class TcpTransport implements Transport {
   /**
    * Uses new certificates for all connections that are opened or accepted from now on. Open connections are not affected.
    * @throws {ConfigurationError} if the certificates are invalid or have expired, or the transport was created without TLS.
-   * Nothing has changed then.
+   * In that case, nothing changes.
    */
   reloadCertificates(credentials: TlsCredentials): void {
     const { tls } = this.options
@@ -75,7 +75,7 @@ export class TcpTransport implements Transport {
 
   /**
    * Uses these secrets for all connections that are opened or accepted from now on. Open connections are not affected.
-   * @throws {ConfigurationError} if they are invalid or cannot be read. Nothing has changed then.
+   * @throws {ConfigurationError} if they are invalid or cannot be read. In that case, nothing changes.
    */
   reloadSecrets(secrets: Secrets): void {
     this.options.access.replaceSecrets(secrets)

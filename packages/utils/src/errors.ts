@@ -21,7 +21,7 @@ export interface CopycatErrorOptions {
 
 /**
  * Base class of all operational errors. `code` is stable and is sent between processes; messages may change.
- * Recognise one with {@link CopycatError.is} or `instanceof`: both work when two copies of a package are loaded.
+ * Recognize one with {@link CopycatError.is} or `instanceof`: both work when two copies of a package are loaded.
  */
 export class CopycatError extends Error {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'CopycatError', 'error')
@@ -39,7 +39,7 @@ export class CopycatError extends Error {
 
   /**
    * Whether it is both safe and useful to repeat the same call after a pause: it had no effect, and the cause is temporary, such
-   * as an overloaded cluster. It is false for a wrong option, and for every `outcome` other than `not-applied`.
+   * as an overloaded cluster. It is false for an invalid option, and for every `outcome` other than `not-applied`.
    */
   get retryable(): boolean {
     return this.outcome === 'not-applied' && temporaryCodes.has(this.code)
@@ -51,7 +51,7 @@ export class CopycatError extends Error {
   }
 }
 
-/** An option breaks a rule. The error names the option, its value and the rule. It is thrown at construction. */
+/** An option is invalid. The error names the option, its value and the rule that it breaks. It is thrown at construction. */
 export class ConfigurationError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'ConfigurationError')
 

@@ -4,7 +4,7 @@ import type { Logger } from './logger.ts'
 
 /** A registration that can be cancelled. */
 export interface Listener {
-  /** After this returns no callback starts. Closing twice does nothing. */
+  /** No callback starts after this returns. Closing twice does nothing. */
   close(): void
   [Symbol.dispose](): void
 }

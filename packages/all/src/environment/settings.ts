@@ -10,8 +10,8 @@ export type Environment = Readonly<Record<string, string | undefined>>
 export interface EnvironmentOptions {
   /**
    * `COPYCAT_MEMBERS`: the voters, the same list for all processes. Examples: `shop-{0..2}.shop`, `a:5001,b:5001,c:5001`,
-   * `1=a,2=b,3=c`. Without ids, the places in the list are the ids, from 1, so the list may only grow at its end. The default
-   * port is 5001. @default a cluster of one on this machine, for development
+   * `1=a,2=b,3=c`. Without ids, members are numbered by their position in the list, starting at 1, so only add new ones at the
+   * end. The default port is 5001. @default a cluster of one on this machine, for development
    */
   readonly members?: string | readonly Member[]
   /** `COPYCAT_ID`: which member this process is. @default the member with the host name of this machine; without one, a client */
@@ -24,11 +24,14 @@ export interface EnvironmentOptions {
   /** `COPYCAT_SECRET`: at least 16 random bytes, the same for all members. It keeps strangers out, but encrypts nothing. */
   readonly secret?: string
   /**
-   * `COPYCAT_CLUSTER_ID`: the id that the first start has logged, and that `copycat status` shows. With it, a member never
-   * bootstraps a cluster, and members and clients refuse every other one. @default none
+   * `COPYCAT_CLUSTER_ID`: the id that was logged at the first start and that `copycat status` shows. With it, a member never
+   * bootstraps a cluster, and members and clients reject every other one. @default none
    */
   readonly clusterId?: string
-  /** `COPYCAT_BOOTSTRAP`: as `bootstrap` of `CopycatReplica.open`. A list of one member needs `single`. @default 'all' */
+  /**
+   * `COPYCAT_BOOTSTRAP`: the same as the `bootstrap` option of `CopycatReplica.open`. A list of one member needs `single`.
+   * @default 'all'
+   */
   readonly bootstrap?: 'all' | 'majority' | 'single'
   /**
    * `COPYCAT_LISTEN`: where a member listens, as `host` or `host:port`.

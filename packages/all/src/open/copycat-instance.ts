@@ -3,21 +3,21 @@ import type { ClientDrainOptions } from '@copycat/client/internal'
 import type { Copycat, CopycatClient } from '@copycat/core'
 import type { ReplicaServer } from '@copycat/replica'
 
-/** What `openCopycat` returns: a {@link Copycat} that is a member or a client, as its environment says. */
+/** What `openCopycat` returns: a {@link Copycat} that is a member or a client, depending on its environment. */
 export interface CopycatInstance extends Copycat, Pick<CopycatClient, 'onStateChange' | 'onRecover' | 'onStall'> {
-  /** What this process is now. A client that shares the directory of a member becomes a `member` when it takes over. */
+  /** The current role of this process. A client that shares a member's directory becomes a `member` when it takes over. */
   readonly role: 'member' | 'client'
   /** The server that this process runs, for its status and for operators; undefined in a client, and until it has opened. */
   readonly server: ReplicaServer | undefined
   /** How to reach the cluster, for `serveConsole` and `AdminClient`. The transport is closed with this object. */
   readonly connection: Pick<RaftClientOptions, 'members' | 'transport'>
-  /** Resolves when the cluster is found, and rejects if the opening fails. Only needed with `waitForCluster: false`. */
+  /** Resolves when the cluster is found, and rejects if opening fails. Only needed with `waitForCluster: false`. */
   waitUntilOpen(): Promise<void>
-  /** Drains and closes for all callers of `openCopycat`, as `drain` of {@link Copycat} describes. */
+  /** Drains and closes for all callers of `openCopycat`, as described under {@link Copycat.drain}. */
   drain(options?: ClientDrainOptions): Promise<void>
   /**
    * Releases one reference: each call of `openCopycat` counts as one. The last `close` closes Copycat, and a later
-   * `openCopycat` opens it anew. After a signal to stop, it waits for the running jobs first.
+   * `openCopycat` opens it again. After a shutdown signal, it first waits for running jobs to finish.
    */
   close(): Promise<void>
 }

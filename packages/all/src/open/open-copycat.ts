@@ -25,19 +25,20 @@ const registryKey = Symbol.for('copycat.instances')
 /**
  * Opens Copycat with all built-in resources, TCP and files. The environment decides what the process becomes:
  *
- * - Without any variable, it is a cluster of one in the project's directory `.copycat`. That is refused in production.
+ * - With no variables set, it is a cluster of one in the project's directory `.copycat`. This is not allowed in production.
  * - Under vitest, Jest or `node --test`, each test file gets a cluster in memory instead, which lasts until it is closed.
  * - With `COPYCAT_MEMBERS`, `COPYCAT_SECRET` and `COPYCAT_DATA_DIR`, it is a voter if its host name is in the list or
  *   `COPYCAT_ID` is set. Otherwise it is a client.
- * - Of the processes that share a directory, one runs the member. The others are clients, and one takes over when it ends.
+ * - Of the processes that share a directory, one runs the member. The others are clients, and one of them takes over when it
+ *   exits.
  *
- * A second call for the same cluster returns the same object, also from another bundle or after a hot reload.
+ * A second call for the same cluster returns the same object, even from another bundle or after a hot reload.
  *
  * @example
  * const copycat = await openCopycat()
  * const mails = await copycat.create('/mails', DistributedJobQueue)
  *
- * @throws (rejects) {ConfigurationError} naming the variable or option, also if an earlier call had other options; and as
+ * @throws (rejects) {ConfigurationError} naming the variable or option, or when an earlier call had different options; and as
  * `CopycatReplica.open` and `CopycatClient.open` do.
  */
 export async function openCopycat(options: OpenCopycatOptions = {}): Promise<CopycatInstance> {

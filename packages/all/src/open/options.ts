@@ -13,8 +13,8 @@ import { oneOf } from '@copycat/utils/flow'
 import type { EnvironmentOptions } from '../environment/settings.ts'
 
 /**
- * Options of {@link openCopycat}. A client ignores those that only members have. For anything else that a member or a client can
- * be given, such as other timeouts for elections, use `CopycatReplica.open` or `CopycatClient.open`.
+ * Options for {@link openCopycat}. A client ignores those that only apply to members. For anything else that a member or a client
+ * can be given, such as different election timeouts, use `CopycatReplica.open` or `CopycatClient.open`.
  */
 export interface OpenCopycatOptions
   extends
@@ -23,8 +23,8 @@ export interface OpenCopycatOptions
     Pick<CopycatReplicaOptions, 'permissions' | 'maxMemoryBytes' | 'upgradeAfter' | 'checkDeterminism'>,
     Pick<TcpTransportOptions, 'tls' | 'secrets' | 'insecure'> {
   /**
-   * The application's own types of resources. The built-in ones are always there. A URL names a module: all types and lists of
-   * types that it exports count. `thread: 'worker'` needs URLs. @default []
+   * The application's own resource types. The built-in ones are always included. A URL names a module, and all the types and
+   * lists of types that it exports are used. `thread: 'worker'` needs URLs. @default []
    */
   readonly resources?: readonly (ResourceType | URL)[]
   /** With `client`, this process never runs a member, not even as a standby. Use it for scripts. @default 'auto' */
@@ -36,7 +36,7 @@ export interface OpenCopycatOptions
   readonly thread?: 'main' | 'worker'
   /**
    * Receives all log lines of the member, the client and the transport.
-   * @default warnings through `process.emitWarning`, and one line on the standard error that says what the process has become
+   * @default warnings through `process.emitWarning`, and one line on standard error that says which role the process has taken
    */
   readonly logger?: LoggerTarget
   /**
@@ -45,7 +45,7 @@ export interface OpenCopycatOptions
    */
   readonly waitForCluster?: boolean
   /**
-   * Milliseconds after which the opening gives up. Until then, the log says what it waits for.
+   * Milliseconds after which opening gives up. Until then, the log says what it is waiting for.
    * @default 30_000 for a client that waits for the cluster; otherwise `Infinity`, because members may be started hours apart
    */
   readonly openTimeout?: number

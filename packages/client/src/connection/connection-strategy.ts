@@ -18,8 +18,8 @@ export const anyServer: ConnectionStrategy = ({ addresses, random }) => shuffled
 
 /**
  * The leader if it is known, then the others in random order. The default. A client that a follower serves moves on to the
- * leader, which saves each call two messages. It does not move if it was given one address only, or if it reaches the members by
- * other addresses than they use among themselves, as a browser does.
+ * leader, which saves each call two messages. It does not move if it was given one address only, or if it reaches the members at
+ * different addresses from the ones they use among themselves, as a browser does.
  */
 export const leaderFirst: ConnectionStrategy = ({ addresses, leader, random }) => {
   const others = shuffled(

@@ -4,7 +4,7 @@ import type { AbortListeners } from '@copycat/utils/internal'
 import { cover } from '@copycat/utils/instruments'
 import type { CallDeadlines, TimedCall } from './call-deadlines.ts'
 
-/** Options of one call. */
+/** Options for one call. */
 export interface SubmitOptions {
   /** Cancels the call when it fires. The outcome is `not-applied` if the operation was not sent yet, else `unknown`. */
   readonly signal?: AbortSignal | undefined

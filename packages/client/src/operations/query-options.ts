@@ -2,7 +2,7 @@ import { Consistency, type Query } from '@copycat/protocol'
 import { checkBoolean, checkDuration, checkSignal, ConfigurationError, type OptionRules } from '@copycat/utils'
 import type { SubmitOptions } from './pending-operation.ts'
 
-/** Options of one query. */
+/** Options for one query. */
 export interface QueryOptions extends SubmitOptions {
   /**
    * The weakest consistency that the caller accepts; the server may give more. @default the query's own level, else

@@ -2,7 +2,7 @@ import type { Serializer } from '@copycat/serializer'
 import { formatValue, Listeners, type Logger } from '@copycat/utils'
 import { LogLimit } from '@copycat/utils/flow'
 
-/** A stored key or value that this program cannot decode, for example an object of a class that only a newer program knows. */
+/** A stored key or value that this process cannot decode, for example an object of a class that only a newer release knows. */
 export interface DecodeFailure {
   /** Path of the resource that holds the undecodable key or value. */
   readonly path: string
@@ -16,10 +16,10 @@ export interface DecodeFailure {
   readonly error: unknown
 }
 
-/** Options of everything that reads many values: iterations, watches, listeners and local copies. */
+/** Options for everything that reads many values: iterations, watches, listeners and local copies. */
 export interface DecodeErrorOptions {
   /**
-   * Called in place of each value that this program cannot decode. Later values are delivered as usual.
+   * Called in place of each value that this process cannot decode. Later values are delivered as usual.
    * @default a warning in the log
    */
   readonly onDecodeError?: ((failure: DecodeFailure) => void) | undefined

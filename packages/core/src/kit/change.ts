@@ -5,7 +5,7 @@ import { type Opaque, opaqueBytes } from '../codecs/opaque.ts'
 
 /**
  * How a value changed. `put`: the key had no value before. `update`: it had one. `remove`: somebody removed it. `expire`: its
- * time to live is over, or the session that owned it has ended.
+ * time to live has run out, or the session that owned it has ended.
  */
 export type ChangeType = 'put' | 'update' | 'remove' | 'expire'
 

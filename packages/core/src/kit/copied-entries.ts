@@ -32,7 +32,7 @@ export class LatestUpdates<K, V> {
   }
 }
 
-/** A change of a local copy. A value that this program cannot decode counts as removed. */
+/** A change of a local copy. A value that this process cannot decode counts as removed. */
 export interface LocalChange<K, V> {
   readonly type: ChangeType
   readonly key: K

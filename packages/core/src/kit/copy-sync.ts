@@ -32,11 +32,11 @@ import {
 } from './copied-entries.ts'
 import type { GroupedCopy, PreparedUpdates } from '../events/copy-group.ts'
 
-/** Options of making a local copy. `timeout` and `signal` limit only the wait for its first state. */
+/** Options for making a local copy. `timeout` and `signal` limit only the wait for its first state. */
 export interface LocalOptions extends CallOptions, DecodeErrorOptions {
   /** Reads throw `StaleCopyError` while the copy's `age` is above this many milliseconds; at least 10. @default `Infinity` */
   readonly maxAge?: number | undefined
-  /** Called when the resource was deleted. The copy is closed then. @default nothing */
+  /** Called when the resource was deleted. The copy is then closed. @default nothing */
   readonly onDelete?: (() => void) | undefined
 }
 

@@ -47,7 +47,7 @@ export interface StoredValue {
   readonly owner: SessionId
 }
 
-/** Removes the key whose time to live is over. */
+/** Removes the key whose time to live has run out. */
 export const Expire: ScheduledCommandType<Opaque> = defineScheduledCommand('expire', restField, { allowedOverQuota: true })
 
 /** Called for each value that was not removed by an operation: its time to live is over, or its session has ended. */

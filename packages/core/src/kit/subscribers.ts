@@ -117,7 +117,7 @@ export class Subscribers implements Snapshottable {
 
   /**
    * Whether {@link publish} would send an event on `topic`: somebody listens, and the log entry has not reached its limit on
-   * events. At that limit, all subscribers get one gap notification. Ask this before you build a large event.
+   * events. At that limit, all subscribers get one gap notification. Check this before you build a large event.
    */
   admits(topic: string | readonly string[] = ''): boolean {
     if (!this.has(topic)) return false

@@ -13,17 +13,17 @@ export const inTransaction = '~inTransaction'
  */
 export type TransactionBody<T> = (t: Transaction) => T | PromiseLike<T>
 
-/** One run of a transaction's function. After the function has ended, this object and its views throw `ClosedError`. */
+/** One run of a transaction's function. After the function has returned, this object and its views throw `ClosedError`. */
 export interface Transaction {
   /**
    * Returns the transactional view of a resource: the methods that are safe in a transaction. Its reads see the writes of
-   * this run. Its writes return nothing, and take effect together after the function has ended.
+   * this run. Its writes return nothing, and take effect together after the function has returned.
    * @throws {ConfigurationError} when the resource belongs to another client, or offers no view.
    */
   on<View>(resource: Transactional<View>): View
   /**
-   * Lets the transaction take effect only while this client holds the lock, leadership or job. Otherwise the transaction rejects
-   * with `LockLostError`, and is not repeated.
+   * Makes the transaction take effect only if this client still holds the lock, leadership or job. Otherwise the transaction
+   * rejects with `LockLostError`, and is not retried.
    * @throws {ConfigurationError} when it belongs to another client; {LockLostError} when the client knows that it is lost.
    */
   require(held: Guard): void
@@ -57,8 +57,8 @@ export interface Precondition<Answer = unknown> {
  */
 export interface TransactionParts extends Pick<Transaction, 'require'> {
   /**
-   * Asks a query, once in each run. The transaction takes effect only if the query still has this answer then. The answer does
-   * not show the commands of this run.
+   * Runs a query, once per run. The transaction takes effect only if the query still gives the same answer at that point. The
+   * answer does not reflect the commands of this run.
    */
   read<Answer>(query: Query<Answer>): Promise<Answer>
   /**

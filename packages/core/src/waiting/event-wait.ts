@@ -64,18 +64,18 @@ export interface EventRequest<E extends { readonly request: number }, T> {
 }
 
 /**
- * How long a caller waits for an answer that comes by an event. Without these options it waits for its turn as long as the
+ * How long a caller waits for an answer that arrives as an event. Without these options it waits for its turn as long as the
  * session lives, but fails with `TimeoutError` when the cluster cannot be reached, or has no majority, for the client's
  * `callTimeout`.
  */
 export interface WaitOptions {
   /**
-   * Stops waiting when it fires. The call rejects with `AbortedError`, and the request is withdrawn. If it was granted meanwhile,
-   * it is released.
+   * Stops waiting when it fires. The call rejects with `AbortedError`, and the request is withdrawn. If it was granted in the
+   * meantime, it is released.
    */
   readonly signal?: AbortSignal | undefined
   /**
-   * Milliseconds after which the call stops waiting in the same way, with `TimeoutError`. `Infinity`: never, also while the
+   * Milliseconds after which the call stops waiting in the same way, with `TimeoutError`. `Infinity`: never, even while the
    * cluster cannot be reached.
    * @default none while the cluster can be reached; a default timeout of other calls does not apply
    */

@@ -42,7 +42,7 @@ export interface TestSnapshot {
 export interface TestSession {
   readonly id: SessionId
   readonly isOpen: boolean
-  /** The events that it got, in order, each decoded by the serializer. */
+  /** The events that it received, in order, each decoded by the serializer. */
   readonly events: readonly unknown[]
   /**
    * Applies a command as the next entry, or answers a query.
@@ -66,7 +66,7 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
   index: LogIndex = 0
   /** Logged time. */
   time = 1_000_000
-  /** What `executor.isOverQuota` says. The tester refuses no command because of it. */
+  /** What `executor.isOverQuota` says. The tester does not reject any command because of it. */
   isOverQuota = false
   private clockOffset = noClockOffset
   private readonly serializer: Serializer
@@ -107,7 +107,7 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
     return this.executor.scheduled()
   }
 
-  /** Registers a session. @throws the error of `onRegister`; the session is registered all the same. */
+  /** Registers a session. @throws the error of `onRegister`; the session is registered anyway. */
   register(): TestSession {
     return this.entry(() => {
       const session = new TesterSession(this.index, this.serializer, this.run)
@@ -144,8 +144,8 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
   }
 
   /**
-   * Sets the time of day without moving logged time, as an outage or a correction of the clocks does. Timers fire whose date is
-   * reached. @throws as {@link advance}.
+   * Sets the time of day without moving logged time, as an outage or a correction of the clocks does. Timers whose date has been
+   * reached fire. @throws as {@link advance}.
    */
   setTimeOfDay(timeOfDay: number): void {
     const isStepBack = timeOfDay - this.time < this.clockOffset.millis
@@ -168,7 +168,7 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
     return this.executor.stateHash()
   }
 
-  /** Captures the state as it is now. @throws {CaptureError} when the field `state` holds something that is no plain data. */
+  /** Captures the state as it is now. @throws {CaptureError} when the field `state` holds something that is not plain data. */
   snapshot(): TestSnapshot {
     const sessions = [...this.sessions.values()].filter(({ isOpen }) => isOpen).map(({ id }) => id)
     return { index: this.index, time: this.time, clockOffset: this.clockOffset, sessions, chunks: this.executor.snapshot() }

@@ -25,11 +25,11 @@ import { ThreadMetrics } from './thread-metrics.ts'
 import type { FromThread, ServerUpdate, ThreadCall, ThreadCalls, ThreadStart } from './thread-messages.ts'
 import { errorOf } from './thrown-error.ts'
 
-/** Options of the worker thread. */
+/** Options for the worker thread. */
 export interface ThreadOptions {
   /** Modules that the thread imports first, as URLs: for instance a loader for TypeScript, or instrumentation. @default [] */
   readonly imports?: readonly (URL | string)[]
-  /** Options of Node.js for the thread, as `new Worker` takes them. @default those of this process */
+  /** Node.js options for the thread, as `new Worker` takes them. @default those of this process */
   readonly execArgv?: readonly string[]
   /** Memory limits of the thread, as `new Worker` takes them. */
   readonly resourceLimits?: ResourceLimits

@@ -9,7 +9,7 @@ export interface MalformedOperations {
   readonly create: () => StateMachine
   /** Valid operations that another client submits first, to set up the state. */
   readonly before: readonly Operation<unknown>[]
-  /** The state machine must refuse these. Each key describes what is wrong with its operation. */
+  /** The state machine must reject these. Each key describes what is wrong with its operation. */
   readonly refused: Readonly<Record<string, Operation<unknown>>>
   /** These must have no effect, because they name nothing that exists. */
   readonly noOps: readonly Operation<unknown>[]
@@ -36,7 +36,7 @@ export function rawOperation(like: Operation<unknown>, ...bytes: readonly number
 }
 
 /**
- * Checks that a state machine refuses hostile operations with a clear error, and that they change nothing: neither on a server
+ * Checks that a state machine rejects hostile operations with a clear error, and that they change nothing: neither on a server
  * that has applied everything before, nor on one that has started from a snapshot.
  * @throws {InvariantError} naming the operation.
  */

@@ -46,7 +46,7 @@ class RestartingCluster extends StateMachineCluster {
 }
 
 /**
- * Creates a resource at the path `/it`, and clients that have a session each. The cluster restarts from a snapshot every few
+ * Creates a resource at the path `/it`, and clients that each have a session. The cluster restarts from a snapshot every few
  * commands, so any test also finds state that snapshots lose.
  * @param count the number of clients; 2 by default.
  */

@@ -28,7 +28,7 @@ export class StateMachineClient implements OperationClient {
   private readonly events = new Listeners<Uint8Array>(warningLogger())
   private readonly gaps = new Listeners<void>(warningLogger())
   private readonly batches = new Listeners<readonly Uint8Array[]>(warningLogger())
-  /** Id of the present session. */
+  /** Id of the current session. */
   sessionId: SessionId
   private readonly stop = new ContextFreeAbortController()
   private endedAt = 0

@@ -31,7 +31,7 @@ abstract class LocalCollection<K, V> extends LocalCopy<K, V> {
     return this.find(key) !== undefined
   }
 
-  /** Iterates over the values of this moment. Later changes do not show. */
+  /** Iterates over the current values. Later changes are not reflected. */
   values(): IterableIterator<V> {
     return this.listed()
       .map(({ value }) => value)
@@ -47,21 +47,21 @@ abstract class LocalCollection<K, V> extends LocalCopy<K, V> {
   }
 }
 
-/** A local copy of a map. The copy of a sorted map iterates in the order of the keys, other copies in no certain order. */
+/** A local copy of a map. The copy of a sorted map iterates in the order of the keys, other copies in no particular order. */
 export class LocalMap<K, V> extends LocalCollection<K, V> {
   /** Returns the value of a key, if it has one. */
   get(key: K): V | undefined {
     return this.find(key)?.value
   }
 
-  /** Iterates over the keys of this moment. */
+  /** Iterates over the keys as they are now. */
   keys(): IterableIterator<K> {
     return this.listed()
       .map(({ key }) => key)
       .values()
   }
 
-  /** Iterates over the keys and values of this moment. */
+  /** Iterates over the keys and values as they are now. */
   entries(): IterableIterator<[K, V]> {
     return this.listed()
       .map(({ key, value }): [K, V] => [key, value])

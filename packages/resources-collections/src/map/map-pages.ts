@@ -5,9 +5,9 @@ import { checkCallback, checkInteger, checkOptions, definedOptions, type OptionR
 import { ReadPage } from './map-operations.ts'
 import { decodePage, type PageContent } from './map-page.ts'
 
-/** Options of iterating over a collection. */
+/** Options for iterating over a collection. */
 export interface IterationOptions extends ReadOptions, DecodeErrorOptions {
-  /** Maximum entries that one query returns. It returns fewer if they are large. @default 1000 */
+  /** Maximum number of entries that one query returns. It returns fewer if they are large. @default 1000 */
   readonly pageSize?: number
 }
 

@@ -66,7 +66,7 @@ export abstract class MapResource<K, V> extends Resource {
 
   /**
    * Sets several values in one step. Readers see either all of them or none.
-   * @throws {ConfigurationError} for more than 10 000 entries: servers are blocked while they store them.
+   * @throws {ConfigurationError} for more than 10,000 entries: servers are blocked while they store them.
    */
   setAll(entries: Iterable<readonly [K, V]>, options?: WriteOptions): Promise<void> {
     return this.write(
@@ -93,8 +93,8 @@ export abstract class MapResource<K, V> extends Resource {
   }
 
   /**
-   * Returns the values of these keys, all from the same moment. Keys without a value are missing in the result.
-   * @throws {ConfigurationError} for more than 20 000 keys.
+   * Returns the values of these keys, all from the same moment. Keys without a value are left out of the result.
+   * @throws {ConfigurationError} for more than 20,000 keys.
    */
   async getAll(keys: Iterable<K>, options?: ReadOptions): Promise<Map<K, V>> {
     const wanted = [...keys]
@@ -131,7 +131,7 @@ export abstract class MapResource<K, V> extends Resource {
     })
   }
 
-  /** Removes a key. Unlike `delete` of `Map`, it returns the previous value, if any, so only one of several callers gets it. */
+  /** Removes a key. Unlike `Map.delete`, it returns the previous value, if any, so only one of several callers gets it. */
   delete(key: K, options?: CallOptions): Promise<V | undefined> {
     return this.send(callRules, options, () => new Remove(this.encodeKey(key)), this.decodeValue)
   }
@@ -204,8 +204,8 @@ export abstract class MapResource<K, V> extends Resource {
   }
 
   /**
-   * Replaces the value of a key by the result of `change`, and returns it. If the result is `undefined`, the key is removed. If
-   * another client writes the key meanwhile, the call starts again with the new value. So no write is lost.
+   * Replaces the value of a key with the result of `change`, and returns it. If the result is `undefined`, the key is removed. If
+   * another client writes the key in the meantime, the call starts again with the new value. This way, no write is lost.
    *
    * The key keeps its time to live, its persistence and its owner, except where the options or `withOptions` set them.
    * @param change called once for each attempt, with `undefined` if the key has no value. If it throws, the call rejects with
@@ -246,7 +246,7 @@ export abstract class MapResource<K, V> extends Resource {
 
   /**
    * Returns the value of a key. If it has none, the call first sets it to the result of `make`, unless the result is `undefined`
-   * or another client has set a value meanwhile.
+   * or another client has set a value in the meantime.
    */
   async computeIfAbsent(
     key: K,
@@ -267,7 +267,7 @@ export abstract class MapResource<K, V> extends Resource {
     })
   }
 
-  /** Does the same as {@link compute} if the key has a value. Otherwise it returns `undefined` and changes nothing. */
+  /** Same as {@link compute} if the key has a value. Otherwise it returns `undefined` and changes nothing. */
   computeIfPresent(
     key: K,
     change: (value: V) => V | undefined | Promise<V | undefined>,

@@ -16,7 +16,7 @@ import type { Changes } from './map-operations.ts'
 
 /** A change of a map. */
 export interface MapChange<K, V> {
-  /** `expire`: the value's time to live is over, or the session that owned it has ended. */
+  /** `expire`: the value's time to live has run out, or the session that owned it has ended. */
   readonly type: ChangeType
   readonly key: K
   /** The new value; undefined if the key was removed or has expired. */
@@ -25,7 +25,7 @@ export interface MapChange<K, V> {
   readonly previous: V | undefined
   /**
    * Whether there was a previous value that is missing here, because the event would have been too large: more than 4 MiB with
-   * all values. A previous value that this program cannot decode is missing too.
+   * all values. A previous value that this process cannot decode is missing too.
    */
   readonly isPreviousMissing: boolean
   /**
@@ -35,7 +35,7 @@ export interface MapChange<K, V> {
   readonly version: LogIndex
   /**
    * Position of this change among the changes with the same `version` that this listener or watch gets, from 1. 0: this is not a
-   * change, but an entry of the current state, yielded because of the option `initial`.
+   * change, but an entry of the current state, yielded because of the `initial` option.
    */
   readonly ordinal: number
 }
@@ -44,14 +44,14 @@ export interface MapChange<K, V> {
 export type ChangePosition = Pick<MapChange<unknown, unknown>, 'version' | 'ordinal'>
 
 /**
- * Changes may be missing at this point, so the reader must read the map again. With the option `initial`, the whole state
+ * Changes may be missing at this point, so the reader must read the map again. With the `initial` option, the whole state
  * follows.
  */
 export interface MapGap {
   readonly type: 'gap'
 }
 
-/** Options of watching a map. */
+/** Options for watching a map. */
 export interface WatchOptions<K> extends DecodeErrorOptions {
   /** Watches this key only. @default all keys */
   readonly key?: K
@@ -60,7 +60,7 @@ export interface WatchOptions<K> extends DecodeErrorOptions {
    * `ordinal`, and must use them with the same `key` or `prefix`. After an entry of the initial state (`ordinal` 0), the watch
    * yields all changes.
    *
-   * A number continues after ALL changes of this version. 0 yields all changes. If the map does not keep the changes any more,
+   * A number continues after ALL changes of this version. 0 yields all changes. If the map no longer has the changes,
    * or the cluster was restored from a backup since, the watch starts with a gap.
    * @default only later changes
    */

@@ -26,7 +26,7 @@ import { ChangeCounter, retryInNewSession, type MapChange, type MapGap, MapWatch
 export abstract class ObservableMap<K, V> extends MapResource<K, V> {
   /**
    * Calls `listener` with every later change, in order. Resolves when the cluster has registered the listener. If the map is
-   * deleted, the listener is closed, and the option `onDelete` is called.
+   * deleted, the listener is closed, and the `onDelete` option is called.
    */
   onChange(listener: (change: MapChange<K, V>) => void, options?: ListenerOptions): Promise<Listener>
   /** Calls `listener` with every later change of one key. */

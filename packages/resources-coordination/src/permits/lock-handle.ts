@@ -6,26 +6,26 @@ import { checkOptions, ContextFreeAbortController, type Listener, type LogIndex,
  * A lock, or permits of a semaphore, that this client holds. The handle is valid until it is released, or until the client's
  * session lease ends. The session lease ends before the cluster can give the resource to another client.
  *
- * Losing the lock does not stop code that is already running. So this code must send the {@link token} with everything that it
- * writes to other systems, and these systems must refuse a token that is lower than one they have seen.
+ * Losing the lock does not stop code that is already running. That code must therefore send the {@link token} with everything
+ * that it writes to other systems, and these systems must reject a token that is lower than one they have seen.
  */
 export interface LockHandle extends AsyncDisposable, Guard {
   /**
    * The fencing token: the index of the log entry with the request. Later grants of the same resource have higher tokens.
-   * @throws {LockLostError} if the lock was released, is lost, or may be lost. The getter checks the clock, so it is right even
-   *   if a blocked event loop has delayed the signal.
+   * @throws {LockLostError} if the lock was released, was lost, or may have been lost. The getter checks the clock, so it is
+   *   accurate even if a blocked event loop has delayed the signal.
    */
   readonly token: LogIndex
   /** Fires when the lock is released or lost. The reason is a {@link LockLostError}. */
   readonly signal: AbortSignal
   /**
-   * Releases the lock. Resolves when other clients can get the resource, or when the session lease ends meanwhile. Does nothing
-   * if it was already released or lost. The options limit how long the caller waits; the client continues trying after that.
+   * Releases the lock. Resolves when other clients can get the resource, or when the session lease ends in the meantime. Does
+   * nothing if it was already released or lost. The options limit how long the caller waits; the client keeps trying after that.
    */
   release(options?: CallOptions): Promise<void>
   /**
    * Releases the lock at the end of an `await using` block, and does not wait for the cluster. Later calls of this client come
-   * after the release. `drain()` of the client waits for it, and `close()` releases all that the client holds.
+   * after the release. The client's `drain()` waits for it, and `close()` releases everything that the client holds.
    */
   [Symbol.asyncDispose](): Promise<void>
 }

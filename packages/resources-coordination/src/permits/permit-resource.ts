@@ -6,7 +6,7 @@ import { Acquire, Holders, IsPending, Release, Waiting, maxWait } from './permit
 import { waitEnded, type WaitResult } from './permit-state-machine.ts'
 import { LeasedLockHandle } from './lock-handle.ts'
 
-/** Options of calls that wait. */
+/** Options for calls that wait. */
 export type AcquireOptions = WaitOptions
 
 /** Options of {@link PermitResource.obtain}. */
@@ -41,7 +41,7 @@ export abstract class PermitResource extends CoordinationResource {
     return (await this.submit(new Holders(), options)).map(([token, session]) => ({ token, session }))
   }
 
-  /** Returns how many requests of all clients wait. */
+  /** Returns the number of waiting requests from all clients. */
   async waiting(options?: StrongReadOptions): Promise<number> {
     checkOptions(options, strongReadRules)
     return this.submit(new Waiting(), options)
@@ -51,8 +51,9 @@ export abstract class PermitResource extends CoordinationResource {
    * Requests permits.
    * @param wait longest wait for the permits. The cluster measures it in logged time.
    * @returns the handle, or undefined after `wait`.
-   * @throws {AbortedError} if the signal fires; {TimeoutError} if the timeout of `options` is over; {SessionExpiredError} if the
-   * session ends meanwhile; {LockLostError} if the session lease had ended when the grant arrived. Then the permits are released.
+   * @throws {AbortedError} if the signal fires; {TimeoutError} if the timeout of `options` expires; {SessionExpiredError} if the
+   * session ends in the meantime; {LockLostError} if the session lease had ended when the grant arrived. Then the permits are
+   * released.
    */
   protected async obtain(permits: number, wait: Wait, options: ObtainOptions = {}): Promise<LeasedLockHandle | undefined> {
     if (wait !== 'forever') checkInteger('timeout', wait, 0, maxWait)

@@ -9,7 +9,7 @@ export interface RateLimitResult {
   /** Milliseconds after which a refused call is worth trying again. 0 if the call is allowed. */
   readonly retryAfter: number
   /**
-   * True if the cluster could not count the call, so the option `onUnreachable` decided the result. With `'local'`, the other
+   * True if the cluster could not count the call, so the `onUnreachable` option decided the result. With `'local'`, the other
    * fields then come from the count of this instance alone. Otherwise `remaining` is 0.
    */
   readonly isUnreachable: boolean

@@ -19,13 +19,13 @@ export interface RateOptions extends CallOptions {
   readonly cost?: number | undefined
 }
 
-/** One rule, such as 100 calls per minute. Each key, such as a user, has tokens of its own. Keys have up to 1,024 characters. */
+/** One rule, such as 100 calls per minute. Each key, such as a user, has its own tokens. Keys have up to 1,024 characters. */
 export interface RateLimit {
   /**
    * Spends tokens of this key if it has enough left. A refused call spends none. The call sends nothing if this instance has a
    * block of tokens or remembers a refusal.
-   * @throws (rejects) {ConfigurationError}; {AbortedError} and {TimeoutError} by the options of the call; and when the client has
-   * ended, lacks the permission, or the resource was deleted. An unreachable cluster is no error.
+   * @throws (rejects) {ConfigurationError}; {AbortedError} and {TimeoutError} according to the call's options; and when the
+   * client has ended, lacks the permission, or the resource was deleted. An unreachable cluster is not an error.
    */
   take(key: string, options?: RateOptions): Promise<RateLimitResult>
   /**

@@ -7,13 +7,14 @@ import { type Block, maxDuration, ResetKey, ReturnTokens, TakeTokens } from './t
 
 /** The rule of a rate limit. */
 export interface RateLimitOptions {
-  /** Most tokens that a key may spend in any window. */
+  /** The maximum number of tokens that a key may spend in any window. */
   readonly max: number
   /** Length of the window in milliseconds, from 100 ms to 366 days. */
   readonly duration: number
   /**
    * What happens to calls that the cluster cannot count.
-   * - `'local'`: each instance allows `max` by itself, so the instances add up. It counts at most 100,000 keys.
+   * - `'local'`: each instance allows `max` on its own, so the total grows with the number of instances. It counts at most
+   *   100,000 keys.
    * - `'allow'`: there is no limit.
    * - `'deny'`: all are refused.
    * @default 'local'

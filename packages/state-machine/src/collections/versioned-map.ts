@@ -24,7 +24,7 @@ export interface VersionedMapOptions<V> {
 
 /**
  * A map for replicated state. Reads and writes cost about as much as those of a `Map`. `capture()` and `snapshot()` take the same
- * short time whatever the size of the map, and the map may change while a snapshot is written.
+ * short time regardless of the size of the map, and the map may change while a snapshot is written.
  *
  * It iterates in the order of its keys, by UTF-16 code units. So the order is the same on a server that has applied the whole log
  * and on one that started from a snapshot. Keys must be well-formed strings. Replace values; never change them in place.
@@ -69,12 +69,12 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
     return this.store.keys.countBetween(from, to)
   }
 
-  /** The key at this place in the order, counted from 0; undefined if there is none. It does not go through the keys. */
+  /** The key at this position in the order, counted from 0; undefined if there is none. It does not go through the keys. */
   keyAt(rank: number): string | undefined {
     return this.store.keys.at(rank)
   }
 
-  /** Whether any value passes the test. Much faster than to go through {@link entries}, because the order does not matter. */
+  /** Whether any value passes the test. Much faster than iterating over {@link entries}, because the order does not matter. */
   some(test: (value: V) => boolean): boolean {
     return this.store.values.some(test)
   }
@@ -97,7 +97,7 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
     return previous
   }
 
-  /** @returns whether the key was there. */
+  /** @returns whether the key existed. */
   delete(key: string): boolean {
     const { store } = this
     const { values, keys, captures } = store
@@ -111,7 +111,7 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
     return true
   }
 
-  /** Removes all entries. Takes the same short time whatever the size. */
+  /** Removes all entries. Takes the same short time regardless of the size. */
   clear(): void {
     // Replace the store instead of clearing it: open captures keep reading the old one, which no longer changes.
     this.store = emptyStore()

@@ -14,8 +14,8 @@ export interface AccessOptions {
    */
   readonly secrets?: Secrets
   /**
-   * Accepts connections of other machines without authentication. Anybody who reaches the port can then read, change and delete
-   * everything. It has no effect once there are secrets. @default false
+   * Accepts connections from other machines without authentication. Anyone who can reach the port can then read, change and
+   * delete everything. It has no effect once there are secrets. @default false
    */
   readonly insecure?: boolean
 }

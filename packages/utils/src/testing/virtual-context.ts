@@ -40,7 +40,7 @@ export class VirtualContext extends VirtualClock implements Context {
     return this.timers.length
   }
 
-  /** Runs all pending callbacks, also those that are added meanwhile. */
+  /** Runs all pending callbacks, also those that are added in the meantime. */
   runAll(): void {
     while (this.runNext());
   }
