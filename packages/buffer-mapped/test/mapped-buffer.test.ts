@@ -96,7 +96,7 @@ describe('MappedBuffer', () => {
       for (const notice of [b => b.flush(), b => b.writeUint8(1, 500_000), b => b.sync()]) {
         const buffer = MappedBuffer.allocate('${path}', 100_000)
         fs.truncateSync('${path}', 5000)
-        try { await notice(buffer) } catch (error) { console.log(error.code, error.message.includes('shortened')) }
+        try { await notice(buffer) } catch (error) { console.log(error.code, error.message.includes('truncated')) }
         try { buffer.readUint8(90_000) } catch (error) { console.log(error.code) }
       }`)
     expect(output.split('\n')).toEqual(

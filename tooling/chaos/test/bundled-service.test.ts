@@ -61,7 +61,7 @@ it('an idle connection of HTTPS does not delay the end', async () => {
 
 it.each([
   ['timer', /kept alive by timers \(1\)/],
-  ['channel', /kept alive by the channel to its parent process; it exits now/],
+  ['channel', /kept alive by the channel to its parent process; exiting now/],
   ['before', /`before` function did not finish within 100 ms.*kept alive by listening servers \(1\)/s],
 ])('the process ends after SIGTERM and says what held it: %s', async (unavailableReason, line) => {
   const { child, ended } = await start(unavailableReason)
