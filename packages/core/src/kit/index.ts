@@ -1,6 +1,6 @@
 /**
  * The building blocks of Copycat's own resources, for resources of yours that must be as small, quick and robust. A simple
- * resource needs none of them. The manual's page "The kit for resources" says which one solves which problem.
+ * resource needs none of them. The manual's page "The resource kit" says which one solves which problem.
  *
  * @example
  * const Take = defineCommand('take', { item: textField, count: countField }, booleanResult)

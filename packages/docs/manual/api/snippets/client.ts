@@ -22,8 +22,8 @@ const copycat = await CopycatClient.open({
 // #endregion open
 
 // #region lease
-copycat.session.lease.signal.addEventListener('abort', () => console.log('the session may be over'))
-if (copycat.session.lease.isValid()) console.log('the cluster knows this client')
+copycat.session.lease.signal.addEventListener('abort', () => console.log('the session may have expired'))
+if (copycat.session.lease.isValid()) console.log('the session is open')
 // #endregion lease
 
 assert.equal(copycat.session.state, 'CONNECTED')

@@ -19,7 +19,7 @@ await copycat.close()
 const early = await openCopycat({ waitForCluster: false })
 const [live, ready] = [livenessHandler(early), readinessHandler(early)]
 const server = createServer((request, response) => (request.url === '/live' ? live : ready)(request, response))
-const settings = await early.create('/settings', DistributedMap) // waits until the cluster is found
+const settings = await early.create('/settings', DistributedMap) // waits for the cluster
 // #endregion probes
 strictEqual(await settings.size(), 0)
 server.close()

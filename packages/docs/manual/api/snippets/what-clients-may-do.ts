@@ -1,11 +1,11 @@
 import type { Permission } from '@copycat/raft'
 
 export const permissions: readonly Permission[] = [
-  // To open a resource and to listen to it is to read it.
+  // Reading includes opening a resource and listening to it.
   { client: 'web', path: '/config/', access: ['read'] },
   { client: 'web', path: '/carts', access: ['write', 'create'] },
-  // Changes members and limits, ends sessions, reads backups.
+  // Admins can change members and limits, expire sessions and take backups.
   { client: 'ops', access: ['read', 'admin'] },
-  // Every client.
+  // This entry applies to every client.
   { path: '/status/', access: ['read'] },
 ]

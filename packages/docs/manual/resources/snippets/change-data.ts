@@ -15,7 +15,7 @@ class NewMachine extends ShopMachine {
     if (commit.revision < 2) return super.place(commit)
     const { id, price } = commit.operation
     const cents = Math.round(100 * price)
-    this.state.orders.set(id, { price, cents }) // each order gets its new form when it is written
+    this.state.orders.set(id, { price, cents }) // orders are converted as they are written
     this.state.cents += cents
     return this.state.cents / 100 // the result keeps its format
   }

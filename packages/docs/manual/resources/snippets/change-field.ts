@@ -22,7 +22,7 @@ await using cluster = await TestCluster.open({ resources: [Shop] })
 const shop = await (await cluster.client()).create('/shop', NewShop)
 
 await cluster.update(1, [NewShop])
-await cluster.until(shop.place('a', 5, 'a gift')) // old and new members drop the note alike
+await cluster.until(shop.place('a', 5, 'a gift')) // both old and new members ignore the note
 for (const id of [2, 3]) await cluster.update(id, [NewShop])
 await upgrade(cluster)
 await cluster.until(shop.place('b', 7, 'a gift'))

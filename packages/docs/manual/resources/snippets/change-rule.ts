@@ -35,7 +35,7 @@ const shop = await (await cluster.client()).create('/shop', NewShop)
 
 for (const id of cluster.members) {
   await cluster.update(id, [NewShop])
-  await cluster.until(shop.place(`small ${id}`, 5)) // the old rule holds
+  await cluster.until(shop.place(`small ${id}`, 5)) // the old rule still applies
   await assert.rejects(shop.clear(), { code: 'COPYCAT_UNKNOWN_OPERATION', outcome: 'not-applied' })
 }
 await upgrade(cluster)

@@ -5,7 +5,7 @@ import { StateMachineClient, TestCluster } from '@copycat/testing'
 // #region office
 import { Command, type Commit, type Executor, Resource, StateMachine } from '@copycat/all'
 
-/** Takes the next tickets. Its result is the number of the first one. */
+/** Takes tickets and returns the first number. */
 class Take extends Command<number> {
   static readonly operation = 'take'
   readonly count: number
@@ -24,7 +24,7 @@ class TicketStateMachine extends StateMachine {
   }
 
   private take({ operation: { count } }: Commit<Take>): number {
-    // Check everything first: a client may send anything, whatever the types say, and nothing is undone.
+    // Validate first, because clients can send anything.
     if (!Number.isInteger(count) || count < 1 || count > 10) throw new RangeError('take 1 to 10 tickets')
     this.state.last += count
     return this.state.last - count + 1

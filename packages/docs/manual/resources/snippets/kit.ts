@@ -12,7 +12,7 @@ import {
 } from '@copycat/core/kit'
 import { type ClientSession, type Executor, StateMachine } from '@copycat/state-machine'
 
-// The name of the operation, the codec of its input, and the codec of its result.
+// Name, input codec, result codec
 const Enter = defineCommand('enter', countField, noResult)
 const Count = defineQuery('count', noField, countField)
 
@@ -32,7 +32,7 @@ class VisitorsStateMachine extends StateMachine {
 
   private removeVisits(session: number): void {
     for (const visit of this.visits.of(session)) {
-      // Other commands get their turn, and then this method is called again.
+      // Let other commands run. The loop calls this method again afterward.
       if (this.loop.shouldYield(session)) return
       this.visits.delete(visit)
     }

@@ -8,7 +8,7 @@ export interface Order {
   readonly cents?: number
 }
 
-/** Places an order. Its result is the revenue of the shop. */
+/** Places an order. Returns the shop's revenue. */
 export class Place extends Command<number> {
   static readonly operation = 'place'
   readonly id: string
@@ -56,7 +56,7 @@ export class Shop extends Resource {
   }
 }
 
-/** Does in a test what `copycat upgrade` does. */
+/** The test equivalent of `copycat upgrade`. */
 export async function upgrade(cluster: TestCluster): Promise<void> {
   await cluster.until(cluster.replica(await cluster.leader()).server.cluster.upgrade())
 }

@@ -12,8 +12,7 @@ assert.equal(await countInstances(bob), 2)
 // #endregion open
 
 // #region kill
-// The process of ada dies. Its entry goes with its session,
-// which ends after 5 seconds of silence.
+// Ada's entry disappears when her session expires, after 5 seconds.
 await cluster.kill(ada)
 assert.equal(await countInstances(bob), 2)
 await cluster.advance(6_000)
@@ -21,7 +20,7 @@ assert.equal(await countInstances(bob), 1)
 // #endregion kill
 
 // #region leader
-// The leader loses its power. The others elect a new one, and calls succeed.
+// The remaining members elect a new leader.
 const leader = await cluster.leader()
 await cluster.kill(leader)
 assert.equal(await cluster.until(countInstances(bob)), 1)
@@ -29,10 +28,10 @@ await cluster.restart(leader)
 // #endregion leader
 
 // #region partition
-// Nobody reaches a majority. The call fails instead of giving an old answer.
+// Without a majority, the call fails rather than returning stale data.
 cluster.partition([1], [2], [3])
-const hopeless = cluster.until(countInstances(bob))
-await assert.rejects(hopeless, { code: 'COPYCAT_TIMEOUT' })
+const count = cluster.until(countInstances(bob))
+await assert.rejects(count, { code: 'COPYCAT_TIMEOUT' })
 cluster.heal()
 assert.equal(await cluster.until(countInstances(bob)), 1)
 // #endregion partition

@@ -7,7 +7,7 @@ export async function announce(copycat: Copycat, name: string): Promise<void> {
   await instances.set(name, 'here', { persistence: 'EPHEMERAL' })
 }
 
-/** How many instances are there now. */
+/** Counts the registered instances. */
 export async function countInstances(copycat: Copycat): Promise<number> {
   const instances = await copycat.create('/instances', DistributedMap<string, string>)
   return instances.size()
