@@ -10,7 +10,7 @@ import {
 // #region machine
 class Users extends StateMachine {
   readonly emails = new VersionedMap<string>()
-  /** An index, which is in no snapshot. */
+  /** This index is rebuilt instead of being saved. */
   readonly namesByEmail = new Map<string, string>()
 
   configure(_executor: Executor): void {}

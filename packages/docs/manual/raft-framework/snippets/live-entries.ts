@@ -3,9 +3,9 @@ import { StateMachineTester } from '@copycat/testing'
 import { Command, Query } from '@copycat/protocol'
 import { type Executor, StateMachine } from '@copycat/state-machine'
 
+// #region command
 class Put extends Command<void> {
   static readonly operation = 'put'
-  /** A put cleans the last put with the same key. */
   static supersedes({ key }: Put): string {
     return key
   }
@@ -18,6 +18,7 @@ class Put extends Command<void> {
     this.value = value
   }
 }
+// #endregion command
 
 class Get extends Query<string | undefined> {
   static readonly operation = 'get'
@@ -43,11 +44,11 @@ class Settings extends StateMachine {
 
 const tester = new StateMachineTester(new Settings())
 const client = tester.register()
-client.submit(new Put('colour', 'red'))
-client.submit(new Put('colour', 'blue'))
+client.submit(new Put('color', 'red'))
+client.submit(new Put('color', 'blue'))
 assert.equal(tester.released.length, 1)
 
-// A server that starts from the snapshot applies the second put only.
+// A server that starts from the snapshot replays only the second put.
 const snapshot = tester.snapshot()
 const copy = new StateMachineTester(new Settings(), { snapshot })
-assert.equal(copy.session(client.id).submit(new Get('colour')), 'blue')
+assert.equal(copy.session(client.id).submit(new Get('color')), 'blue')

@@ -37,14 +37,14 @@ const server = await RaftServer.open({ memberId: 1, members, transport, storage,
 const client = await RaftClient.open({ members, transport })
 
 // #region outcome
-// The handler has thrown, on all servers alike: the command was applied.
+// The handler ran and threw an error.
 await assert.rejects(client.submit(new Withdraw(500)), {
   code: 'COPYCAT_APPLICATION',
   outcome: 'applied',
   message: /the balance is 100/,
 })
 
-// No server can be reached. The command was never sent, so try it again.
+// No server is reachable, so the command was never sent.
 await server.close()
 const unsent = client.submit(new Withdraw(10), { timeout: 100 })
 await assert.rejects(unsent, { code: 'COPYCAT_TIMEOUT', outcome: 'not-applied' })

@@ -12,17 +12,16 @@ const server = await RaftServer.open({ memberId: 1, members, transport, storage,
 const client = await RaftClient.open({ members, transport })
 
 // #region levels
-// The query sees the command that was submitted before it,
-// although nobody has waited for that.
+// By default, a query sees this client's earlier commands, even without an await.
 const reserving = client.submit(new Reserve('7B'))
 assert.deepEqual(await client.submit(new Taken()), ['7B'])
 await reserving
 
-// Any server may answer. It has at least what this client has seen.
+// Any server that is reasonably up to date may answer.
 const quick = { consistency: 'SERIALIZABLE', maxStaleness: 5_000 } as const
 assert.deepEqual(await client.submit(new Taken(), quick), ['7B'])
 
-// The leader answers alone, once leases are on in the whole cluster.
+// With leases enabled, the leader answers without contacting the followers.
 await server.cluster.setLeaseReads(true)
 const byLease = { consistency: 'LINEARIZABLE_LEASE' } as const
 assert.deepEqual(await client.submit(new Taken(), byLease), ['7B'])

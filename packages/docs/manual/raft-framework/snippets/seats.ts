@@ -2,7 +2,8 @@ import { Command, Query, ScheduledCommand } from '@copycat/protocol'
 import { type ClientSession, type Commit, type Executor, StateMachine } from '@copycat/state-machine'
 
 // #region operations
-/** Reserves a seat. The result says whether it was free. */
+// #region command
+/** Reserves a seat. Returns false if it is already taken. */
 export class Reserve extends Command<boolean> {
   static readonly operation = 'reserve'
   readonly seat: string
@@ -12,15 +13,16 @@ export class Reserve extends Command<boolean> {
     this.seat = seat
   }
 }
+// #endregion command
 
-/** Names the seats that are taken. */
+/** Lists the seats that are taken. */
 export class Taken extends Query<string[]> {
   static readonly operation = 'taken'
 }
 // #endregion operations
 
 // #region machine
-/** The time of a reservation is over. Only a timer runs this: no client can send it. */
+/** Releases a seat when its reservation expires. Only timers can run this command. */
 class Release extends ScheduledCommand {
   static readonly operation = 'release'
   readonly seat: string
@@ -33,9 +35,8 @@ class Release extends ScheduledCommand {
   }
 }
 
-/** Seats that clients reserve for ten seconds. */
 export class Seats extends StateMachine {
-  /** The session that has each seat. Snapshots hold this field, and the timers. */
+  /** Maps each reserved seat to the id of the session that holds it. */
   private readonly state = new Map<string, number>()
   private executor!: Executor
 
@@ -47,7 +48,7 @@ export class Seats extends StateMachine {
   }
 
   private reserve({ operation: { seat }, session }: Commit<Reserve>): boolean {
-    if (typeof seat !== 'string') throw new TypeError('a seat is a string')
+    if (typeof seat !== 'string') throw new TypeError('seat must be a string')
     if (this.state.has(seat)) return false
     this.executor.schedule(10_000, new Release(seat, session.id))
     this.state.set(seat, session.id)
@@ -55,13 +56,13 @@ export class Seats extends StateMachine {
   }
 
   private release({ operation: { seat, session } }: Commit<Release>): void {
-    // If the session has ended meanwhile, another one may have the seat now.
+    // The session may have closed, and another one may hold the seat by now.
     if (this.state.get(seat) !== session) return
     this.state.delete(seat)
     this.executor.context.sessions.get(session)?.publish({ released: seat })
   }
 
-  /** A session has ended: its seats are free again. */
+  /** Frees the seats of a session that was closed or has expired. */
   override onClose({ id }: ClientSession): void {
     for (const [seat, session] of this.state) if (session === id) this.state.delete(seat)
   }

@@ -16,7 +16,7 @@ function open(memberId: number): Promise<RaftServer> {
     transport: new LocalTransport({ network }),
     storage: new Storage({ directory: 'data', fileSystem, maxSegmentSize: 1024 * 1024 }),
     stateMachine: new Seats(),
-    // So that no election disturbs the example on a busy machine.
+    // A long timeout prevents unwanted elections on a busy machine.
     electionTimeout: 2_000,
   })
 }
@@ -28,7 +28,7 @@ const leader = servers.find(({ state }) => state === 'leader')!
 const successor = await leader.cluster.transferLeadership()
 assert.notEqual(successor, leader.memberId)
 
-// A closed server is still a member, and comes back with its directory.
+// The server is still a member when it restarts.
 await leader.close()
 const again = await open(leader.memberId)
 assert.equal(again.cluster.members.length, 3)

@@ -17,13 +17,13 @@ assert.equal(await client.submit(new Reserve('7B')), true)
 const { id, lease } = client.session
 assert(lease.isValid())
 
-// An operator ends the session. For the state machine it has expired.
+// An operator forces the session to expire.
 await server.cluster.endSession(id)
 const { previous, session } = await recovered
 assert.equal(previous.state, 'EXPIRED')
 assert(lease.signal.aborted)
 
-// The client goes on with a new session, which has no seat.
+// The client continues with a new session, and the seat is free again.
 assert.equal(session, client.session)
 assert.deepEqual(await client.submit(new Taken()), [])
 // #endregion recovery
