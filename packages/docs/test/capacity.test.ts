@@ -33,14 +33,15 @@ function promised(page: string, column: number): number[] {
 it.each([
   ['entries', addEntries, -2],
   ['waiting jobs', addJobs, -1],
-])('as many %s as the README says stay just below the alert', async (_, fill, column) => {
+])('as many %s as the manual and the README say stay just below the alert', async (_, fill, column) => {
   await using cluster = await TestCluster.open({ resources: [DistributedMap, DistributedJobQueue] })
   await fill(await cluster.client())
   await cluster.advance(10_000)
   const bytesEach = cluster.replica(1).server.status.memory!.usedBytes / count
 
-  const numbers = promised('../../../README.md', column)
-  expect(promised('../manual/operations/memory.md', column)).toEqual(numbers)
+  const numbers = promised('../manual/operations/memory.md', column)
+  // The README quotes the row for 4 GiB.
+  expect(readFileSync(new URL('../../../README.md', import.meta.url), 'utf8')).toContain(numbers[1]!.toLocaleString('en-US'))
   for (const [row, quota] of quotas.entries()) {
     const share = (numbers[row]! * bytesEach) / quota
     expect(share).toBeLessThan(alertShare)

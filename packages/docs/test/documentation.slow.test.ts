@@ -27,18 +27,15 @@ describe('documentation', () => {
   afterAll(() => rmSync(scratch, { recursive: true, force: true }))
 
   // tooling/chaos runs these programs, each in three processes.
-  it.each(['README.md', 'packages/docs/manual/introduction/first-service.md'])(
-    'the programs of %s are TypeScript too',
-    (page) => {
-      const files = [...programsOf(page)].map(([name, program]) => {
-        const file = path.join(scratch, name.replace('.mjs', '.mts'))
-        writeFileSync(file, program)
-        return file
-      })
-      expect(files.length).toBeGreaterThan(0)
-      expect(typeCheck(root, files)).toEqual(new Map())
-    },
-  )
+  it.each(['README.md', 'packages/docs/manual/introduction/tutorial.md'])('the programs of %s are TypeScript too', (page) => {
+    const files = [...programsOf(page)].map(([name, program]) => {
+      const file = path.join(scratch, name.replace('.mjs', '.mts'))
+      writeFileSync(file, program)
+      return file
+    })
+    expect(files.length).toBeGreaterThan(0)
+    expect(typeCheck(root, files)).toEqual(new Map())
+  })
 
   it('README.md stays short, and so does its first program', () => {
     const linesOf = (text: string): number => text.trimEnd().split('\n').length

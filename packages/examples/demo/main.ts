@@ -22,7 +22,7 @@ const viewMillis = 250
 
 const next = `
 What to try next:
-  README.md, "Five minutes"                 a job and a schedule, on one instance and on three
+  README.md, "Quick start"                  a job queue, a lock and a map, then three instances
   packages/docs/manual/resources/custom.md  a resource of your own
   packages/replica/README.md                options, health, members that come and go, backups`
 

@@ -22,40 +22,35 @@ const reportsOf = (instances: readonly Instance[]): string[] => linesOf(instance
 
 const patience = { timeout: 60_000, interval: 100 }
 
-/**
- * Writes the programs of a page to a directory of their own, with these changes.
- * @returns a function that starts an instance.
- */
-async function installPrograms(
-  page: string,
-  changes: Readonly<Record<string, string>>,
-): Promise<(file: string, variables?: object) => Instance> {
-  // Inside this package, because the programs import `@copycat/all`.
+/** An empty project. It is inside this package, because the programs import `@copycat/all`. */
+async function createProject(): Promise<string> {
   const directory = await mkdtemp(path.join(root, 'tooling/chaos/.readme-'))
   onTestFinished(() => rm(directory, { recursive: true, force: true }))
-  let markdown = await readFile(path.join(root, page), 'utf8')
-  for (const [text, by] of Object.entries(changes)) {
-    expect(markdown).toContain(text)
-    markdown = markdown.replace(text, by)
-  }
-  for (const [file, program] of namedPrograms(markdown)) await writeFile(path.join(directory, file), program)
-  return (file, variables) => {
-    const env = { ...process.env, VITEST: '', ...variables }
-    const child = spawn(process.execPath, [file], { cwd: directory, env, stdio: ['ignore', 'pipe', 'pipe'] })
-    const instance: Instance = { process: child, lines: '' }
-    for (const stream of [child.stdout, child.stderr])
-      stream.setEncoding('utf8').on('data', (text: string) => void (instance.lines += text))
-    onTestFinished(() => void child.kill('SIGKILL'))
-    return instance
-  }
+  // Otherwise `.copycat` would be created beside the manifest of this package.
+  await writeFile(path.join(directory, 'package.json'), '{}')
+  return directory
 }
 
-async function installService(): Promise<(memberId: number) => Instance> {
-  const start = await installPrograms('packages/docs/manual/introduction/first-service.md', {
-    'setTimeout(200)': 'setTimeout(2000)',
-  })
+async function writePrograms(directory: string, markdown: string): Promise<void> {
+  for (const [file, program] of namedPrograms(markdown)) await writeFile(path.join(directory, file), program)
+}
+
+function startNode(directory: string, args: readonly string[], variables?: object): Instance {
+  const env = { ...process.env, VITEST: '', ...variables }
+  const child = spawn(process.execPath, args, { cwd: directory, env, stdio: ['ignore', 'pipe', 'pipe'] })
+  const instance: Instance = { process: child, lines: '' }
+  for (const stream of [child.stdout, child.stderr])
+    stream.setEncoding('utf8').on('data', (text: string) => void (instance.lines += text))
+  onTestFinished(() => void child.kill('SIGKILL'))
+  return instance
+}
+
+/** @returns a function that starts a member of `planner-process.ts`. */
+async function installPlanner(): Promise<(memberId: number) => Instance> {
+  const directory = await createProject()
+  const args = ['--import', 'tsx', path.join(root, 'tooling/chaos/src/planner-process.ts')]
   const COPYCAT_MEMBERS = (await freePorts(3)).map((port) => `127.0.0.1:${port}`).join()
-  return (id) => start('service.mjs', { COPYCAT_MEMBERS, COPYCAT_ID: String(id), COPYCAT_DATA_DIR: `data/${id}` })
+  return (id) => startNode(directory, args, { COPYCAT_MEMBERS, COPYCAT_ID: String(id), COPYCAT_DATA_DIR: `data/${id}` })
 }
 
 async function interrupt(instances: readonly Instance[]): Promise<void> {
@@ -77,22 +72,25 @@ async function newsletters(instances: readonly Instance[], count: number): Promi
   await vi.waitFor(() => expect(jobsOf(instances, 'the newsletter').length).toBeGreaterThanOrEqual(wanted), patience)
 }
 
-/** The variables of the README's three commands, with free ports. */
-async function readmeVariables(): Promise<object[]> {
-  const members = (await freePorts(3)).map((port) => `127.0.0.1:${port}`).join()
-  const commands = (await readFile(path.join(root, 'README.md'), 'utf8')).match(/^COPYCAT_.*(?= node mails\.mjs$)/gm) ?? []
+/** The variables of a page's three commands that start a member, with these ports. */
+function memberVariables(markdown: string, ports: readonly number[]): object[] {
+  const members = ports.map((port) => `127.0.0.1:${port}`).join()
+  const commands = markdown.match(/^COPYCAT_.*(?= node \w+\.mjs$)/gm) ?? []
   expect(commands).toHaveLength(3)
   return commands.map((command) => parseEnv(command.replace('127.0.0.1:{5001..5003}', members).replaceAll(' ', '\n')))
 }
 
 it('the program of the README does what it says, alone and then on three instances', { timeout: 300_000 }, async () => {
-  const start = await installPrograms('README.md', {})
+  const readme = await readFile(path.join(root, 'README.md'), 'utf8')
+  const directory = await createProject()
+  await writePrograms(directory, readme)
+  const start = (file: string, variables?: object): Instance => startNode(directory, [file], variables)
   const alone = start('mails.mjs')
   await newsletters([alone], 2)
   expect(jobsOf([alone], 'a welcome')).toHaveLength(1)
   await interrupt([alone])
 
-  const variables = await readmeVariables()
+  const variables = memberVariables(readme, await freePorts(3))
   const three = variables.map((ofOne) => start('mails.mjs', ofOne))
   await vi.waitFor(() => expect(jobsOf(three, 'a welcome')).toHaveLength(3), patience)
   await newsletters(three, 3)
@@ -115,8 +113,59 @@ it('the program of the README does what it says, alone and then on three instanc
   await interrupt([back, third])
 })
 
-it('the first service of the manual plans on one instance, works on all, and loses no work when instances end', async () => {
-  const start = await installService()
+it('the tutorial works from start to finish, and prints what it shows', { timeout: 300_000 }, async () => {
+  const tutorial = await readFile(path.join(root, 'packages/docs/manual/introduction/tutorial.md'), 'utf8')
+  const directory = await createProject()
+  const ports = await freePorts(6)
+  let variables: object[] = [{}]
+  const start = (at: number): Instance => startNode(directory, ['service.mjs'], { ...variables[at], PORT: String(ports[at]) })
+  const curl = async (at: number, address?: string): Promise<string> =>
+    (await fetch(`http://127.0.0.1:${ports[at]}/${address ?? ''}`, { method: address === undefined ? 'GET' : 'POST' })).text()
+  const prints = (instances: readonly Instance[], text: string): Promise<void> => {
+    expect(tutorial).toContain(text)
+    return vi.waitFor(() => expect(instances.map(({ lines }) => lines).join()).toContain(text), patience)
+  }
+  const listening = async (instance: Instance): Promise<Instance> => {
+    await prints([instance], 'listening on port')
+    return instance
+  }
+  const stop = async ({ process: child }: Instance): Promise<void> => {
+    child.kill('SIGINT')
+    await vi.waitFor(() => expect(child.exitCode).toBe(0), patience)
+  }
+
+  await writePrograms(directory, tutorial.slice(0, tutorial.indexOf('## Send emails')))
+  const withoutWorker = await listening(start(0))
+  await prints([withoutWorker], 'Copycat is running alone, with its data in')
+  expect(await curl(0, 'ada@example.org')).toBe('subscribers: 1\n')
+  await stop(withoutWorker)
+  expect(withoutWorker.lines).not.toContain('sending')
+
+  await writePrograms(directory, tutorial)
+  const alone = start(0)
+  await prints([alone], 'sending a welcome email to ada@example.org')
+  await prints([alone], 'sending the newsletter')
+  await stop(alone)
+
+  variables = memberVariables(tutorial, ports.slice(3))
+  const three = await Promise.all([0, 1, 2].map((at) => listening(start(at))))
+  await prints(three, 'Copycat is member 1, because COPYCAT_ID is set; its data is in')
+  await prints(three, 'member 1: bootstrapped the new cluster')
+  expect(await curl(0, 'ada@example.org')).toBe('subscribers: 1\n')
+  expect(await curl(1, 'grace@example.org')).toBe('subscribers: 2\n')
+  expect(await curl(2)).toBe('subscribers: 2\n')
+  await vi.waitFor(() => expect(linesOf(three, 'sending a welcome')).toHaveLength(2), patience)
+
+  three[0]!.process.kill('SIGKILL')
+  expect(await curl(1, 'edsger@example.org')).toBe('subscribers: 3\n')
+  await vi.waitFor(() => expect(linesOf(three, 'sending a welcome email to edsger')).toHaveLength(1), patience)
+  const back = await listening(start(0))
+  expect(await curl(0)).toBe('subscribers: 3\n')
+  await stop(back)
+})
+
+it('a service with an election plans on one instance, works on all, and loses no work when instances exit', async () => {
+  const start = await installPlanner()
   const instances = [1, 2, 3].map(start)
   const plans = (instance: Instance): boolean => instance.lines.includes('this instance plans the reports')
   await vi.waitFor(() => {
@@ -164,8 +213,8 @@ it('the first service of the manual plans on one instance, works on all, and los
   }, patience)
 })
 
-it('the first service of the manual ends within seconds when all instances are signalled at once', async () => {
-  const start = await installService()
+it('a service with an election exits within seconds when all instances are signalled at once', async () => {
+  const start = await installPlanner()
   const instances = [1, 2, 3].map(start)
   await vi.waitFor(() => {
     for (const { lines } of instances) expect(lines).toContain('writing the')
