@@ -6,7 +6,7 @@ testFileSystem({
   test: { describe, it },
   create: async () => ({ fileSystem: new MemoryFileSystem(), directory: 'data', dispose: async () => {} }),
   unsupported: [
-    { capability: 'powerCut', reason: 'shown in another test' },
-    { capability: 'fullDisk', reason: 'shown in another test' },
+    { capability: 'powerCut', reason: 'covered by another test' },
+    { capability: 'fullDisk', reason: 'covered by another test' },
   ],
 })

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { HeapBuffer, HeapBytes, PooledHeapAllocator } from '@copycat/buffer'
 
 // #region buffer
-const buffer = HeapBuffer.allocate(16, 1024) // 16 bytes at first, 1024 at most
+const buffer = HeapBuffer.allocate(16, 1024) // starts at 16 bytes and can grow to 1024
 buffer.writeString('Lisbon').writeVarint(545_000)
 buffer.flip()
 console.log(buffer.readString(), buffer.readVarint()) // Lisbon 545000

@@ -16,18 +16,18 @@ console.log(point instanceof Point, point.x) // true 3
 assert(point instanceof Point)
 
 // #region type
-class Colour {
+class Color {
   readonly rgb: number
   constructor(rgb: number) {
     this.rgb = rgb
   }
 }
 
-const colours: TypeSerializer<Colour> = {
-  write: (colour, output) => void output.writeUint24(colour.rgb),
-  read: (input) => new Colour(input.readUint24()),
+const colors: TypeSerializer<Color> = {
+  write: (color, output) => void output.writeUint24(color.rgb),
+  read: (input) => new Color(input.readUint24()),
 }
-serializer.register(Colour, colours, 1001)
-console.log(serializer.copy(new Colour(0xff8800)).rgb === 0xff8800) // true
+serializer.register(Color, colors, 1001)
+console.log(serializer.copy(new Color(0xff8800)).rgb === 0xff8800) // true
 // #endregion type
-assert.equal(serializer.copy(new Colour(7)).rgb, 7)
+assert.equal(serializer.copy(new Color(7)).rgb, 7)

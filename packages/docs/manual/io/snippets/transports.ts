@@ -5,7 +5,7 @@ const network = new LocalNetwork()
 const [server, client] = [new LocalTransport({ network }), new LocalTransport({ network })]
 
 // #region request
-const greeting = 1 // a number for each type of message
+const greeting = 1 // each message type has a number
 await server.listen({ host: 'server-1', port: 5001 }, (connection) => {
   connection.handle(greeting, (bytes, respond) => respond?.([bytes]))
 })

@@ -13,8 +13,8 @@ testTransport({
     return { server: new UnixTransport(), client: new UnixTransport(), host, dispose }
   },
   unsupported: [
-    { capability: 'unreachable', reason: 'a socket file answers or refuses' },
-    { capability: 'wire', reason: 'the framing is that of StreamTransport' },
+    { capability: 'unreachable', reason: 'connecting to a socket file never hangs' },
+    { capability: 'wire', reason: 'StreamTransport does the framing' },
   ],
 })
 // #endregion suite

@@ -12,7 +12,7 @@ import {
 } from '@copycat/transport-stream'
 import type { StreamTransportOptions } from '@copycat/transport-stream'
 
-/** Connects processes of one machine by Unix sockets. The `host` of an address is a folder, and its `port` names the file. */
+/** Connects local processes over Unix sockets. An address's `host` is a directory, and its `port` names the file. */
 export class UnixTransport extends StreamTransport {
   constructor(options?: StreamTransportOptions) {
     super('unix/1', options)
@@ -24,12 +24,12 @@ export class UnixTransport extends StreamTransport {
 
   protected async bind({ host, port }: Address, accept: AcceptStream): Promise<StreamListener> {
     const address = { host, port: port === 0 ? nextPort++ : port }
-    // A process that was killed has left its file behind. If nobody answers there, the address is free.
+    // Remove the socket file if it was left behind by a process that crashed.
     await open(address).then(
       (socket) => socket.destroy(),
       () => rm(pathOf(address), { force: true }),
     )
-    // The permissions of the folder decide who may connect. So everybody who does is trusted as a member.
+    // The directory's permissions control access, so every peer is trusted as a member.
     const server = createServer((socket) => accept(new DuplexByteStream(socket, 'a local process'), { role: 'member', name: '' }))
     await once(server.listen(pathOf(address)), 'listening')
     return { address, close: () => once(server.close(), 'close') }

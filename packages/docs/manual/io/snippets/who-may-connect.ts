@@ -1,6 +1,6 @@
 import { TcpTransport } from '@copycat/transport-tcp'
 
-/** For the members of the cluster. The secrets come from files and environment variables. */
+/** A server needs the member secret and the secrets of all clients. */
 export function memberTransport(): TcpTransport {
   return new TcpTransport({
     secrets: {
@@ -10,7 +10,7 @@ export function memberTransport(): TcpTransport {
   })
 }
 
-/** For a client. It only knows its own secret. */
+/** A client only needs its own secret. */
 export function webTransport(): TcpTransport {
   return new TcpTransport({ secrets: { clients: { web: [{ env: 'COPYCAT_SECRET' }] } } })
 }

@@ -22,8 +22,7 @@ class Lamp {
 const lamp = Lamp.builder().withColor('green').withWatts(5).build()
 assert.deepEqual(lamp.options, { color: 'green', watts: 5 })
 
-// Without a color, `build` is no function for the compiler:
-// its type is the text 'call withColor first'.
+// Without a color, `build()` doesn't compile. With a cast, it throws.
 const unfinished: { build(): unknown } = Lamp.builder().withWatts(5) as never
 const error = { code: 'COPYCAT_CONFIGURATION', option: 'color' }
 assert.throws(() => unfinished.build(), error)

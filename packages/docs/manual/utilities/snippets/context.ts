@@ -2,10 +2,9 @@ import assert from 'node:assert/strict'
 import { type Context, SystemContext, type Timer } from '@copycat/utils'
 
 // #region watchdog
-/** What it takes of a context. */
 type Clock = Pick<Context, 'monotonic' | 'timer'>
 
-/** Calls `alarm` when it was not fed for a second. */
+/** Calls `alarm` unless it is fed at least once a second. */
 class Watchdog {
   private readonly clock: Clock
   private readonly alarm: () => void
@@ -34,7 +33,7 @@ watchdog.stop()
 // #endregion watchdog
 
 // #region test
-/** A clock that stands still until the test moves it. */
+/** A clock that only advances when the test tells it to. */
 class TestClock implements Clock {
   private now = 0
   private readonly timers = new Map<object, { at: number; callback: () => void }>()
