@@ -10,7 +10,7 @@ const copycat = await cluster.client()
 // #region value
 const release = await copycat.create('/release', DistributedAtomicValue<string>)
 await release.set('1.4')
-console.log(await release.compareAndSet('1.3', '1.5')) // false: it is 1.4
+console.log(await release.compareAndSet('1.3', '1.5')) // false, because the value is 1.4
 await release.update((version = '1.0') => `${version}.1`)
 console.log(await release.get()) // 1.4.1
 // #endregion value

@@ -9,9 +9,9 @@ const copycat = await cluster.client()
 const seats = await copycat.create('/seats', DistributedMap<string, string>)
 await seats.set('12A', 'Ada')
 const owner = await seats.get('12A') // up to date
-const sold = await seats.size({ consistency: 'SERIALIZABLE' }) // good enough for a page of statistics
+const sold = await seats.size({ consistency: 'SERIALIZABLE' }) // may be slightly stale
 
-// The same resource with another default for its reads:
+// The same map, with a different default for reads:
 const statistics = seats.withDefaultConsistency('SERIALIZABLE')
 console.log(owner, sold, await statistics.isEmpty()) // Ada 1 false
 // #endregion levels

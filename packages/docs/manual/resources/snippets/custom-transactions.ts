@@ -37,7 +37,7 @@ class SeatsMachine extends StateMachine {
 
   checkFree({ operation: { seat } }: Commit<Book>): string {
     if (this.state.booked.has(seat)) throw new RangeError(`seat ${seat} is booked`)
-    return seat // the subject: one transaction cannot book this seat twice
+    return seat // The subject, which stops a transaction from booking a seat twice.
   }
 }
 

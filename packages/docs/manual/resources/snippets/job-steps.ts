@@ -21,8 +21,8 @@ await orders.work(async (job) => {
   const chargeId = await job.step('charge', () => payments.charge(order, { idempotencyKey: order.id }))
   await job.step('ship', async () => {
     const response = await carrier.book(order, chargeId)
-    if (response.status === 429) job.snooze(40_000) // Inside the step, or the refusal would be stored.
-    if (!response.ok) throw new Error(`the carrier said ${response.status}`)
+    if (response.status === 429) job.snooze(40_000) // Rate limited, so try this step again later.
+    if (!response.ok) throw new Error(`the carrier returned ${response.status}`)
   })
 })
 // #endregion steps

@@ -16,10 +16,10 @@ async function send(to: string, _: { signal: AbortSignal }): Promise<string> {
 // #region work
 const mails = await copycat.create('/mails', DistributedJobQueue<{ to: string }, string>)
 
-// In any process, and in as many as you like. Each worker runs three at a time; `configure` limits all together.
+// This worker runs up to three jobs at a time.
 const worker = await mails.work(
   async ({ data, signal }) => {
-    if (!data.to.includes('@')) throw new UnrecoverableError('this is no address')
+    if (!data.to.includes('@')) throw new UnrecoverableError('invalid address')
     return send(data.to, { signal })
   },
   { concurrency: 3 },
@@ -28,10 +28,12 @@ const worker = await mails.work(
 const { id } = await mails.add({ to: 'ada@example.org' })
 // #endregion work
 
+const retries = cluster.advance(5_000)
 // #region result
-const receipt = mails.result(id, { timeout: 60_000 })
+const receipt = await mails.result(id, { timeout: 60_000 })
 // #endregion result
-assert.equal(await cluster.until(receipt), 'receipt 1')
+await retries
+assert.equal(receipt, 'receipt 1')
 assert.equal((await mails.get(id))?.attempts, 3)
 
 // #region options
@@ -47,7 +49,7 @@ assert.equal(sent.length, 2)
 
 for (const appointment of [new Date('2100-03-01'), new Date('2100-04-01')]) {
   // #region replace
-  // Each time the appointment is booked or moved:
+  // Call this whenever the appointment is booked or moved.
   await mails.add(
     { to: 'ada@example.org' },
     { name: 'reminder', runAt: appointment.getTime() - day, key: 'remind ada', onDuplicate: 'replace' },

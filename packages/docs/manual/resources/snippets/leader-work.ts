@@ -14,11 +14,11 @@ export async function runAsLeader(
       await using leadership = await election.campaign({ signal: stop })
       while (!leadership.signal.aborted && !stop.aborted) {
         await using handle = await lock.lock({ signal: leadership.signal })
-        // The job sends the token with every write, and checks the signal before it does something irreversible.
+        // The job should send the token with every write, and check the signal before doing anything irreversible.
         await job(handle.token, handle.signal)
       }
     } catch (error) {
-      // The leadership or the lock was lost. Campaign again, but not at once, because the cause may still exist.
+      // The job failed, or the leadership or lock was lost. Wait a second before campaigning again.
       if (stop.aborted || !copycat.isOpen) return
       console.warn(error)
       await setTimeout(1_000)

@@ -11,6 +11,6 @@ await using flags = await settings.local({ prefix: 'flags/' })
 flags.onChange(({ key, value }) => console.log(key, 'is now', value))
 
 await settings.set('flags/new checkout', true)
-console.log(flags.get('flags/new checkout')) // true, without a promise and without a request
+console.log(flags.get('flags/new checkout')) // true, with no await and no network request
 // #endregion flags
 assert.equal(flags.get('flags/new checkout'), true)

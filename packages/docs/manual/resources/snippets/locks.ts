@@ -4,29 +4,33 @@ import { TestCluster } from '@copycat/testing'
 
 await using cluster = await TestCluster.open({ resources: [DistributedLock] })
 const [copycat, other] = [await cluster.client(), await cluster.client()]
-const steps: string[] = []
-
-// #region lock
-const lock = await copycat.create('/invoices/lock', DistributedLock)
-{
-  await using handle = await lock.lock()
-  steps.push(`invoices are written under token ${handle.token}`)
+const lines: string[] = []
+async function writeInvoices({ signal }: { signal: AbortSignal }): Promise<void> {
+  signal.throwIfAborted()
+  lines.push('invoice')
 }
-// #endregion lock
 
 // #region with-lock
-await lock.withLock(({ token }) => {
-  steps.push(`reminders are sent under token ${token}`)
+const lock = await copycat.create('/invoices/lock', DistributedLock)
+await lock.withLock(async ({ signal }) => {
+  await writeInvoices({ signal })
 })
 // #endregion with-lock
-assert.equal(steps.length, 2)
+
+// #region lock
+{
+  await using handle = await lock.lock()
+  await writeInvoices({ signal: handle.signal })
+}
+// #endregion lock
+assert.equal(lines.length, 2)
 
 // #region fence
 let highest = 0
 function write(line: string, token: number): void {
   if (token < highest) throw new Error('another process has the lock')
   highest = token
-  steps.push(line)
+  lines.push(line)
 }
 // #endregion fence
 

@@ -8,10 +8,8 @@ const copycat = await cluster.client()
 // #region basics
 const stock = await copycat.create('/stock', DistributedMap<string, number>)
 await stock.set('apples', 3)
-await stock.setAll([
-  ['pears', 5],
-  ['plums', 8],
-]) // all in one step
+await stock.setAll(Object.entries({ pears: 5, plums: 8 }))
+console.log(await stock.get('apples')) // 3
 for await (const [fruit, count] of stock) console.log(fruit, count)
 // #endregion basics
 

@@ -4,13 +4,14 @@ import { TestCluster } from '@copycat/testing'
 
 await using cluster = await TestCluster.open({ resources: [DistributedJobQueue] })
 const done: string[] = []
+const runChore = (chore: string): void => void done.push(chore)
 
 for (const copycat of [await cluster.client(), await cluster.client()]) {
   // #region schedule
   const chores = await copycat.create('/chores', DistributedJobQueue<string>)
   await chores.schedule('report', { cron: '0 3 * * 1-5', timeZone: 'Europe/Lisbon' }, 'send the report')
   await chores.schedule('sweep', { every: 60_000 }, 'remove old carts', { attempts: 1, attemptTimeout: 50_000 })
-  await chores.work(({ data }) => done.push(data))
+  await chores.work(({ data }) => runChore(data))
   // #endregion schedule
 }
 

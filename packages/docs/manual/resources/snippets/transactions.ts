@@ -25,13 +25,14 @@ const order = (id: string, basket: Basket) =>
   })
 
 console.log(await order('ada 1', { apples: 2, pears: 1 })) // true
-console.log(await order('bob 1', { apples: 1, pears: 1 })) // false, and the apple stays
+console.log(await order('bob 1', { apples: 1, pears: 1 })) // false, because the pears are sold out
 // #endregion shop
 assert.deepEqual([await stock.get('apples'), await sales.get()], [1, 1n])
 
+// #region transfer
 const accounts = await copycat.create('/accounts', DistributedMap<string, number>)
 await accounts.set('ada', 100)
-// #region transfer
+
 const transfer = (from: string, to: string, amount: number) =>
   copycat.transaction(async (t) => {
     const view = t.on(accounts)
@@ -43,7 +44,7 @@ const transfer = (from: string, to: string, amount: number) =>
 await transfer('ada', 'bob', 30)
 
 const total = await copycat.transaction(async (t) => (await t.on(accounts).get('ada'))! + (await t.on(accounts).get('bob'))!)
-console.log(total) // 100, whatever is transferred meanwhile
+console.log(total) // 100, even while transfers are running
 // #endregion transfer
 assert.equal(total, 100)
 
@@ -54,7 +55,7 @@ const writeInvoice = async (id: string): Promise<string> => `invoice for ${id}`
 const { id } = await unbilled.add('ada 1')
 // #region step
 await unbilled.work(async (job) => {
-  const invoice = await writeInvoice(job.data) // the work stays outside
+  const invoice = await writeInvoice(job.data) // Keep side effects outside the transaction.
   await copycat.transaction((t) => {
     t.on(invoices).set(job.data, invoice)
     t.on(unbilled).complete(job)
