@@ -1,5 +1,4 @@
-import diagnostics from 'node:diagnostics_channel'
-import { type Context, silentLogger } from '@copycat/utils'
+import { type Context, silentLogger, SystemContext } from '@copycat/utils'
 import { onTestFinished } from 'vitest'
 import { Scheduler, SimContext, SimProcess } from './scheduler.ts'
 
@@ -24,12 +23,14 @@ export class VirtualTime {
 
   private constructor() {
     const scheduler = new Scheduler()
+    // It keeps its channels alive. Once Node.js 20 has collected a channel, it may drop later subscribers to the same name.
+    const system = new SystemContext()
     this.process = new SimProcess(scheduler, 1, 'test', 1, {
       // Like any warning, this fails the test.
       uncaught: (_, error) => console.error(error),
       ended() {},
-      published: (_, name, message) => diagnostics.channel(name).publish(message),
-      hasSubscribers: (name) => diagnostics.hasSubscribers(name),
+      published: (_, name, message) => system.channel(name).publish(message),
+      hasSubscribers: (name) => system.channel(name).hasSubscribers,
     })
     this.context = SimContext.start(this.process, silentLogger)
     // Without any timer, the scheduler would jump to the end at once.
