@@ -1,4 +1,5 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
+import { tuned } from '@copycat/utils/flow'
 import { raftChannel } from '@copycat/utils/internal'
 import { afterEach, describe, expect, it } from 'vitest'
 import type { RaftClient } from '@copycat/client'
@@ -68,6 +69,19 @@ describe('snapshots', () => {
     expect(again.status.lastApplied).toBeGreaterThan(again.status.snapshotIndex)
     expect(await client.submit(new Write('page', 'second'))).toMatch('first')
     await cluster.time.until(() => again.status.lastApplied === cluster.servers.get(2)!.status.lastApplied)
+  })
+
+  it('cover the whole log of a restarted member, also if no client writes afterwards', async () => {
+    cluster = new Cluster([new MemoryFileSystem()], () => new FilledDiary())
+    const before = await cluster.open(1)
+    const client = await cluster.client()
+    for (let at = 0; at < 4; at++) await client.submit(new Fill())
+    await client.close()
+    const { lastIndex } = before.status
+    await before.close()
+    const again = await cluster.open(1, 10_000, tuned({ snapshotThresholdBytes: fillBytes }))
+    await cluster.time.until(() => again.status.snapshotIndex > 0)
+    expect(again.status.snapshotIndex).toBeGreaterThanOrEqual(lastIndex)
   })
 
   it('bound a log whose commands leave half of each segment empty', async () => {

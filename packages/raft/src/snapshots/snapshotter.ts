@@ -289,6 +289,15 @@ export class Snapshotter {
     return state.hashes.ignoredAt > (snapshots.stored[0]?.index ?? 0)
   }
 
+  /**
+   * Whether the server is still applying the log with which it started. Only entries that can be applied now count: a leader may
+   * replace the end of that log with fewer entries, and a quiet cluster would then never reach its old length.
+   */
+  private get isReplaying(): boolean {
+    const { state, log } = this.source
+    return state.lastApplied < Math.min(state.replayedThrough, this.core.commitIndex, log.lastIndex)
+  }
+
   private get wantsSpace(): boolean {
     return this.isSpaceShort || this.isSpaceTight
   }
@@ -329,6 +338,8 @@ export class Snapshotter {
     const now = this.context.monotonic()
     if (now < this.retryAt) return false
     if (buggify('snapshotter.early')) return true
+    // A snapshot in the middle of the replay would delay the start, and would leave most of the log that made it due.
+    if (this.isReplaying && !this.mustFinish) return false
     // The first entry of the current term follows all hashes of earlier leaders.
     if (this.hasIgnoredHashes && now >= this.cooldownUntil && this.core.term(state.lastApplied) === this.core.currentTerm)
       return true
@@ -344,8 +355,7 @@ export class Snapshotter {
     const { latest, most } = this.memory
     const slowsRestart =
       state.turn.totalMillis - this.coveredMillis > maxReplayMillis || most - latest > Math.max(latest, minShrunkBytes)
-    // Snapshot early only if a restart would be slow, and not during the replay at startup, which it would delay.
-    if (bytes <= usual && !this.mustFinish && (!slowsRestart || state.lastApplied < state.replayedThrough)) return false
+    if (bytes <= usual && !this.mustFinish && !slowsRestart) return false
     // Postpone the snapshot while a follower catches up, because it still needs the current snapshot and the log after it.
     return this.core.neededFrom === Infinity || bytes > this.catchUpFactor * usual
   }

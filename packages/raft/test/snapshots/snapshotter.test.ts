@@ -19,6 +19,7 @@ const collectGarbage = runInNewContext('gc') as () => void
 class Bench {
   now = 0
   neededFrom = Infinity
+  commitIndex = 0
   stateBytes = 0
   /** Chunks of the state, each of which takes a millisecond to make. */
   chunks = 1
@@ -43,7 +44,8 @@ class Bench {
   readonly stored: StoredSnapshot[] = []
   readonly log = {
     start: { index: 0, term: 0 },
-    spaceFrom: (index: number) => Math.max(0, this.state.lastApplied - Math.max(index, this.log.start.index + 1) + 1) * mebibyte,
+    lastIndex: 0,
+    spaceFrom: (index: number) => Math.max(0, this.log.lastIndex - Math.max(index, this.log.start.index + 1) + 1) * mebibyte,
     compact: (through: number) => {
       this.log.start = { index: Math.max(through, this.log.start.index), term: 1 }
     },
@@ -66,8 +68,12 @@ class Bench {
     const retain = (count: number): Promise<void> => Promise.resolve(void stored.splice(count))
     const voters = [1, 2, 3].map((id) => ({ id, incarnation: `i${id}`, host: '', port: 1, role: 'voter' as const }))
     const neededFrom = (): number => this.neededFrom
+    const commitIndex = (): number => this.commitIndex
     const core = {
       term: () => 1,
+      get commitIndex() {
+        return commitIndex()
+      },
       get neededFrom() {
         return neededFrom()
       },
@@ -87,9 +93,16 @@ class Bench {
     this.snapshotter = new Snapshotter(source, fake(core), fake({ step() {} }), { context, logger: silentLogger })
   }
 
+  /** Starts with a log of committed entries, none of which is applied yet. */
+  restartWith(entries: number): void {
+    this.state.replayedThrough = this.log.lastIndex = this.commitIndex = entries
+  }
+
   /** Applies entries of 1 MiB each, and lets a snapshot end. */
   async apply(entries: number): Promise<void> {
     this.state.lastApplied += entries
+    this.log.lastIndex = Math.max(this.log.lastIndex, this.state.lastApplied)
+    this.commitIndex = Math.max(this.commitIndex, this.state.lastApplied)
     this.snapshotter.applied()
     await this.settle()
   }
@@ -176,7 +189,7 @@ describe('Snapshotter', () => {
 
   it('does not slow down a start with such a snapshot', async () => {
     const bench = new Bench()
-    bench.state.replayedThrough = 3
+    bench.restartWith(3)
     bench.state.turn.totalMillis = 2_000
     for (let entry = 1; entry <= 3; entry++) await bench.apply(1)
     expect(bench.stored).toMatchObject([{ index: 3 }])
@@ -259,6 +272,45 @@ describe('Snapshotter', () => {
     answer()
     await bench.settle()
     expect(bench.log.start.index).toBe(20)
+  })
+})
+
+describe('a Snapshotter after a restart', () => {
+  it.each([
+    ['ample', false, false],
+    ['tight', false, true],
+    ['short', true, true],
+  ])('takes one snapshot of a long log, as soon as it is replayed (disk space is %s)', async (_, isShort, isTight) => {
+    const bench = new Bench()
+    bench.restartWith(40)
+    bench.snapshotter.setSpacePressure(isShort, isTight)
+    for (let entry = 1; entry <= 40; entry++) await bench.apply(1)
+    expect([bench.written, bench.stored[0]?.index, bench.log.start.index]).toEqual([1, 40, 40])
+  })
+
+  it('does not wait for entries that are not committed, because a leader may replace them with fewer', async () => {
+    const bench = new Bench()
+    bench.restartWith(40)
+    bench.commitIndex = 30
+    await bench.apply(30)
+    expect(bench.stored).toMatchObject([{ index: 30 }])
+  })
+
+  it('does not wait for committed entries that its full disk cannot store', async () => {
+    const bench = new Bench()
+    bench.restartWith(40)
+    bench.log.lastIndex = 30
+    bench.snapshotter.setSpacePressure(true)
+    await bench.apply(30)
+    expect(bench.stored).toMatchObject([{ index: 30 }])
+  })
+
+  it('does not wait for newer entries, which a busy server may never catch up with', async () => {
+    const bench = new Bench()
+    bench.restartWith(40)
+    bench.log.lastIndex = bench.commitIndex = 50
+    await bench.apply(40)
+    expect(bench.stored).toMatchObject([{ index: 40 }])
   })
 })
 
