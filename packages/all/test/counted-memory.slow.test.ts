@@ -83,3 +83,21 @@ it.each(Object.entries(fills))(
   },
   120_000,
 )
+
+it('an entry of 100 bytes with a time to live takes at most 420 bytes, also after it was renewed or restored', async () => {
+  const count = 50_000
+  const manager = new ResourceManager(allResources)
+  const empty = [...manager.snapshot()]
+  const map = await new ResourceClient(new StateMachineClient(manager), new Serializer()).create('/map', DistributedMap)
+  const batch = (at: number): [string, string][] =>
+    Array.from({ length: 100 }, (_, key) => [`key ${100 * at + key}`, 'x'.repeat(100)])
+  const fill = (): Promise<void> => times(count / 100, (at) => map.setAll(batch(at), { ttl: 60_000 + ((at * 7_919) % 1_000) }))
+  const restore = (): Promise<void> => Promise.resolve(manager.install([...manager.snapshot()]))
+  const sizes: number[] = []
+  for (const change of [fill, fill, restore]) {
+    await change()
+    sizes.push(await liveBytes())
+  }
+  manager.install(empty)
+  expect((Math.max(...sizes) - (await liveBytes())) / count).toBeLessThanOrEqual(420)
+}, 120_000)

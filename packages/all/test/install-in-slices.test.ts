@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { ResourceClient } from '@copycat/core'
 import { StateMachineClient } from '@copycat/resource-manager/testing'
 import { Serializer } from '@copycat/serializer'
@@ -32,10 +33,20 @@ it('every built-in resource but those with a single number is installed in slice
   expect(new Set(atOnce)).toEqual(new Set([DistributedAtomicLong, DistributedIdGenerator]))
 })
 
-it('a map pauses while it rebuilds its order, restores its timers and finds them again', async () => {
-  const [plain, expiring] = [pausesOf(await mapOf(2_560)), pausesOf(await mapOf(2_560, { ttl: 60_000 }))]
-  expect(plain).toBeGreaterThan(10)
-  expect(expiring - plain).toBeGreaterThan(20)
+it('a map pauses while it rebuilds its order and its index of expiry times', async () => {
+  for (const options of [{}, { ttl: 60_000 }]) expect(pausesOf(await mapOf(2_560, options))).toBeGreaterThan(10)
+})
+
+it('a lock pauses while it restores the timers of its requests and finds them again', async () => {
+  const waiting = (request: (lock: DistributedLock) => Promise<unknown>): Promise<Uint8Array[]> =>
+    filled(async (copycat) => {
+      const lock = await copycat.create('/lock', DistributedLock)
+      await lock.lock()
+      for (let count = 0; count < 2_560; count++) void request(lock).catch(() => undefined)
+      await nextTurn()
+    })
+  const [patient, timed] = [await waiting((lock) => lock.lock()), await waiting((lock) => lock.tryLock(60_000))]
+  expect(pausesOf(timed) - pausesOf(patient)).toBeGreaterThan(20)
 })
 
 it('the table of resources pauses after each resource', async () => {

@@ -85,6 +85,26 @@ describe('values that expire together', () => {
     expect(await bench.finish()).toBe(2)
   })
 
+  it('in several resources go in the same order on a server that has started from a snapshot', async () => {
+    const heardWith = async (restarts: boolean): Promise<string[]> => {
+      const { cluster, greedy } = new Bench()
+      const heard: string[] = []
+      const maps = await Promise.all(numbers(3).map((at) => greedy.create(`/${at}`, DistributedMap<number, number>)))
+      for (const [at, map] of maps.entries())
+        await map.onChange(({ type, key }) => type === 'expire' && heard.push(`${at} ${key}`))
+      for (const step of numbers(120)) {
+        await maps[(step * step + (step >> 2)) % 3]!.set(step % 7, 1, { ttl: 1 + ((step * 5) % 3) })
+        if (restarts) cluster.restart(new ResourceManager(allResources))
+        if (step % 10 === 9) cluster.advance(1)
+      }
+      await turn()
+      return heard
+    }
+    const heard = await heardWith(false)
+    expect(heard.length).toBeGreaterThan(50)
+    expect(await heardWith(true)).toEqual(heard)
+  })
+
   it('do not go between the parts of a transaction', async () => {
     const bench = new Bench()
     const map = await bench.greedy.create('/map', DistributedMap)

@@ -143,10 +143,8 @@ export const resources: readonly Mutant[] = [
     edits: [
       {
         file: 'core/src/kit/stored-values.ts',
-        replace: `
-          expiry.cancel()
-          this.expiries.delete(key)`,
-        by: 'this.expiries.delete(key)',
+        replace: 'previous !== undefined && retention.keepsTtl === true',
+        by: 'previous?.due !== undefined || (previous !== undefined && retention.keepsTtl === true)',
       },
     ],
   },

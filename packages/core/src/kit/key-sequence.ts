@@ -28,6 +28,13 @@ export class KeySequence {
     return this.chunks[0]?.keys[0]
   }
 
+  get(ordinal: number): string | undefined {
+    const chunk = this.chunks[this.chunkOf(ordinal)]
+    if (chunk === undefined) return undefined
+    const place = firstAbove(chunk.ordinals, ordinal - 1)
+    return chunk.ordinals[place] === ordinal ? chunk.keys[place] : undefined
+  }
+
   /** Adds a key at the end. @param ordinal must be higher than every ordinal in the sequence. */
   append(ordinal: number, key: string): void {
     let last = this.chunks.at(-1)

@@ -11,15 +11,14 @@ import {
   mixHash,
   type Position,
   runToEnd,
-  type Scheduled,
   SnapshotList,
   SnapshotParts,
   type Snapshottable,
   VersionedMap,
 } from '@copycat/state-machine'
-import { KeyTable } from '@copycat/state-machine/internal'
 import type { LogIndex, SessionId } from '@copycat/utils'
 import { OpaqueReader } from '@copycat/protocol/internal'
+import { type Expiry, ExpiryIndex } from './expiry-index.ts'
 import { KeySequence } from './key-sequence.ts'
 import { defineScheduledCommand, type ScheduledCommandType } from '../codecs/define-operation.ts'
 import { restField } from '../codecs/field-codecs.ts'
@@ -32,6 +31,9 @@ import { IncrementalLoop } from './incremental-loop.ts'
 const emptyBytes = 1_500
 const sequenceBytes = 20
 const tableBytes = 56
+
+/** Estimated bytes of memory of one value in the `ExpiryIndex`. */
+const expiryBytes = 48
 
 /** Up to this many bytes of memory (at most 150,000 values), a full scan takes only a few milliseconds. */
 const maxSmallBytes = 32 * 1024 * 1024
@@ -46,6 +48,9 @@ export interface StoredValue {
   /** The session that owns the value: the value is removed when it ends. 0: none. */
   readonly owner: SessionId
 }
+
+/** A value with its expiry. One without a time to live lacks these fields, so that they cost it no memory. */
+type Entry = (StoredValue & { readonly due?: undefined }) | (StoredValue & Expiry)
 
 /** Removes the key whose time to live has run out. */
 export const Expire: ScheduledCommandType<Opaque> = defineScheduledCommand('expire', restField, { allowedOverQuota: true })
@@ -62,20 +67,21 @@ export type ValueEnded = (key: string, stored: StoredValue, position: Position) 
  * of them vanish together with the session.
  */
 export class StoredValues implements Snapshottable {
-  private readonly values = new VersionedMap<StoredValue>({
+  private readonly values = new VersionedMap<Entry>({
     codec: { encode: encodeStored, decode: decodeStored, hash: hashStored },
   })
   private readonly parts = new SnapshotParts(
     this.values,
     new SnapshotList<number>(
-      () => [this.ordinal],
-      ([ordinal]) => {
+      () => [this.ordinal, this.expiries.lastSequence],
+      ([ordinal, sequence]) => {
         this.ordinal = ordinal!
+        this.expiries.lastSequence = sequence!
       },
     ),
   )
   private readonly ended: ValueEnded
-  private readonly expiries = new KeyTable<Scheduled>()
+  private readonly expiries = new ExpiryIndex((ordinal) => new Expire(this.ordered.get(ordinal)!))
   /** The keys that each session owns. */
   private readonly owned = new Map<SessionId, KeySequence>()
   /** The sessions in {@link owned} that have ended. */
@@ -95,6 +101,7 @@ export class StoredValues implements Snapshottable {
   configure(executor: Executor): void {
     this.executor = executor
     this.loop.configure(executor)
+    this.expiries.configure(executor)
     executor.register(Expire, (commit) => this.expire(opaqueText(commit.operation.input), commit))
   }
 
@@ -115,7 +122,7 @@ export class StoredValues implements Snapshottable {
 
   /** Bytes of memory, without the timers, which the executor counts. */
   memoryBytes(): number {
-    return emptyBytes + this.values.memoryBytes() + this.size * sequenceBytes + this.expiries.size * tableBytes + this.ownedBytes
+    return emptyBytes + this.values.memoryBytes() + this.size * sequenceBytes + this.expiries.size * expiryBytes + this.ownedBytes
   }
 
   get(key: string): StoredValue | undefined {
@@ -149,14 +156,16 @@ export class StoredValues implements Snapshottable {
       previous = undefined
     }
     const keepsTtl = previous !== undefined && retention.keepsTtl === true
+    const previousExpiry = previous?.due === undefined ? undefined : previous
+    const newExpiry = retention.ttl > 0 && !keepsTtl ? this.expiries.after(retention.ttl) : undefined
     const keptOwner = retention.keepsOwner === true ? previous?.owner : undefined
     if (previous !== undefined) this.disown(key, previous)
-    if (previous !== undefined && !keepsTtl) this.cancelExpiry(key)
+    if (previousExpiry !== undefined && !keepsTtl) this.expiries.remove(previousExpiry)
     const owner = keptOwner ?? (retention.isEphemeral ? session.id : 0)
     const ordinal = previous?.ordinal ?? this.append(key)
-    this.values.set(key, { value, version: index, ordinal, owner })
+    this.values.set(key, entryOf({ value, version: index, ordinal, owner }, keepsTtl ? previousExpiry : newExpiry))
     if (owner !== 0) this.own(key, owner, ordinal)
-    if (retention.ttl > 0 && !keepsTtl) this.expiries.set(key, this.executor!.schedule(retention.ttl, new Expire(key)))
+    if (newExpiry !== undefined) this.expiries.add(ordinal, newExpiry)
     return previous
   }
 
@@ -238,8 +247,8 @@ export class StoredValues implements Snapshottable {
 
   /** The values that no session owns and that have not expired at `time`, in order, each with its remaining time to live. */
   *lasting(time: number): Generator<[key: string, value: string, retention: Retention], void, undefined> {
-    for (const [key, { value, owner }] of this.between(0, this.ordinal)) {
-      const due = this.expiries.get(key)?.due
+    for (const key of this.ordered.between(0, this.ordinal)) {
+      const { value, owner, due } = this.values.get(key)!
       if (owner === 0 && (due === undefined || due > time))
         yield [key, value, { ttl: due === undefined ? 0 : Math.ceil(due - time), isEphemeral: false }]
     }
@@ -257,13 +266,15 @@ export class StoredValues implements Snapshottable {
     for (const index of [this.owned, this.endedOwners, this.ordered, this.expiries]) index.clear()
     this.ownedBytes = 0
     yield* this.parts.installInSlices(chunks)
-    yield* forEachInSlices(this.values, ([key, { owner, ordinal }]) => {
+    yield* forEachInSlices(this.values, ([key, entry]) => {
+      const { owner, ordinal } = entry
       this.ordered.insert(ordinal, key)
+      if (entry.due !== undefined) this.expiries.restore(ordinal, entry)
       if (owner !== 0) this.own(key, owner, ordinal)
     })
     for (const owner of this.owned.keys()) if (this.hasEnded(owner)) this.endedOwners.add(owner)
     yield* forEachInSlices(this.executor!.eachScheduled(), (timer) => {
-      if (timer.operation instanceof Expire) this.expiries.set(opaqueText(timer.operation.input), timer)
+      if (timer.operation instanceof Expire) this.expiries.timer = timer
     })
   }
 
@@ -276,8 +287,8 @@ export class StoredValues implements Snapshottable {
     while (keys?.first !== undefined && !this.loop.shouldYield(session)) this.expire(keys.first, position)
   }
 
-  private remove(key: string, stored: StoredValue): void {
-    this.cancelExpiry(key)
+  private remove(key: string, stored: Entry): void {
+    if (stored.due !== undefined) this.expiries.remove(stored)
     this.disown(key, stored)
     this.values.delete(key)
     this.ordered.remove(stored.ordinal)
@@ -296,14 +307,6 @@ export class StoredValues implements Snapshottable {
     this.ownedBytes += tableBytes + memoryOf(key)
   }
 
-  private cancelExpiry(key: string): void {
-    const expiry = this.expiries.get(key)
-    if (expiry !== undefined) {
-      expiry.cancel()
-      this.expiries.delete(key)
-    }
-  }
-
   private disown(key: string, { owner, ordinal }: StoredValue): void {
     if (owner === 0) return
     const keys = this.owned.get(owner)
@@ -316,18 +319,32 @@ export class StoredValues implements Snapshottable {
   }
 }
 
-function encodeStored({ value, version, ordinal, owner }: StoredValue): Uint8Array {
-  const length = varintLength(version) + varintLength(ordinal) + varintLength(owner) + value.length
-  return new OpaqueWriter(length).varint(version).varint(ordinal).varint(owner).raw(value).bytes
+/** Lists the fields instead of spreading them, because V8 then allocates exactly the memory that they need. */
+function entryOf(stored: StoredValue, expiry: Expiry | undefined): Entry {
+  if (expiry === undefined) return stored
+  const { value, version, ordinal, owner } = stored
+  return { value, version, ordinal, owner, due: expiry.due, sequence: expiry.sequence }
+}
+
+/** A sequence of 0 stands for no time to live, and is not followed by a due time. */
+function encodeStored(entry: Entry): Uint8Array {
+  const { value, version, ordinal, owner } = entry
+  const expiryLength = entry.due === undefined ? 1 : varintLength(entry.sequence) + varintLength(entry.due)
+  const length = varintLength(version) + varintLength(ordinal) + varintLength(owner) + expiryLength + value.length
+  const out = new OpaqueWriter(length).varint(version).varint(ordinal).varint(owner)
+  return (entry.due === undefined ? out.varint(0) : out.varint(entry.sequence).varint(entry.due)).raw(value).bytes
 }
 
 /** The version identifies the command that wrote the value, so hashing a few of its characters is enough. */
-function hashStored({ value, version, ordinal, owner }: StoredValue): number {
-  return mixHash(mixHash(hashNumber(version), hashNumber(ordinal)), mixHash(hashNumber(owner), hashText(value, 8)))
+function hashStored(entry: Entry): number {
+  const { value, version, ordinal, owner } = entry
+  const hash = mixHash(mixHash(hashNumber(version), hashNumber(ordinal)), mixHash(hashNumber(owner), hashText(value, 8)))
+  return entry.due === undefined ? hash : mixHash(hash, mixHash(hashNumber(entry.due), hashNumber(entry.sequence)))
 }
 
-function decodeStored(bytes: Uint8Array): StoredValue {
+function decodeStored(bytes: Uint8Array): Entry {
   const input = new OpaqueReader(bytes, 0, bytes.length)
-  const [version, ordinal, owner] = [input.varint(), input.varint(), input.varint()]
-  return { value: input.rest(), version, ordinal, owner }
+  const [version, ordinal, owner, sequence] = [input.varint(), input.varint(), input.varint(), input.varint()]
+  const expiry = sequence === 0 ? undefined : { sequence, due: input.varint() }
+  return entryOf({ value: input.rest(), version, ordinal, owner }, expiry)
 }

@@ -1,17 +1,23 @@
 import { StateMachineTester } from '@copycat/executor/testing'
+import type { Command } from '@copycat/protocol'
 import { type ClientSession, type Executor, type Position, StateMachine } from '@copycat/state-machine'
+import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   defineCommand,
   listField,
+  noField,
   noResult,
   permanent,
+  type Retention,
   StoredValues,
   textField,
   updateRetentionField,
 } from '../../src/kit/index.ts'
 
 const Store = defineCommand('store', { keys: listField(textField, 100_000), retention: updateRetentionField }, noResult)
+const Delete = defineCommand('delete', textField, noResult)
+const Clear = defineCommand('clear', noField, noResult)
 
 class Shelf extends StateMachine {
   readonly ended: string[] = []
@@ -27,6 +33,8 @@ class Shelf extends StateMachine {
       const { keys, retention } = commit.operation.input
       for (const key of keys) this.values.set(key, 'value', retention, commit)
     })
+    executor.register(Delete, ({ operation }) => void this.values.delete(operation.input))
+    executor.register(Clear, () => this.values.clear())
   }
 
   override onClose(session: ClientSession, position: Position): void {
@@ -45,7 +53,90 @@ class Shelf extends StateMachine {
 const restarted = (tester: StateMachineTester<Shelf>): StateMachineTester<Shelf> =>
   new StateMachineTester(new Shelf(), { snapshot: tester.snapshot() })
 
+/** The keys that should exist, and those with a time to live in the order in which it was set. */
+class Model {
+  readonly keys = new Set<string>()
+  readonly dues = new Map<string, number>()
+
+  store(key: string, { ttl, keepsTtl }: Retention, time: number): void {
+    if (this.keys.has(key) && keepsTtl === true) return
+    this.keys.add(key)
+    this.dues.delete(key)
+    if (ttl > 0) this.dues.set(key, time + ttl)
+  }
+
+  delete(key: string): void {
+    this.keys.delete(key)
+    this.dues.delete(key)
+  }
+
+  /** @returns the keys that have expired, in order. */
+  advance(time: number): string[] {
+    const expired = [...this.dues].filter(([, due]) => due <= time).sort(([, a], [, b]) => a - b)
+    for (const [key] of expired) this.delete(key)
+    return expired.map(([key]) => key)
+  }
+}
+
+const anyKey = fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f')
+const anyRetention = fc.record({ ttl: fc.nat(6), isEphemeral: fc.constant(false), keepsTtl: fc.boolean() })
+const anyStep = fc.oneof(
+  {
+    weight: 8,
+    arbitrary: fc.record({ store: fc.record({ keys: fc.array(anyKey, { maxLength: 3 }), retention: anyRetention }) }),
+  },
+  { weight: 4, arbitrary: fc.record({ advance: fc.nat(4) }) },
+  { weight: 2, arbitrary: fc.record({ delete: anyKey }) },
+  { weight: 2, arbitrary: fc.constant({ restart: true }) },
+  { weight: 1, arbitrary: fc.constant({ clear: true }) },
+)
+
 describe('StoredValues', () => {
+  it('expire on time and in order with a single timer, with or without snapshots in between', () => {
+    fc.assert(
+      fc.property(fc.array(anyStep, { maxLength: 60, size: 'max' }), (steps) => {
+        const [model, steady] = [new Model(), new StateMachineTester(new Shelf())]
+        const { id } = steady.register()
+        let restored = restarted(steady)
+        const submit = (command: Command<void>): void => [steady, restored].forEach((each) => each.session(id).submit(command))
+        for (const step of steps) {
+          if ('store' in step) {
+            submit(new Store(step.store))
+            for (const key of step.store.keys) model.store(key, step.store.retention, steady.time)
+          } else if ('delete' in step) {
+            submit(new Delete(step.delete))
+            model.delete(step.delete)
+          } else if ('clear' in step) {
+            submit(new Clear())
+            for (const key of model.keys) model.delete(key)
+          } else if ('advance' in step) for (const each of [steady, restored]) each.advance(step.advance)
+          else restored = restarted(restored)
+          const ended = model.advance(steady.time)
+          const timers = model.dues.size === 0 ? [] : [Math.min(...model.dues.values())]
+          for (const { machine, scheduled } of [steady, restored])
+            expect([machine.keys, machine.ended.splice(0), scheduled.map(({ due }) => due)]).toEqual([
+              [...model.keys],
+              ended,
+              timers,
+            ])
+          expect(restored.stateHash()).toBe(steady.stateHash())
+        }
+      }),
+      { numRuns: 40 },
+    )
+  })
+
+  it('have another hash if a value expires at another time, even if it is not the first to expire', () => {
+    const hashes = [20, 30].map((ttl) => {
+      const tester = new StateMachineTester(new Shelf())
+      const session = tester.register()
+      session.submit(new Store({ keys: ['first'], retention: { ttl: 10, isEphemeral: false } }))
+      session.submit(new Store({ keys: ['second'], retention: { ttl, isEphemeral: false } }))
+      return tester.stateHash()
+    })
+    expect(hashes[0]).not.toBe(hashes[1])
+  })
+
   it('keep the place of a key that is overwritten', () => {
     const tester = new StateMachineTester(new Shelf())
     tester.register().submit(new Store({ keys: ['b', 'a', 'b'], retention: permanent }))

@@ -18,6 +18,8 @@ import type { WorkMeter } from './work-meter.ts'
 /** Bytes of memory that a timer takes without its operation. */
 const timerBytes = 480
 
+const invalidDelay = 'delay and interval must be finite numbers of milliseconds, and the interval must not be negative'
+
 /** A timer in a snapshot. */
 export interface CapturedTimer {
   readonly due: number
@@ -98,16 +100,25 @@ export class MachineTimers {
 
   /** @throws {TypeError} on a delay that is not finite. */
   add(delay: Delay, operation: Operation<unknown>, now: number): Scheduled {
-    // The delay is at least 1 ms, for two reasons. A timer that reschedules itself would otherwise loop forever. And all
-    // entries of a log block (a batch) share one timestamp, but servers may split blocks differently, so a timer due within a
-    // block would fire at different indexes on different servers.
-    const after = Math.max(1, Math.ceil(typeof delay === 'number' ? delay : delay.delay))
+    const due = dueAfter(typeof delay === 'number' ? delay : delay.delay, now)
     const interval = typeof delay === 'number' ? 0 : Math.ceil(delay.interval)
-    if (!Number.isSafeInteger(now + after) || !Number.isSafeInteger(interval) || interval < 0) {
-      throw new TypeError('delay and interval must be finite numbers of milliseconds, and the interval must not be negative')
-    }
+    if (!Number.isSafeInteger(interval) || interval < 0) throw new TypeError(invalidDelay)
     const timer = this.handle(operation)
-    this.enqueue(timer, (fire) => this.queue.add(now + after, interval, fire, this.lane(false)))
+    this.enqueue(timer, (fire) => this.queue.add(due, interval, fire, this.lane(false)))
+    return timer
+  }
+
+  /** Uses up the number of a timer without setting one. @returns when it would be due. @throws as {@link add}. */
+  addDeadline(delay: number, now: number): number {
+    const due = dueAfter(delay, now)
+    this.queue.nextOrder += 1
+    return due
+  }
+
+  /** Sets a timer for a result of {@link addDeadline}. */
+  addForDeadline(due: number, operation: Operation<unknown>): Scheduled {
+    const timer = this.handle(operation)
+    this.restore({ due, isByDate: false, interval: 0, order: this.queue.orderAt(due), operation }, timer)
     return timer
   }
 
@@ -232,6 +243,16 @@ export class MachineTimers {
     this.bytes -= timerBytes + memoryOf(timer.operation)
     this.hash = (this.hash - timer.hashAt(timer.due)) | 0
   }
+}
+
+/** The logged time at which a delay ends. @throws {TypeError} on a delay that is not finite. */
+function dueAfter(delay: number, now: number): number {
+  // The delay is at least 1 ms, for two reasons. A timer that reschedules itself would otherwise loop forever. And all
+  // entries of a log block (a batch) share one timestamp, but servers may split blocks differently, so a timer due within a
+  // block would fire at different indexes on different servers.
+  const due = now + Math.max(1, Math.ceil(delay))
+  if (!Number.isSafeInteger(due)) throw new TypeError(invalidDelay)
+  return due
 }
 
 /** The handle that `schedule` returns, with which a state machine inspects or cancels its timer. */

@@ -3,7 +3,7 @@ import type { ClockOffset } from '@copycat/state-machine/internal'
 import { noClockOffset } from '@copycat/state-machine/internal'
 import { assert, type LogIndex } from '@copycat/utils'
 import { Heap } from '@copycat/utils/internal'
-import { isBefore } from './timer-order.ts'
+import { type Due, isBefore } from './timer-order.ts'
 import { sliceWork, WorkMeter } from './work-meter.ts'
 
 /** Units of work (see `WorkMeter`) that all deferrable timers together may use before one log entry is applied. */
@@ -81,6 +81,8 @@ export class TimerQueue {
   private readonly punctual = new Lanes()
   private readonly deferrable = new Lanes()
   private count = 0
+  /** The place in the order of the timer that fires now. */
+  private firing: Due | undefined
   /** Units of work of all timers fired so far, without the steps that `work` has counted. */
   private timerUnits = 0
 
@@ -109,6 +111,11 @@ export class TimerQueue {
   /** @param due a time of day if the lane is by date, and else a logged time. */
   add(due: number, interval: number, fire: QueuedTimer['fire'], lane: TimerLane = new TimerLane(false)): QueuedTimer {
     return this.restore({ due, interval, order: this.nextOrder }, fire, lane)
+  }
+
+  /** The `order` for a timer that continues the work of the one that fires now: the same, if both are due at the same time. */
+  orderAt(due: number): number {
+    return this.firing?.due === due ? this.firing.order : this.nextOrder
   }
 
   /** Adds a timer from a snapshot. It keeps its order among all timers. */
@@ -186,12 +193,14 @@ export class TimerQueue {
     const { steps } = this.work
     this.work.begin()
     this.lateness = time - due
+    this.firing = { due, order: timer.order }
     try {
       timer.fire(due, index)
     } catch (error) {
       failed(error)
     } finally {
       this.lateness = 0
+      this.firing = undefined
     }
     const work = timerWork + this.work.used
     this.timerUnits += work - (this.work.steps - steps)
