@@ -122,7 +122,7 @@ export interface LostWritesEffect {
  * 1. start every `persist`; persists become durable in the order of their ids;
  * 2. carry out each `send` without `after`, each `replicate` and each `sendSnapshot`; a `send` with `after` leaves when that
  *    persist is durable;
- * 3. carry out `receiveSnapshot`, `apply`, `readReady`, `transfer`, `role` and `lostWrite`.
+ * 3. carry out `receiveSnapshot`, `apply`, `readReady`, `transfer`, `role` and `lostWrites`.
  */
 export type Effect =
   | PersistEffect

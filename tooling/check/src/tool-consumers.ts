@@ -65,10 +65,8 @@ export class ToolConsumers {
     await this.report.try('esbuild, without node_modules', () => this.runBundleAlone())
     await this.report.try('Vite, server', () => this.runViteServer())
     await this.report.try('Vite, browser', () => this.runViteBrowser())
-    await this.report.try('Bun, without renewing sessions in a thread', () => this.runRuntime('bun', ['run']))
-    await this.report.try('Deno, without renewing sessions in a thread', () =>
-      this.runRuntime('deno', ['run', '--allow-all', '--node-modules-dir=manual']),
-    )
+    await this.report.try('Bun', () => this.runRuntime('bun', ['run']))
+    await this.report.try('Deno', () => this.runRuntime('deno', ['run', '--allow-all', '--node-modules-dir=manual']))
   }
 
   /** A class that is loaded twice would have two identities. */
