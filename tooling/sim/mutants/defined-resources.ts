@@ -145,7 +145,7 @@ export const definedResources: readonly Mutant[] = [
     row: 'Z64',
     bug: 'A due timer runs again while an outcome that cancels it is in flight.',
     caughtBy: [],
-    test: { file: outcomes, title: 'a timer that comes due' },
+    test: { file: outcomes, title: 'does not run if a command in flight cancels it' },
     edits: [{ file: 'resource-manager/src/preparations.ts', replace: 'if (chains.isWritten(id, timer.key)) continue', by: '' }],
   },
 ]
