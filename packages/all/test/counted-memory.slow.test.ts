@@ -4,7 +4,7 @@ import { runInNewContext } from 'node:vm'
 import { ResourceClient } from '@copycat/core'
 import { StateMachineClient } from '@copycat/resource-manager/testing'
 import { Serializer } from '@copycat/serializer'
-import { expect, it } from 'vitest'
+import { beforeAll, expect, it } from 'vitest'
 import {
   allResources,
   DistributedGroup,
@@ -65,6 +65,9 @@ async function liveBytes(): Promise<number> {
   const { heapUsed, external } = process.memoryUsage()
   return heapUsed + external
 }
+
+// V8 drops the bytecode of unused functions only after several collections. Otherwise the first test would count that as data.
+beforeAll(() => times(4, liveBytes), 120_000)
 
 it.each(Object.entries(fills))(
   'the memory that is counted for %s is about what the engine needs, and rather more',
