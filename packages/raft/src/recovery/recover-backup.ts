@@ -10,7 +10,6 @@ import {
   type Logger,
   loggerOf,
   type LoggerTarget,
-  type LogIndex,
   type MemberId,
   SystemContext,
   warningLogger,
@@ -38,25 +37,23 @@ export interface RecoverOptions {
   readonly context?: Context
   /** @default a logger on `process.emitWarning` */
   readonly logger?: LoggerTarget
-  /** Called from time to time with the last entry that was applied. */
-  readonly onProgress?: (index: LogIndex) => void
 }
 
 /**
- * Makes a backup from what one member has stored, for a cluster that has lost its majority permanently. A new cluster begins with
- * it by the option `restore`. The backup has the effects of all entries in the log of this member:
+ * Makes a backup from one member's data, for a cluster that has permanently lost its majority. Start a new cluster from it with
+ * the `restore` option. The backup reflects every entry in this member's log, committed or not, which has two consequences:
  *
- * - Writes may be missing that the cluster has acknowledged, if only other members had them.
- * - Writes may take effect whose clients were told that the outcome is unknown.
+ * - Acknowledged writes are missing if only other members had them.
+ * - Writes whose outcome was reported as unknown may take effect.
  *
- * So take the member whose last entry has the highest term, and among these the highest index: `inspectDirectory` shows both.
- * Needs twice as much memory as the state.
- * @throws (rejects) {ConfigurationError} when there are no entries. {StorageLockedError} when the member runs.
+ * Choose the member whose last entry has the highest term or, if several do, the highest index. `inspectDirectory` shows both.
+ * Recovery needs twice as much memory as the state.
+ * @throws (rejects) {ConfigurationError} when there are no entries. {StorageLockedError} when the member is running.
  * {StorageCorruptionError} when its files are corrupt. {StorageFailedError}. An error with the code
  * `COPYCAT_DIVERGED` when the state machine does not reproduce the hashes in the log.
  */
 export async function recoverBackup(options: RecoverOptions): Promise<BackupStatus> {
-  const { directory, memberId, file, context = new SystemContext(), onProgress, ignoreHashesBefore } = options
+  const { directory, memberId, file, context = new SystemContext(), ignoreHashesBefore } = options
   if (ignoreHashesBefore !== undefined) checkDate('ignoreHashesBefore', ignoreHashesBefore)
   const logger = loggerOf(options.logger ?? warningLogger(), `member ${memberId}`)
   const storage = new Storage({ directory, fileSystem: new ReadOnlyFileSystem() })
@@ -70,7 +67,7 @@ export async function recoverBackup(options: RecoverOptions): Promise<BackupStat
     const runtime = runtimeOf(options.stateMachine, logger)
     const state = new ReplicatedState(runtime, { memberId, context, logger, ignoreHashesBefore }, log.lastIndex)
     await loadNewestSnapshot(state, member.snapshots.stored, log, logger)
-    await applyAll(state, log, onProgress)
+    await applyAll(state, log)
     const writer = await member.snapshots.create({ index: log.lastIndex, term: log.lastTerm })
     for (const chunk of state.snapshot()) writer.append(chunk)
     const snapshot = await writer.publish()
@@ -94,7 +91,7 @@ export function runtimeOf(stateMachine: StateMachine | StateMachineRuntime, logg
   })
 }
 
-async function applyAll(state: ReplicatedState, log: Log, onProgress?: (index: LogIndex) => void): Promise<void> {
+async function applyAll(state: ReplicatedState, log: Log): Promise<void> {
   while (state.lastApplied < log.lastIndex) {
     for (const block of await log.read(state.lastApplied + 1, maxReadBytes)) {
       const last = block.firstIndex + block.count - 1
@@ -104,6 +101,5 @@ async function applyAll(state: ReplicatedState, log: Log, onProgress?: (index: L
         state.apply(block)
       }
     }
-    onProgress?.(state.lastApplied)
   }
 }
