@@ -55,7 +55,7 @@ export function packageTable({ map, packages }: Workspace): string {
     '',
     `## ${title}`,
     '',
-    '| package | what it is | builds on |',
+    '| Package | Purpose | Builds on |',
     '|---|---|---|',
     ...inOrder(folders).map(row),
   ]
