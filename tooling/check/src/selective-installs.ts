@@ -40,9 +40,13 @@ export const selectiveInstalls: readonly SelectiveInstall[] = [
     containing: 'new WebSocketClient',
     needsCluster: true,
   },
-  { row: 'has resources of its own', packages: ['define-resource', 'replica', 'transport-local'], readme: 'define-resource' },
   {
-    row: 'writes its resources as classes',
+    row: 'defines custom resources with `defineResource`',
+    packages: ['define-resource', 'replica', 'transport-local'],
+    readme: 'define-resource',
+  },
+  {
+    row: 'defines custom resources as classes',
     packages: ['core', 'replica', 'transport-local'],
     readme: 'core',
     containing: 'extends Resource',

@@ -60,7 +60,7 @@ export function packageTable({ map, packages }: Workspace): string {
     ...inOrder(folders).map(row),
   ]
   const buildingBlocks = layers.filter((name) => !installed.includes(name))
-  return ['', ...table('Packages that you install', installed), ...table('Building blocks', buildingBlocks), '', ''].join('\n')
+  return ['', ...table('Top-level packages', installed), ...table('Building blocks', buildingBlocks), '', ''].join('\n')
 }
 
 function sectionOf(page: string): string | undefined {

@@ -20,7 +20,7 @@ describe('the table of packages', () => {
     const all = plantedPackage('all', {}, { dependencies: { '@copycat/lower': 'workspace:^', ws: '8.0.0' } })
     const lines = withPackageTable(frame(''), plantedWorkspace([plantedPackage('lower'), all])).split('\n')
     expect(lines.filter((line) => /^(## |\| \[)/.test(line))).toEqual([
-      '## Packages that you install',
+      '## Top-level packages',
       '| [`@copycat/all`](../../../all) | About all. | `lower` |',
       '## Building blocks',
       '| [`@copycat/lower`](../../../lower) | About lower. |  |',
