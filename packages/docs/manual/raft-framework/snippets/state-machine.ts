@@ -5,7 +5,7 @@ import { Reserve, Seats, Taken } from './seats.ts'
 const tester = new StateMachineTester(new Seats())
 const [ada, bob] = [tester.register(), tester.register()]
 
-// The timer fires, and notifies the session that had the seat.
+// A reservation expires after 10 seconds, and its holder is notified.
 assert.equal(ada.submit(new Reserve('7B')), true)
 tester.advance(9_999)
 assert.equal(bob.submit(new Reserve('7B')), false)
@@ -13,6 +13,6 @@ tester.advance(1)
 assert.deepEqual(ada.events, [{ released: '7B' }])
 assert.equal(bob.submit(new Reserve('7B')), true)
 
-// What belongs to a session ends with it.
+// When a session expires, its seats are released.
 tester.expire(bob)
 assert.deepEqual(ada.submit(new Taken()), [])

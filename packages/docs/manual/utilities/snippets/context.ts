@@ -4,7 +4,7 @@ import { type Context, SystemContext, type Timer } from '@copycat/utils'
 // #region watchdog
 type Clock = Pick<Context, 'monotonic' | 'timer'>
 
-/** Calls `alarm` unless it is fed at least once a second. */
+/** Calls `alarm` if a second passes after the last call to `feed()`. */
 class Watchdog {
   private readonly clock: Clock
   private readonly alarm: () => void
