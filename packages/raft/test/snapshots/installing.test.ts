@@ -100,7 +100,8 @@ it('S10: a member that installs a snapshot forwards keep-alives, commands and qu
 
 it('S10: a member answers no query from an incomplete state, even one that its former state could answer', async () => {
   const { early } = await installing()
-  expect(await early.submit(new Read(), { consistency: 'SERIALIZABLE' })).toMatch('first')
+  // Without `maxStaleness`, the member would forward the query just because the partition has left its state too old.
+  expect(await early.submit(new Read(), { consistency: 'SERIALIZABLE', maxStaleness: 30_000 })).toMatch('first')
 })
 
 it('a member without a state lets nobody act for a session whose key was not shown', async () => {
