@@ -33,7 +33,7 @@ const worker = new Worker('rewards', reward, { connection: {} })
 // #endregion transaction
 
 // #region move
-/** Copies a queue's settings and unfinished jobs. A second call skips jobs that are still in Copycat. */
+/** Copies a queue's settings and unfinished jobs. If you call it again, it skips jobs that Copycat already has. */
 async function copyJobs(redis: Queue, copycat: Queue): Promise<void> {
   if ((await redis.getWaitingChildrenCount()) > 0) throw new Error(`let the flows of ${redis.name} finish first`)
   await copySettings(redis, copycat)
