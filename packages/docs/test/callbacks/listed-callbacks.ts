@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs'
 /** The requests that a callback may see, by the heading under which the manual lists it. */
 const allowedUnder: Readonly<Record<string, readonly (string | undefined)[]>> = {
   'In an empty context': [undefined],
-  'In the context that registered them': ['owner'],
-  'In the context of their own call, or in an empty one': ['owner', undefined],
+  'In the context of registration': ['owner'],
+  'In the calling context or an empty context': ['owner', undefined],
 }
 
 /** The callbacks that the manual lists, each with the requests that it may see. */
