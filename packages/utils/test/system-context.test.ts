@@ -99,16 +99,14 @@ describe('SystemContext', () => {
     const context = new SystemContext({ logger })
     const error = new Error('mine')
     await new Promise<void>((resolve) => {
-      context.execute(() => {
+      let calls = 0
+      const fail = (): void => {
+        if (++calls === 3) resolve()
         throw error
-      })
-      context.timer(0, () => {
-        throw error
-      })
-      context.nextTurn(() => {
-        throw error
-      })
-      context.timer(context.monotonic() + 5, resolve)
+      }
+      context.execute(fail)
+      context.timer(0, fail)
+      context.nextTurn(fail)
     })
     expect(logger.lines).toEqual(Array.from({ length: 3 }, () => ['error', 'a callback threw an error', error]))
   })
