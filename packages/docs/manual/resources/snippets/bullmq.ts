@@ -33,14 +33,14 @@ const worker = new Worker('rewards', reward, { connection: {} })
 // #endregion transaction
 
 // #region move
-/** Copies a queue's settings and unfinished jobs. If you call it again, it skips jobs that Copycat already has. */
+/** Copies a queue's settings and unfinished jobs. Repeated calls skip jobs that Copycat already has. */
 async function copyJobs(redis: Queue, copycat: Queue): Promise<void> {
   if ((await redis.getWaitingChildrenCount()) > 0) throw new Error(`let the flows of ${redis.name} finish first`)
   await copySettings(redis, copycat)
   for (const state of ['active', 'waiting', 'prioritized', 'delayed'] as const) {
     for (let start = 0; start < (await redis.getJobCountByTypes(state)); start += 500) {
       const jobs = await redis.getJobs(state, start, start + 499, true)
-      // Schedulers add their own jobs.
+      // Skip jobs created by schedulers, which add their own.
       await copycat.addBulk(
         jobs.filter((job) => job.repeatJobKey === undefined).map((job: Job<unknown>) => copyOf(job, state === 'delayed')),
       )

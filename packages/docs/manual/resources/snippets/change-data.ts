@@ -15,9 +15,9 @@ class NewMachine extends ShopMachine {
     if (commit.revision < 2) return super.place(commit)
     const { id, price } = commit.operation
     const cents = Math.round(100 * price)
-    this.state.orders.set(id, { price, cents }) // orders are converted as they are written
+    this.state.orders.set(id, { price, cents }) // each order is converted when it is written
     this.state.cents += cents
-    return this.state.cents / 100 // the result keeps its format
+    return this.state.cents / 100 // the result is still in euros
   }
 }
 

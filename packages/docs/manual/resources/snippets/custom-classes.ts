@@ -5,7 +5,7 @@ import { StateMachineClient, TestCluster } from '@copycat/testing'
 // #region office
 import { Command, type Commit, type Executor, Resource, StateMachine } from '@copycat/all'
 
-/** Takes tickets and returns the first number. */
+/** Takes `count` tickets and returns the first ticket's number. */
 class Take extends Command<number> {
   static readonly operation = 'take'
   readonly count: number

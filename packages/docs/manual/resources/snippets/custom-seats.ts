@@ -58,7 +58,7 @@ try {
   await seats.hold({ seats: ['7C', '7B'], ms: 500 }, { timeout: 5_000 })
 } catch (error) {
   if (!Seats.failed(error, 'TAKEN')) throw error
-  console.log(error.outcome, error.data) // not-applied { seat: '7B' }, and 7C is not held either
+  console.log(error.outcome, error.data) // not-applied { seat: '7B' } (the hold on 7C is discarded too)
 }
 // #endregion use
 

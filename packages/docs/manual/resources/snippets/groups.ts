@@ -19,7 +19,7 @@ await ready.trySetCount(2)
 
 const opened = ready.await()
 await ready.countDown() // in one process
-await ready.countDown() // in another one
+await ready.countDown() // in another process
 await opened
 // #endregion latch
 assert.equal(await ready.getCount(), 0)
