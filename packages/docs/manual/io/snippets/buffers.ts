@@ -11,7 +11,7 @@ assert.equal(buffer.remaining, 0)
 
 // #region bytes
 const bytes = HeapBytes.allocate(8)
-bytes.writeInt32(-1, 4) // at byte 4
+bytes.writeInt32(-1, 4) // writes -1 at offset 4
 console.log(bytes.readInt32(4)) // -1
 // #endregion bytes
 assert.equal(bytes.readInt32(4), -1)
