@@ -12,7 +12,7 @@ assert.equal(await countInstances(bob), 2)
 // #endregion open
 
 // #region kill
-// Ada's entry disappears when her session expires, after 5 seconds.
+// Ada's session expires after 5 seconds, which removes her entry.
 await cluster.kill(ada)
 assert.equal(await countInstances(bob), 2)
 await cluster.advance(6_000)

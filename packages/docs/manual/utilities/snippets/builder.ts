@@ -22,7 +22,7 @@ class Lamp {
 const lamp = Lamp.builder().withColor('green').withWatts(5).build()
 assert.deepEqual(lamp.options, { color: 'green', watts: 5 })
 
-// Without a color, calling `build()` is a type error. If you bypass that with a cast, it throws.
+// Omitting the color is a type error. If you bypass it with a cast, `build()` throws.
 const unfinished: { build(): unknown } = Lamp.builder().withWatts(5) as never
 const error = { code: 'COPYCAT_CONFIGURATION', option: 'color' }
 assert.throws(() => unfinished.build(), error)

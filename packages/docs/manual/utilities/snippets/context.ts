@@ -4,7 +4,7 @@ import { type Context, SystemContext, type Timer } from '@copycat/utils'
 // #region watchdog
 type Clock = Pick<Context, 'monotonic' | 'timer'>
 
-/** Calls `alarm` if a second passes after the last call to `feed()`. */
+/** Calls `alarm` one second after the most recent call to `feed()`. */
 class Watchdog {
   private readonly clock: Clock
   private readonly alarm: () => void
