@@ -12,7 +12,7 @@ import {
 } from '@copycat/core/kit'
 import { type ClientSession, type Executor, StateMachine } from '@copycat/state-machine'
 
-// Name, input codec, result codec
+// The arguments are a name, an input codec and a result codec.
 const Enter = defineCommand('enter', countField, noResult)
 const Count = defineQuery('count', noField, countField)
 
@@ -32,7 +32,7 @@ class VisitorsStateMachine extends StateMachine {
 
   private removeVisits(session: number): void {
     for (const visit of this.visits.of(session)) {
-      // Let other commands run. The loop calls this method again afterward.
+      // Stop so that other commands can run. IncrementalLoop calls this method again afterward.
       if (this.loop.shouldYield(session)) return
       this.visits.delete(visit)
     }
