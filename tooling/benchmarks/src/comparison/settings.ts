@@ -9,6 +9,6 @@ export const settings: string = [
   '- Copycat: default options.',
   `- etcd: default server options; ${code(Object.entries(grpcOptions).map((entry) => entry.join('=')))} in the client.`,
   `- ZooKeeper: its sample configuration with ${code(zooKeeperProperties)}; \`spinDelay=${spinDelay}\` in the client.`,
-  '- Redis that syncs: `appendfsync always` and no snapshots; with three servers, also `WAIT 1`.',
+  '- Redis with fsync: `appendfsync always` and no snapshots; with three servers, also `WAIT 1`.',
   '- ioredis, also under BullMQ: where calls overlap, `enableAutoPipelining` on or off, whichever was faster in the warm-up.',
 ].join('\n')

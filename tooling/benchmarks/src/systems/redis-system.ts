@@ -17,9 +17,9 @@ export interface RedisSetup {
 const synced = { appendonly: 'yes', appendfsync: 'always', save: '' }
 
 export const redisSetups: readonly RedisSetup[] = [
-  { title: 'three servers that sync', size: 3, persistence: synced },
-  { title: 'one server that syncs', size: 1, persistence: synced },
-  { title: 'one server with its defaults', size: 1, persistence: {} },
+  { title: 'three servers with fsync', size: 3, persistence: synced },
+  { title: 'one server with fsync', size: 1, persistence: synced },
+  { title: 'one server with default settings', size: 1, persistence: {} },
 ]
 
 /** Starts Redis alone, or with two replicas. */
