@@ -37,7 +37,7 @@ class SeatsMachine extends StateMachine {
 
   checkFree({ operation: { seat } }: Commit<Book>): string {
     if (this.state.booked.has(seat)) throw new RangeError(`seat ${seat} is booked`)
-    return seat // The seat is the subject (see below), so one transaction can't book it twice.
+    return seat // Returning the seat prevents a transaction from booking it twice (see below).
   }
 }
 
