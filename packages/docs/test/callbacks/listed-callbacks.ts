@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 /** The requests that a callback may see, by the heading under which the manual lists it. */
 const allowedUnder: Readonly<Record<string, readonly (string | undefined)[]>> = {
   'In an empty context': [undefined],
-  'In the context of registration': ['owner'],
+  'In the context where they were registered': ['owner'],
   'In the calling context or an empty context': ['owner', undefined],
 }
 
