@@ -47,6 +47,6 @@ export function describeMismatch(index: LogIndex, loggedAt: number, matchedAt: L
     if (suspects.length === maxNamed) break
   }
   const date = new Date(loggedAt).toISOString()
-  const since = suspects.length === 0 ? '' : ` Since the last match, ${suspects.join('; ')}.`
+  const since = suspects.length === 0 ? '' : ` Since the hashes last matched, ${suspects.join('; ')}.`
   return `the state after entry ${index} differs from the hash that the leader logged at ${date}.${since}`
 }

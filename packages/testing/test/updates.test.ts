@@ -157,7 +157,9 @@ describe('a state machine that was changed without a new revision', () => {
     await add(1)
     await cluster.advance(200)
     const { message } = cluster.replica(1).server.status.failure!
-    expect(message).toMatch(/Since the last match, the resource '\/c' \(counter\/1\) ran 'add' at entry \d+\. If a state machine/)
+    expect(message).toMatch(
+      /Since the hashes last matched, the resource '\/c' \(counter\/1\) ran 'add' at entry \d+\. If a state machine/,
+    )
     expect(await problems(2)).toContain(`member 1 has stopped: ${message}`)
     expect(await add(1)).toEqual([502])
   })
