@@ -40,10 +40,10 @@ export function verdictOf(findings: readonly Finding[], trouble: string | undefi
       .map(({ workload }) => workload)
       .join(', ')
   const illegal = names(({ judgement }) => judgement !== undefined && judgement.Illegal.length > 0)
-  if (illegal !== '') return { text: `VIOLATION: no order of the calls explains the answers of: ${illegal}`, exitCode: 1 }
+  if (illegal !== '') return { text: `VIOLATION: these histories are not linearizable: ${illegal}`, exitCode: 1 }
   if (trouble !== undefined) return { text: `FAILED: the run ended early: ${trouble}`, exitCode: 1 }
   const thin = names(({ calls }) => count(calls, 'answered') < minAnswers)
-  if (thin !== '') return { text: `FAILED: fewer than ${minAnswers} calls were answered of: ${thin}`, exitCode: 1 }
+  if (thin !== '') return { text: `FAILED: these histories have fewer than ${minAnswers} answered calls: ${thin}`, exitCode: 1 }
   if (findings.some(({ judgement }) => judgement === undefined))
     return { text: 'NOT CHECKED: the checker needs Go 1.18 or newer, which must be able to download Porcupine', exitCode: 2 }
   const open = names(({ judgement }) => judgement!.Unknown.length > 0)
