@@ -62,8 +62,20 @@ export const lines: readonly Line[] = [
   jobs('BullMQ jobs added and processed per second', addAndWork, openBullmqOnCopycat),
   { title: 'server CPU time per write (µs)', best: 'lowest', figures: 3, open: processorTime },
   { title: 'memory used by the leader (MiB)', best: 'lowest', figures: 1, open: memory },
-  { title: 'downtime after the leader is killed (ms)', best: 'lowest', figures, without: withoutFailover, open: outage('SIGKILL') },
-  { title: 'downtime after the leader freezes (ms)', best: 'lowest', figures: 3, without: withoutFailover, open: outage('SIGSTOP') },
+  {
+    title: 'downtime after the leader is killed (ms)',
+    best: 'lowest',
+    figures,
+    without: withoutFailover,
+    open: outage('SIGKILL'),
+  },
+  {
+    title: 'downtime after the leader freezes (ms)',
+    best: 'lowest',
+    figures: 3,
+    without: withoutFailover,
+    open: outage('SIGSTOP'),
+  },
 ]
 
 function rate(title: string, operation: Operation, inFlight: number, connection: Connection = 'leader'): Line {

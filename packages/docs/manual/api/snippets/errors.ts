@@ -13,7 +13,7 @@ async function markPaid(order: string): Promise<void> {
     await paid.set(order, true, { timeout: 1000 })
   } catch (error) {
     if (!CopycatError.is(error) || !(error.retryable || error.outcome === 'unknown')) throw error
-    // Marking an order twice is harmless, so an unknown outcome is safe to retry.
+    // Marking an order as paid twice is harmless, so it is safe to retry even if the outcome is unknown.
     await paid.set(order, true)
   }
 }

@@ -12,7 +12,7 @@ import {
 } from '@copycat/transport-stream'
 import type { StreamTransportOptions } from '@copycat/transport-stream'
 
-/** Connects local processes over Unix sockets. An address's `host` is a directory, and its `port` gives the file name. */
+/** Connects local processes over Unix sockets. `host` is the socket file's directory, and `port` determines its name. */
 export class UnixTransport extends StreamTransport {
   constructor(options?: StreamTransportOptions) {
     super('unix/1', options)

@@ -56,7 +56,7 @@ export class Seats extends StateMachine {
   }
 
   private release({ operation: { seat, session } }: Commit<Release>): void {
-    // The session may have closed, and another one may hold the seat by now.
+    // By now, the session may have closed and another session may have reserved the seat.
     if (this.state.get(seat) !== session) return
     this.state.delete(seat)
     this.executor.context.sessions.get(session)?.publish({ released: seat })

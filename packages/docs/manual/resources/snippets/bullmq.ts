@@ -40,7 +40,7 @@ async function copyJobs(redis: Queue, copycat: Queue): Promise<void> {
   for (const state of ['active', 'waiting', 'prioritized', 'delayed'] as const) {
     for (let start = 0; start < (await redis.getJobCountByTypes(state)); start += 500) {
       const jobs = await redis.getJobs(state, start, start + 499, true)
-      // Skip jobs created by schedulers, which will recreate them.
+      // Skip jobs created by schedulers. The schedulers will recreate them.
       await copycat.addBulk(
         jobs.filter((job) => job.repeatJobKey === undefined).map((job: Job<unknown>) => copyOf(job, state === 'delayed')),
       )

@@ -18,7 +18,7 @@ export async function runAsLeader(
         await job(handle.token, handle.signal)
       }
     } catch (error) {
-      // The job failed, or the leadership or lock was lost. Wait a second before campaigning again.
+      // Either the job failed, or this process lost leadership or the lock. Wait a second before campaigning again.
       if (stop.aborted || !copycat.isOpen) return
       console.warn(error)
       await setTimeout(1_000)

@@ -12,9 +12,9 @@ const listener = await news.onMessage((message) => heard.push(message))
 
 // In another process:
 const publisher = await other.create('/news', DistributedTopic<string>)
-await publisher.publish('the prices have changed')
+await publisher.publish('prices changed')
 // #endregion topic
 
 await cluster.advance(10)
-assert.deepEqual(heard, ['the prices have changed'])
+assert.deepEqual(heard, ['prices changed'])
 listener.close()
