@@ -18,7 +18,7 @@ export async function runAsLeader(
         await job(handle.token, handle.signal)
       }
     } catch (error) {
-      // Either the job failed, or this process lost leadership or the lock. Wait a second before campaigning again.
+      // The job failed, or this process no longer has both leadership and the lock. Wait a second before campaigning again.
       if (stop.aborted || !copycat.isOpen) return
       console.warn(error)
       await setTimeout(1_000)
