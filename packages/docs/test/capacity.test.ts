@@ -41,7 +41,7 @@ it.each([
 
   const numbers = promised('../manual/operations/memory.md', column)
   // The README quotes the row for 4 GiB.
-  expect(readFileSync(new URL('../../../README.md', import.meta.url), 'utf8')).toContain(numbers[1]!.toLocaleString('en-US'))
+  expect(readFileSync(new URL('../../../README.md', import.meta.url), 'utf8')).toContain(`${numbers[1]! / 1e6} million`)
   for (const [row, quota] of quotas.entries()) {
     const share = (numbers[row]! * bytesEach) / quota
     expect(share).toBeLessThan(alertShare)
