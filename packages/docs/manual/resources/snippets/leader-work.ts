@@ -18,7 +18,7 @@ export async function runAsLeader(
         await job(handle.token, handle.signal)
       }
     } catch (error) {
-      // The job failed, or this process no longer has both leadership and the lock. Wait a second before campaigning again.
+      // After any failure, including a lost lock, wait a second before campaigning again.
       if (stop.aborted || !copycat.isOpen) return
       console.warn(error)
       await setTimeout(1_000)
