@@ -51,7 +51,11 @@ export const selectiveInstalls: readonly SelectiveInstall[] = [
     readme: 'core',
     containing: 'extends Resource',
   },
-  { row: 'has a state machine of its own, without resources', packages: ['raft', 'client', 'transport-local'], readme: 'client' },
+  {
+    row: 'runs its own state machine instead of using resources',
+    packages: ['raft', 'client', 'transport-local'],
+    readme: 'client',
+  },
   { row: 'is a test', packages: ['testing', 'resources-coordination'], readme: 'testing' },
   ...lonePackages.map((folder) => ({ packages: [folder], readme: folder })),
 ]
