@@ -241,6 +241,11 @@ export class RaftCore {
     return this.#state.log.term(index)
   }
 
+  /** Whether the log has an entry of `term` at `index`. Compacted entries count as present, because they were committed. */
+  holds(index: LogIndex, term: Term): boolean {
+    return this.#state.log.holds(index, term)
+  }
+
   /** Processes one input at the monotonic time `now`, which must never go back. Returns the effects in a new array. */
   step(input: Input, now: number): Effect[] {
     const state = this.#state

@@ -12,11 +12,11 @@ export interface MembershipFeature extends Feature {
 }
 
 export function createMembership(
-  { core, driver, log, state, peers, options, configurations, failed }: FeatureDependencies,
+  { core, driver, state, peers, options, configurations, failed }: FeatureDependencies,
   { disk, upgrades }: Pick<MembershipView, 'disk' | 'upgrades'>,
 ): MembershipFeature {
   const settings = new SettingsChanges(driver, options)
-  const changes = new MembershipChanges(driver, { core, state, log, disk, peers, upgrades }, options)
+  const changes = new MembershipChanges(driver, { core, state, disk, peers, upgrades }, options)
   const own = new OwnMembership(core, peers, options, configurations[0].configuration, failed)
   for (const configuration of configurations) own.configured(configuration)
   return {

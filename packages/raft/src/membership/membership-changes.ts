@@ -4,7 +4,7 @@ import { NotLeaderError } from '@copycat/protocol'
 import { encodeFailure, encodeOk } from '@copycat/protocol/internal'
 import type { ReplicatedState } from '@copycat/replicated-state'
 import type { Respond } from '@copycat/transport'
-import { type Context, CopycatError, type LogIndex, type Logger, type MemberId, type Timer } from '@copycat/utils'
+import { type Context, CopycatError, type Logger, type MemberId, type Timer } from '@copycat/utils'
 import type { Incarnation, Server } from '@copycat/utils/internal'
 import { cover } from '@copycat/utils/instruments'
 import type { Peers } from '../peers/peers.ts'
@@ -45,7 +45,6 @@ interface Waiting {
 export interface MembershipView {
   readonly core: RaftCore
   readonly state: ReplicatedState
-  readonly log: { readonly start: { readonly index: LogIndex } }
   readonly peers: Peers
   readonly upgrades: Upgrades
   readonly disk: DiskWatch
@@ -253,11 +252,8 @@ export class MembershipChanges {
 
   /** Whether a committed configuration has listed the server. */
   private wasMember({ listedAt }: Requester): boolean {
-    if (listedAt === undefined) return false
-    const { log, core } = this.view
-    // A compacted entry counts as committed. If this log has another term at that index, the entry was never committed.
-    if (listedAt.index <= log.start.index) return true
-    return listedAt.index <= core.lastIndex && core.term(listedAt.index) === listedAt.term
+    // If this log has another term at that index, the entry was never committed.
+    return listedAt !== undefined && this.view.core.holds(listedAt.index, listedAt.term)
   }
 
   /** What the membership change in progress waits for, as text. */

@@ -31,10 +31,9 @@ function changesOf(
       reads: undefined!,
     }),
     {
-      core: fake({ id: 1, configuration, lastIndex: 1, lag: () => 1, term: () => 1 }),
+      core: fake({ id: 1, configuration, lastIndex: 1, lag: () => 1 }),
       state: fake({ configuration: { index: 1, configuration } }),
       disk: fake({ shortageOf: () => undefined }),
-      log: { start: { index: 0 } },
       upgrades: fake({ missingRevisionOf: () => undefined }),
       peers: fake({
         hellos: fake({ capabilitiesOf: () => undefined }),
