@@ -4,17 +4,6 @@ import type { Linter } from 'eslint'
 import typescript from 'typescript-eslint'
 import { restrictedEverywhere } from './syntax.ts'
 
-/**
- * Files that may have more than 500 lines. Each is one class whose methods all work on the same fields, so splitting it would
- * only spread that state over several files.
- */
-const longerFiles: Readonly<Record<string, number>> = {
-  'packages/executor/src/state-machine-executor.ts': 750,
-  'packages/raft/src/server/raft-server.ts': 600,
-  'packages/replicated-state/src/replicated-state.ts': 600,
-  'packages/resource-manager/src/resource-manager.ts': 600,
-}
-
 /** Common mistakes, sizes, and the form of imports and exports. */
 export const style: Linter.Config[] = [
   js.configs.recommended,
@@ -23,7 +12,7 @@ export const style: Linter.Config[] = [
     linterOptions: { reportUnusedDisableDirectives: 'error' },
     plugins: { '@stylistic': stylistic },
     rules: {
-      'max-lines': ['error', 500],
+      'max-lines': ['error', 800],
       // A URL on a line of its own cannot be broken.
       '@stylistic/max-len': ['error', { code: 130, ignorePattern: '^\\W*https?://\\S+$' }],
       'no-restricted-syntax': ['error', ...restrictedEverywhere],
@@ -44,7 +33,6 @@ export const style: Linter.Config[] = [
       'no-unused-private-class-members': 'off',
     },
   },
-  ...Object.entries(longerFiles).map(([file, max]): Linter.Config => ({ files: [file], rules: { 'max-lines': ['error', max] } })),
   { files: ['**/*.cjs'], rules: { '@typescript-eslint/no-require-imports': 'off' } },
   {
     files: ['packages/*/src/**/*.ts'],

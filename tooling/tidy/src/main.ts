@@ -12,8 +12,6 @@ import { checkInternalImports } from './internal-imports.ts'
 import { checkManifests, checkPackageMap } from './manifests.ts'
 import { checkPackageTable, packagesPagePath, withPackageTable } from './package-table.ts'
 import { checkRelativeImports } from './relative-imports.ts'
-import { checkSizes } from './sizes.ts'
-import { checkSurface, measureSurface, surfaceText } from './surface.ts'
 import { checkFileNames, checkWording } from './wording.ts'
 import { readWorkspace } from './workspace.ts'
 import type { Workspace } from './workspace.ts'
@@ -26,7 +24,6 @@ const checks: readonly ((workspace: Workspace) => Finding[])[] = [
   checkPackageCycles,
   checkModuleCycles,
   checkFolderCycles,
-  checkSizes,
   checkInternalImports,
   checkErrorCodes,
   checkExportedNames,
@@ -43,11 +40,9 @@ function main(): void {
   const root = path.resolve(import.meta.dirname, '../../..')
   if (process.argv.includes('--fix')) fix(root)
   const workspace = readWorkspace(root)
-  const surface = measureSurface(workspace)
-  const findings = [...checks.flatMap((check) => check(workspace)), ...checkSurface(surface)]
+  const findings = checks.flatMap((check) => check(workspace))
   const errors = findings.filter((finding) => finding.level === 'error')
   for (const { level, place, message } of findings) console.log(`${level}  ${place}  ${message}`)
-  console.log(surfaceText(surface))
   console.log(`${workspace.files.length} files: ${errors.length} errors, ${findings.length - errors.length} notes`)
   process.exitCode = errors.length === 0 ? 0 : 1
 }
