@@ -1,6 +1,6 @@
 import type { Serializer } from '@copycat/serializer'
 import type { SessionTable, StateMachineHost } from '@copycat/state-machine/internal'
-import type { LogIndex } from '@copycat/utils'
+import type { LogIndex, OptionRules } from '@copycat/utils'
 import type { DeterminismGuard } from './determinism-guard.ts'
 import type { TimerQueue } from './timers/timer-queue.ts'
 import type { TypeRevisions } from './type-revisions.ts'
@@ -43,4 +43,19 @@ export interface StateMachineExecutorOptions {
    * @default the executor only counts it, in `releasedTwice`
    */
   readonly onReleasedTwice?: (index: LogIndex) => void
+}
+
+export const executorOptionRules: OptionRules<StateMachineExecutorOptions> = {
+  serializer: true,
+  timers: true,
+  sessions: true,
+  revisions: true,
+  onUpgraded: true,
+  host: true,
+  wrapEvent: true,
+  determinismGuard: true,
+  beforeTimer: true,
+  onTimerError: true,
+  onReleased: true,
+  onReleasedTwice: true,
 }

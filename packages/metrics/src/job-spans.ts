@@ -1,6 +1,6 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { type JobProcessEvent, type JobsAddEvent, jobsChannel, type JobsEvent } from '@copycat/resources-jobs/internal'
-import type { Listener } from '@copycat/utils'
+import { checkOptions, type Listener, type OptionRules } from '@copycat/utils'
 import {
   type Attributes,
   type Context,
@@ -30,7 +30,9 @@ const maxTraceContextBytes = 512
  * Source: OpenTelemetry, "Semantic conventions for messaging spans".
  * @returns a listener whose `close()` stops the tracing.
  */
-export function collectTraces({ tracer = trace.getTracer('@copycat/metrics') }: CollectTracesOptions = {}): Listener {
+export function collectTraces(options: CollectTracesOptions = {}): Listener {
+  checkOptions(options, { tracer: true } satisfies OptionRules<CollectTracesOptions>)
+  const { tracer = trace.getTracer('@copycat/metrics') } = options
   const onEvent = (message: unknown): void => {
     const event = message as JobsEvent
     if (event.type === 'add') traceAdd(tracer, event)

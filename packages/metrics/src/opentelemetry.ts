@@ -7,7 +7,7 @@
  *
  * @packageDocumentation
  */
-import type { Listener } from '@copycat/utils'
+import { checkOptions, type Listener, type OptionRules } from '@copycat/utils'
 import type { DurationMetrics } from '@copycat/utils/internal'
 import { type Histogram, type Meter, type MetricOptions, metrics, type ObservableResult } from '@opentelemetry/api'
 import { bucketBounds, durations, gauges, type Instrument, leaderChanges, refusals } from './metric-definitions.ts'
@@ -26,7 +26,9 @@ export interface CollectMetricsOptions {
  * before the replicas open.
  * @returns a listener whose `close()` stops the collection.
  */
-export function collectMetrics({ meter = metrics.getMeter('@copycat/metrics') }: CollectMetricsOptions = {}): Listener {
+export function collectMetrics(options: CollectMetricsOptions = {}): Listener {
+  checkOptions(options, { meter: true } satisfies OptionRules<CollectMetricsOptions>)
+  const { meter = metrics.getMeter('@copycat/metrics') } = options
   const histogram = ({ name, ...instrument }: Instrument): Histogram =>
     meter.createHistogram(name, { ...described(instrument), advice: { explicitBucketBoundaries: bucketBounds } })
   const histograms: Readonly<Record<DurationMetrics, Histogram>> = {

@@ -1,4 +1,4 @@
-import type { Listener } from '@copycat/utils'
+import { checkOptions, type Listener, type OptionRules } from '@copycat/utils'
 import { Counter, Gauge, Histogram, register as globalRegister, type Registry } from 'prom-client'
 import {
   bucketBounds,
@@ -26,7 +26,9 @@ const unitSuffixes: Readonly<Record<string, string>> = { s: '_seconds', d: '_day
  * @returns a listener whose `close()` stops the collection and removes the metrics from the register.
  * @throws {Error} when the register has these metrics already.
  */
-export function collectMetrics({ register = globalRegister }: CollectMetricsOptions = {}): Listener {
+export function collectMetrics(options: CollectMetricsOptions = {}): Listener {
+  checkOptions(options, { register: true } satisfies OptionRules<CollectMetricsOptions>)
+  const { register = globalRegister } = options
   const names: string[] = []
   const configure = (instrument: Instrument, suffix = ''): Configuration => {
     const name = prometheusName(instrument.name) + (unitSuffixes[instrument.unit] ?? '') + suffix

@@ -1,4 +1,4 @@
-import { checkBoolean, checkInteger, definedOptions } from '@copycat/utils'
+import { checkBoolean, checkInteger, checkOptions, definedOptions, type OptionRules } from '@copycat/utils'
 import { BuiltinTypeResolver } from './builtin-type-resolver.ts'
 import { PrimitiveTypeResolver } from './primitive-type-resolver.ts'
 import type { TypeResolver } from './type-resolver.ts'
@@ -38,8 +38,11 @@ export const defaultSerializerOptions: Readonly<Required<SerializerOptions>> = O
   resolvers: Object.freeze([new PrimitiveTypeResolver(), new BuiltinTypeResolver()]),
 })
 
+const optionRules: OptionRules<SerializerOptions> = { maxDepth: true, maxSize: true, keepReferences: true, resolvers: true }
+
 /** Fills in the defaults. @throws {ConfigurationError} for an invalid option. */
 export function resolveSerializerOptions(options: SerializerOptions = {}): Readonly<Required<SerializerOptions>> {
+  checkOptions(options, optionRules)
   const resolved = { ...defaultSerializerOptions, ...definedOptions(options) }
   checkInteger('maxDepth', resolved.maxDepth, 1, 250)
   if (resolved.maxSize !== Infinity) checkInteger('maxSize', resolved.maxSize, 64, Number.MAX_SAFE_INTEGER)

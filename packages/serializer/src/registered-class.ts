@@ -1,6 +1,8 @@
 import type { ReferenceCounted } from '@copycat/buffer'
+import { checkOptions } from '@copycat/utils'
 import { RegistrationError } from './errors.ts'
 import { findPrivateField } from './private-fields.ts'
+import { typeOptionRules } from './serialize-with.ts'
 import type { Serializable, Type, TypeOptions, TypePool, TypeSerializer } from './type-serializer.ts'
 
 /** A registered class: how it is identified in the bytes, and how its instances are written and created. */
@@ -25,6 +27,7 @@ export interface RegisteredClass {
 
 /** @throws {RegistrationError} if the class cannot be written with these options. */
 export function registeredClass(type: Type, options: TypeOptions, builtinPrototypes: ReadonlySet<unknown>): RegisteredClass {
+  checkOptions(options, typeOptionRules)
   const prototype = type.prototype as object
   const name = options.name ?? type.name
   const serializer = serializerOf(type, options)

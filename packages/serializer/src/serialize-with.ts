@@ -1,7 +1,17 @@
+import { checkOptions, type OptionRules } from '@copycat/utils'
 import type { Type, TypeOptions } from './type-serializer.ts'
 
 // A global symbol, so that another copy of this package finds the options too.
 const key = Symbol.for('copycat.serializeWith')
+
+export const typeOptionRules: OptionRules<TypeOptions> = {
+  id: true,
+  name: true,
+  serializer: true,
+  factory: true,
+  pool: true,
+  fields: true,
+}
 
 /**
  * A class decorator with the options for registration. Then `serializer.register(Point)` needs no further options, and a
@@ -15,6 +25,7 @@ const key = Symbol.for('copycat.serializeWith')
  * class Point { x = 0 }
  */
 export function serializeWith<T>(options: TypeOptions<T>): (type: Type<T>, context?: ClassDecoratorContext) => void {
+  checkOptions(options, typeOptionRules)
   return (type) => void Object.defineProperty(type, key, { value: Object.freeze({ ...options }), configurable: true })
 }
 

@@ -1,6 +1,14 @@
 import type { DistributedTopic } from '@copycat/resources-coordination'
 import { Serializer } from '@copycat/serializer'
-import { loggerOf, type LoggerTarget, SystemContext, warningLogger, withoutAsyncContext } from '@copycat/utils'
+import {
+  checkOptions,
+  loggerOf,
+  type LoggerTarget,
+  type OptionRules,
+  SystemContext,
+  warningLogger,
+  withoutAsyncContext,
+} from '@copycat/utils'
 import {
   ClusterAdapterWithHeartbeat,
   type ClusterAdapterOptions,
@@ -23,6 +31,8 @@ type Batch = readonly [sender: number, ...messages: Uint8Array[]]
 /** The adapter of each Socket.IO namespace in this process, keyed by namespace name. */
 type Adapters = Map<string, CopycatAdapter>
 
+const optionRules: OptionRules<AdapterOptions> = { heartbeatInterval: true, heartbeatTimeout: true, logger: true }
+
 /**
  * Creates the adapter for a Socket.IO server. Resolves once this process is subscribed to the messages of the other servers.
  * @param topic the same one for all servers that belong together. Nothing else may use it.
@@ -31,8 +41,10 @@ type Adapters = Map<string, CopycatAdapter>
  */
 export async function createAdapter(
   topic: DistributedTopic<unknown>,
-  { logger = warningLogger(), ...options }: AdapterOptions = {},
+  options: AdapterOptions = {},
 ): Promise<(namespace: unknown) => ClusterAdapterWithHeartbeat> {
+  checkOptions(options, optionRules)
+  const { logger = warningLogger(), ...heartbeats } = options
   const context = new SystemContext()
   const self = context.random().float()
   const serializer = new Serializer()
@@ -57,7 +69,7 @@ export async function createAdapter(
   const publish = (message: unknown): Promise<void> => publisher.publish(() => encodeMessage(serializer, message))
   // Socket.IO calls this with `new`, so it cannot be an arrow function.
   return function adapterOf(namespace) {
-    return new CopycatAdapter(namespace, options, publish, adapters)
+    return new CopycatAdapter(namespace, heartbeats, publish, adapters)
   }
 }
 

@@ -1,5 +1,5 @@
 import { posix } from 'node:path'
-import type { Random } from '@copycat/utils'
+import { checkOptions, type OptionRules, type Random } from '@copycat/utils'
 import { StorageLockedError } from './errors.ts'
 import type { File, FileLock, FileSystem } from './file-system.ts'
 
@@ -44,6 +44,8 @@ interface NameChange {
   readonly content: Content | undefined
 }
 
+const optionRules: OptionRules<MemoryFileSystemFaults> = { syncIsNoOp: true, capacity: true, maxFiles: true, before: true }
+
 /**
  * A file system in memory, for tests. A simulated power cut loses everything that was not synced: bytes, new files, renames,
  * removals, and new folders with all that is in them.
@@ -65,6 +67,7 @@ export class MemoryFileSystem implements FileSystem {
   private life = 0
 
   constructor(faults: MemoryFileSystemFaults = {}) {
+    checkOptions(faults, optionRules)
     this.faults = faults
   }
 

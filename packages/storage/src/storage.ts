@@ -1,11 +1,13 @@
 import {
   checkInteger,
+  checkOptions,
   ConfigurationError,
   type Context,
   definedOptions,
   type InstanceTest,
   type Logger,
   type MemberId,
+  type OptionRules,
   shareClass,
 } from '@copycat/utils'
 import type { Builder } from '@copycat/utils/internal'
@@ -68,6 +70,8 @@ const minSegmentSize = 4 * 1024 * 1024
  */
 const memorySegmentSize = 1024 * 1024
 
+const optionRules: OptionRules<StorageOptions> = { directory: true, level: true, maxSegmentSize: true, fileSystem: true }
+
 /** Specifies where and how a member stores its log, term, vote and identity. */
 export class Storage {
   static readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'Storage')
@@ -77,6 +81,7 @@ export class Storage {
 
   /** @throws {ConfigurationError} when an option is invalid. */
   constructor(options: StorageOptions) {
+    checkOptions(options, optionRules)
     const memory = options.level === 'MEMORY' ? { maxSegmentSize: memorySegmentSize } : {}
     this.options = Object.freeze({ ...storageDefaults, ...memory, ...definedOptions(options) })
     this.cacheBytes = withTuning({ cacheBytes }, options).cacheBytes

@@ -1,9 +1,11 @@
 import { dialAbortedError, Dialer, OpenConnections, transportClosedError } from '@copycat/transport-stream'
 import {
   checkInteger,
+  checkOptions,
   definedOptions,
   type InstanceTest,
   loggerOf,
+  type OptionRules,
   shareClass,
   SystemContext,
   warningLogger,
@@ -25,6 +27,14 @@ export interface LocalTransportOptions extends TransportOptions {
   readonly maxFrameBytes?: number
 }
 
+const optionRules: OptionRules<LocalTransportOptions> = {
+  context: true,
+  logger: true,
+  network: true,
+  host: true,
+  maxFrameBytes: true,
+}
+
 /** Connects clients and servers within one process, without sockets. */
 export class LocalTransport implements Transport {
   static readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'LocalTransport')
@@ -39,6 +49,7 @@ export class LocalTransport implements Transport {
 
   /** @throws {ConfigurationError} */
   constructor(options: LocalTransportOptions = {}) {
+    checkOptions(options, optionRules)
     const {
       network = new LocalNetwork(),
       context = new SystemContext(),

@@ -7,10 +7,12 @@ import {
   transportClosedError,
 } from '@copycat/transport-stream'
 import {
+  checkOptions,
   type Context,
   definedOptions,
   type Logger,
   loggerOf,
+  type OptionRules,
   SystemContext,
   warningLogger,
   withoutAsyncContext,
@@ -49,6 +51,15 @@ interface ThreadServer extends TransportServer {
 
 const name = 'thread/1'
 
+const optionRules: OptionRules<ThreadTransportOptions> = {
+  context: true,
+  logger: true,
+  maxFrameBytes: true,
+  heartbeatInterval: true,
+  handshakeTimeout: true,
+  port: true,
+}
+
 /**
  * Connects two threads of one process. Each thread has such a transport, and connects to the servers of the other one. Bytes are
  * transferred without a copy.
@@ -66,6 +77,7 @@ export class ThreadTransport implements Transport {
 
   /** @throws {ConfigurationError} */
   constructor(options: ThreadTransportOptions) {
+    checkOptions(options, optionRules)
     const { port, context = new SystemContext(), logger = warningLogger(), ...limits } = definedOptions(options)
     this.link = port
     this.context = context

@@ -9,7 +9,7 @@ import {
   type TransportOptions,
   type TransportServer,
 } from '@copycat/transport'
-import { definedOptions, SystemContext, warningLogger, withoutAsyncContext } from '@copycat/utils'
+import { checkOptions, definedOptions, type OptionRules, SystemContext, warningLogger, withoutAsyncContext } from '@copycat/utils'
 import type { ByteStream } from './byte-stream.ts'
 import { Dialer, transportClosedError } from './dialer.ts'
 import { OpenConnections } from './open-connections.ts'
@@ -34,6 +34,14 @@ export interface StreamListener {
   close(): unknown
 }
 
+const optionRules: OptionRules<StreamTransportOptions> = {
+  context: true,
+  logger: true,
+  maxFrameBytes: true,
+  heartbeatInterval: true,
+  handshakeTimeout: true,
+}
+
 /**
  * A transport over byte streams. A subclass opens and accepts streams. This class adds everything else of the contract: the
  * handshake, framing, requests, timeouts, heartbeats, back-pressure, errors and closing.
@@ -52,6 +60,7 @@ export abstract class StreamTransport implements Transport {
    * @throws {ConfigurationError} for an invalid option.
    */
   constructor(name: string, options: StreamTransportOptions = {}) {
+    checkOptions(options, optionRules)
     const { context = new SystemContext(), logger = warningLogger(), ...limits } = definedOptions(options)
     this.name = name
     this.#options = { ...resolveStreamLimits(limits), context, logger: rateLimitedLogger(context, logger), transportName: name }

@@ -8,7 +8,16 @@ import {
   resolveStreamLimits,
   type StreamLimits,
 } from '@copycat/transport-stream'
-import { checkDuration, definedOptions, SystemContext, warningLogger } from '@copycat/utils'
+import {
+  checkBoolean,
+  checkDuration,
+  checkIterable,
+  checkOptions,
+  definedOptions,
+  type OptionRules,
+  SystemContext,
+  warningLogger,
+} from '@copycat/utils'
 import type { Context, Logger } from '@copycat/utils'
 import type { TransportOptions } from '@copycat/transport'
 import { TlsSettings } from './tls-options.ts'
@@ -33,8 +42,32 @@ export interface ResolvedTcpOptions {
   readonly admission: Required<AdmissionLimits>
 }
 
+const tlsRules: OptionRules<TlsOptions> = {
+  key: true,
+  cert: true,
+  ca: true,
+  requestCert: checkBoolean,
+  members: checkIterable,
+  servername: true,
+}
+
+const optionRules: OptionRules<TcpTransportOptions> = {
+  context: true,
+  logger: true,
+  maxFrameBytes: true,
+  heartbeatInterval: true,
+  handshakeTimeout: true,
+  maxConnections: true,
+  maxBufferedBytes: true,
+  secrets: true,
+  insecure: true,
+  connectTimeout: true,
+  tls: (option, value) => checkOptions(value, tlsRules, option),
+}
+
 /** @throws {ConfigurationError} for an invalid value. */
 export function resolveTcpOptions(options: TcpTransportOptions): ResolvedTcpOptions {
+  checkOptions(options, optionRules)
   const {
     context = new SystemContext(),
     logger = warningLogger(),

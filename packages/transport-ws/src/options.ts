@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto'
 import { type AccessOptions, type AdmissionLimits, resolveAdmissionLimits } from '@copycat/transport-stream'
-import { ConfigurationError, definedOptions } from '@copycat/utils'
+import { checkOptions, ConfigurationError, definedOptions, type OptionRules } from '@copycat/utils'
 import { resolveDialOptions } from './client/client-options.ts'
 import type { ResolvedDialOptions, WebSocketDialOptions } from './client/client-options.ts'
 
@@ -36,9 +36,27 @@ export interface ResolvedWebSocketOptions extends ResolvedDialOptions {
   readonly admission: Required<AdmissionLimits>
 }
 
+const optionRules: OptionRules<WebSocketTransportOptions> = {
+  context: true,
+  logger: true,
+  maxFrameBytes: true,
+  heartbeatInterval: true,
+  handshakeTimeout: true,
+  connectTimeout: true,
+  path: true,
+  secrets: true,
+  maxConnections: true,
+  maxBufferedBytes: true,
+  insecure: true,
+  tls: true,
+  origins: true,
+}
+
 /** @throws {ConfigurationError} for an invalid value. */
 export function resolveWebSocketOptions(options: WebSocketTransportOptions): ResolvedWebSocketOptions {
+  checkOptions(options, optionRules)
   const { tls, origins = [], ...dialOptions } = definedOptions(options)
+  checkOptions(tls, { key: true, cert: true, ca: true } satisfies OptionRules<WebSocketTlsOptions>, 'tls')
   const resolved = resolveDialOptions(dialOptions, mac)
   if (tls !== undefined && (tls.key === undefined) !== (tls.cert === undefined)) {
     throw new ConfigurationError('tls', '(hidden)', 'must have both key and cert, or neither')

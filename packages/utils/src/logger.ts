@@ -1,6 +1,7 @@
 import { formatValue } from './format-value.ts'
 import type { Context } from './context.ts'
 import { LogLimit } from './log-limit.ts'
+import { checkOptions, type OptionRules } from './option-checks.ts'
 import { realClocks } from './real-timers.ts'
 import { RepeatedWarnings } from './repeated-warnings.ts'
 
@@ -35,6 +36,7 @@ export interface WarningLoggerOptions {
 
 /** The default logger. Warnings and errors go to `process.emitWarning` at up to 30 a minute. The rest is dropped. */
 export function warningLogger(options: WarningLoggerOptions = {}): Logger {
+  checkOptions(options, { now: true, emit: true } satisfies OptionRules<WarningLoggerOptions>)
   const { now = () => realClocks().monotonic(), emit = emitWarning } = options
   const limit = new LogLimit({ burst: 30, interval: 2_000 })
   const write = (message: string, details?: unknown): void => {

@@ -40,24 +40,33 @@ export type OptionRules<Options> = { readonly [Option in keyof Options]-?: Optio
 /**
  * Checks the options that a caller passes to a method. An unknown name is an error, because a misspelled option would have no
  * effect. An option that is `undefined` counts as absent.
+ * @param parent the name of the option that holds these options, if they are nested.
  * @throws {ConfigurationError} if `options` is something else than an object with options, for example a value that belongs into
  * an option; if an option is unknown; if the value of an option breaks its rule.
  */
-export function checkOptions(options: unknown, rules: Readonly<Record<string, OptionRule | true>>): void {
+export function checkOptions(options: unknown, rules: Readonly<Record<string, OptionRule | true>>, parent?: string): void {
   if (options === undefined) return
   // Rejects arrays, maps, dates, signals and the like, which have their own `toStringTag`.
-  if (Object.prototype.toString.call(options) !== '[object Object]')
-    throw new ConfigurationError('options', options, `must be an object with any of: ${Object.keys(rules).join(', ')}`)
-  for (const [option, value] of Object.entries(options as object)) {
+  if (Object.prototype.toString.call(options) !== '[object Object]') {
+    const rule = `must be an object with any of: ${Object.keys(rules).join(', ')}`
+    throw new ConfigurationError(parent ?? 'options', parent === undefined ? options : withoutSecrets(options), rule)
+  }
+  for (const [name, value] of Object.entries(options as object)) {
     if (value === undefined) continue
-    const rule = Object.hasOwn(rules, option) ? rules[option] : undefined
+    const option = parent === undefined ? name : `${parent}.${name}`
+    const rule = Object.hasOwn(rules, name) ? rules[name] : undefined
     if (rule === undefined) {
       const known = Object.keys(rules).join(', ')
-      const message = `unknown option ${option}; the valid options for this call are: ${known}`
-      throw new ConfigurationError(option, value, `must not be set (known options: ${known})`, message)
+      const message = `unknown option ${option}; the valid options for ${parent ?? 'this call'} are: ${known}`
+      throw new ConfigurationError(option, withoutSecrets(value), `must not be set (known options: ${known})`, message)
     }
     if (rule !== true) rule(option, value)
   }
+}
+
+/** Errors are logged with their fields, and a misplaced value may be a secret or a private key. */
+function withoutSecrets(value: unknown): unknown {
+  return typeof value === 'number' || typeof value === 'boolean' ? value : '(hidden)'
 }
 
 /**

@@ -2,6 +2,7 @@ import { withoutAsyncContext } from './async-context.ts'
 import { checksumTable } from './checksum.ts'
 import type { Channel, Context, Random, Timer } from './context.ts'
 import { type Logger, loggerOf, type LoggerTarget, warningLogger } from './logger.ts'
+import { checkOptions, type OptionRules } from './option-checks.ts'
 import { type RealTimers, realTimers } from './real-timers.ts'
 
 /** Parts of Node.js that a browser lacks. They are looked up at run time, so that a bundle needs none of them. */
@@ -29,6 +30,7 @@ export class SystemContext implements Context {
 
   /** @throws {CopycatError} `COPYCAT_FAKE_TIMERS` if the real timers cannot be found. */
   constructor(options: SystemContextOptions = {}) {
+    checkOptions(options, { logger: true } satisfies OptionRules<SystemContextOptions>)
     this.logger = loggerOf(options.logger ?? warningLogger(), '')
   }
 

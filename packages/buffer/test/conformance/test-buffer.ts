@@ -1,3 +1,4 @@
+import { checkOptions, type OptionRules } from '@copycat/utils'
 import type { Buffer } from '../../src/buffer.ts'
 import type { Bytes } from '../../src/bytes.ts'
 import type { BufferFactory } from './buffer-case.ts'
@@ -30,7 +31,9 @@ export interface BytesSuiteOptions {
 }
 
 /** Registers the cases that every kind of `Buffer` must pass. Buffers that a case creates are closed afterwards. */
-export function testBuffer({ test, name, create }: BufferSuiteOptions): void {
+export function testBuffer(options: BufferSuiteOptions): void {
+  checkOptions(options, { test: true, name: true, create: true } satisfies OptionRules<BufferSuiteOptions>)
+  const { test, name, create } = options
   test.describe(`${name} conforms to the buffer contract`, () => {
     for (const one of [...fieldCases, ...pointerCases, ...viewCases]) {
       test.it(one.name, () => closing<Buffer>((keep) => one.run((initial, max) => keep(create(initial, max)))))
@@ -39,7 +42,9 @@ export function testBuffer({ test, name, create }: BufferSuiteOptions): void {
 }
 
 /** Registers the cases that every kind of `Bytes` must pass. Bytes that a case creates are closed afterwards. */
-export function testBytes({ test, name, create }: BytesSuiteOptions): void {
+export function testBytes(options: BytesSuiteOptions): void {
+  checkOptions(options, { test: true, name: true, create: true } satisfies OptionRules<BytesSuiteOptions>)
+  const { test, name, create } = options
   test.describe(`${name} conform to the contract of bytes`, () => {
     for (const one of bytesCases) test.it(one.name, () => closing<Bytes>((keep) => one.run((size) => keep(create(size)))))
   })

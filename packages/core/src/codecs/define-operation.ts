@@ -1,6 +1,7 @@
 import { Command, type Operation, type OperationCodec, type OperationType, Query, ScheduledCommand } from '@copycat/protocol'
 import { decodeField, type FieldCodec, type Fields, recordField } from '@copycat/protocol/internal'
 import type { Commit } from '@copycat/state-machine'
+import { checkOptions, type OptionRules } from '@copycat/utils'
 import { fieldResult, noResult, type ResultCodec } from './result-codecs.ts'
 
 type ClassOf<Base extends Operation<unknown>, Input, Result> = Omit<OperationType<Base>, 'prototype' | 'codec'> & {
@@ -23,6 +24,14 @@ export type CommitOf<Type extends { readonly prototype: unknown }> = Commit<Type
 
 /** What a hand-written class says in static fields, such as `allowedOverQuota`. */
 type Flags = Omit<OperationType<Command>, 'prototype' | 'name' | 'operation' | 'codec'>
+
+const flagRules: OptionRules<Flags> = {
+  allowedOverQuota: true,
+  needsOnlyRead: true,
+  clientsMaySend: true,
+  audited: true,
+  since: true,
+}
 
 /**
  * Defines a class of commands by the codecs of its input and its result. Servers reject bytes of any other shape before a handler
@@ -74,6 +83,7 @@ function define<Input, Result>(
   result: FieldCodec<Result> | ResultCodec<Result>,
   flags: Flags | undefined,
 ): unknown {
+  checkOptions(flags, base === Query ? { since: true } : flagRules)
   const field = isField(fields) ? fields : recordField(fields)
   const { encodeResult, decodeResult } = 'encodeResult' in result ? result : fieldResult(result)
   class Defined extends base {

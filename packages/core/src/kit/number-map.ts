@@ -10,6 +10,7 @@ import {
   runToEnd,
   type Snapshottable,
 } from '@copycat/state-machine'
+import { checkOptions, type OptionRules } from '@copycat/utils'
 import { opaqueText } from '../codecs/opaque.ts'
 
 /** A leaf that gets more entries is split. Inserting into a leaf moves half of them on average. */
@@ -73,6 +74,7 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
 
   /** @param field encodes the values for snapshots. */
   constructor(field: FieldCodec<V>, options: NumberMapOptions<V> = {}) {
+    checkOptions(options, { hash: true, bytes: true } satisfies OptionRules<NumberMapOptions<V>>)
     this.field = field
     this.hashOf = options.hash ?? ((value) => hashText(opaqueText(encodeField(field, value))))
     this.bytesOf = options.bytes ?? memoryOf

@@ -1,12 +1,14 @@
 import { decodeField, encodeField, type FieldCodec } from '@copycat/protocol/internal'
 import { hashNumber, hashText, mixHash, VersionedMap } from '@copycat/state-machine'
 import type { ValueCodec } from '@copycat/state-machine/internal'
+import { checkOptions } from '@copycat/utils'
 
 /**
  * A `VersionedMap` whose values `field` encodes for snapshots, and {@link hashRecord} hashes.
  * @param codec replaces parts of that, for example by a quicker hash.
  */
 export function versionedMapOf<T>(field: FieldCodec<T>, codec: Partial<ValueCodec<T>> = {}): VersionedMap<T> {
+  checkOptions(codec, { encode: true, decode: true, hash: true, memoryBytes: true })
   const encode = (value: T): Uint8Array => encodeField(field, value)
   return new VersionedMap<T>({ codec: { encode, decode: (bytes) => decodeField(field, bytes), hash: hashRecord, ...codec } })
 }

@@ -1,6 +1,18 @@
 import { Serializer } from '@copycat/serializer'
+import { checkOptions, type OptionRules } from '@copycat/utils'
 import { runCase, stateMachineCases } from './cases.ts'
 import type { StateMachineSetup, StateMachineSuiteOptions } from './suite-options.ts'
+
+const optionRules: OptionRules<StateMachineSuiteOptions> = {
+  test: true,
+  create: true,
+  operation: true,
+  probes: true,
+  serializer: true,
+  logs: true,
+  entries: true,
+  seed: true,
+}
 
 /**
  * Registers the cases that every state machine must pass. They apply random logs several times: from the start, and from a
@@ -8,6 +20,7 @@ import type { StateMachineSetup, StateMachineSuiteOptions } from './suite-option
  * runs must have the same results, events and states.
  */
 export function testStateMachine(options: StateMachineSuiteOptions): void {
+  checkOptions(options, optionRules)
   const { test, create, operation, probes, serializer = new Serializer(), logs = 50, entries = 100, seed = 1 } = options
   const setup: StateMachineSetup = { create, operation, probes, serializer, logs, entries, seed }
   test.describe('conforms to the state machine contract', () => {

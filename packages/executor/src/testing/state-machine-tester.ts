@@ -10,7 +10,7 @@ import {
 import { Serializer } from '@copycat/serializer'
 import type { Scheduled, StateMachine } from '@copycat/state-machine'
 import { capabilitiesAt, type ClockOffset, noClockOffset, type SessionEnd, stopsServer } from '@copycat/state-machine/internal'
-import { CopycatError, type LogIndex, type SessionId } from '@copycat/utils'
+import { checkOptions, CopycatError, type LogIndex, type OptionRules, type SessionId } from '@copycat/utils'
 import { DeterminismGuard } from '../determinism-guard.ts'
 import { operationBytes } from '../executor-snapshot.ts'
 import { StateMachineExecutor } from '../state-machine-executor.ts'
@@ -52,6 +52,8 @@ export interface TestSession {
   submit<O extends Operation<unknown>>(operation: O): ResultOf<O>
 }
 
+const optionRules: OptionRules<StateMachineTesterOptions> = { serializer: true, snapshot: true, revision: true }
+
 /**
  * Runs a state machine without a cluster. Operations, results and events are encoded and decoded as on a server, and `advance`
  * moves logged time.
@@ -75,6 +77,7 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
   private readonly errors: unknown[] = []
 
   constructor(machine: M, options: StateMachineTesterOptions = {}) {
+    checkOptions(options, optionRules)
     this.machine = machine
     this.serializer = options.serializer ?? new Serializer()
     const released: LogIndex[] = []

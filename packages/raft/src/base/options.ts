@@ -222,7 +222,7 @@ const table: OptionTable<Omit<RaftServerOptions, keyof ClusterLimits>> = {
   maxSessionTimeout: { check: (option, value) => checkInteger(option, value, 1, 0xffff_ffff), default: 3_600_000 },
   maxMemoryBytes: { check: (option, value) => (value === Infinity ? undefined : checkInteger(option, value, 1)) },
   permissions: { check: (_option, value) => checkPermissions(value), default: Object.freeze([]) },
-  checkDeterminism: {},
+  checkDeterminism: { check: checkBoolean },
   openTimeout: { check: (option, value) => checkDuration(option, value, { allowInfinity: true }), default: 30_000 },
   signal: {},
   connectTimeout: { check: checkDuration, default: 1_000 },

@@ -1,6 +1,6 @@
 import { ReplicatedState } from '@copycat/replicated-state'
 import { Storage } from '@copycat/storage'
-import { type Context, type LogIndex, silentLogger, SystemContext } from '@copycat/utils'
+import { checkOptions, type LogIndex, silentLogger, SystemContext } from '@copycat/utils'
 import { readChunks } from '../snapshots/load-snapshot.ts'
 import { runtimeOf, type RecoverOptions } from './recover-backup.ts'
 
@@ -22,11 +22,9 @@ export interface BackupContents {
  * Loads a whole backup into a state machine, as a new cluster would. This also proves that the state machine can read it.
  * @throws (rejects) {StorageCorruptionError} {StorageFailedError}, and what the state machine throws.
  */
-export async function readBackup({
-  file,
-  stateMachine,
-  context = new SystemContext(),
-}: Pick<RecoverOptions, 'file' | 'stateMachine'> & { readonly context?: Context }): Promise<BackupContents> {
+export async function readBackup(options: Pick<RecoverOptions, 'file' | 'stateMachine' | 'context'>): Promise<BackupContents> {
+  checkOptions(options, { file: true, stateMachine: true, context: true })
+  const { file, stateMachine, context = new SystemContext() } = options
   const backup = await new Storage({ level: 'MEMORY' }).openBackup(file, context)
   try {
     const state = new ReplicatedState(runtimeOf(stateMachine, silentLogger), { memberId: 1, context, logger: silentLogger })

@@ -5,12 +5,14 @@ import type { StateMachineRuntime } from '@copycat/state-machine/internal'
 import { Storage } from '@copycat/storage'
 import { type Log, ReadOnlyFileSystem } from '@copycat/storage/internal'
 import {
+  checkOptions,
   ConfigurationError,
   type Context,
   type Logger,
   loggerOf,
   type LoggerTarget,
   type MemberId,
+  type OptionRules,
   SystemContext,
   warningLogger,
 } from '@copycat/utils'
@@ -39,6 +41,16 @@ export interface RecoverOptions {
   readonly logger?: LoggerTarget
 }
 
+const optionRules: OptionRules<RecoverOptions> = {
+  directory: true,
+  memberId: true,
+  stateMachine: true,
+  file: true,
+  ignoreHashesBefore: true,
+  context: true,
+  logger: true,
+}
+
 /**
  * Makes a backup from one member's data, for a cluster that has permanently lost its majority. Start a new cluster from it with
  * the `restore` option. The backup reflects every entry in this member's log, committed or not, which has two consequences:
@@ -53,6 +65,7 @@ export interface RecoverOptions {
  * `COPYCAT_DIVERGED` when the state machine does not reproduce the hashes in the log.
  */
 export async function recoverBackup(options: RecoverOptions): Promise<BackupStatus> {
+  checkOptions(options, optionRules)
   const { directory, memberId, file, context = new SystemContext(), ignoreHashesBefore } = options
   if (ignoreHashesBefore !== undefined) checkDate('ignoreHashesBefore', ignoreHashesBefore)
   const logger = loggerOf(options.logger ?? warningLogger(), `member ${memberId}`)

@@ -8,6 +8,7 @@ import { decodeResult, type Operation, operationTypeOf, writeOperation } from '@
 import { encodeResult, readOperation } from '@copycat/protocol/internal'
 import { Serializer } from '@copycat/serializer'
 import type { StateMachine } from '@copycat/state-machine'
+import { checkOptions, type OptionRules } from '@copycat/utils'
 
 /** A state machine, and the operations that give it a state. */
 export interface FilledMachine {
@@ -54,7 +55,13 @@ export function encodeFormats({ operations, results, machines }: Formats): Golde
  * Registers cases that compare the formats with their golden bytes, in both directions. Logs and snapshots outlive the code that
  * wrote them, and members with old and new code run side by side during an update.
  */
-export function testFormats({ test, formats: { operations, results, machines }, golden }: FormatSuiteOptions): void {
+export function testFormats(options: FormatSuiteOptions): void {
+  checkOptions(options, { test: true, formats: true, golden: true } satisfies OptionRules<FormatSuiteOptions>)
+  const {
+    test,
+    formats: { operations, results, machines },
+    golden,
+  } = options
   const unchanged = 'is, byte for byte, what earlier versions wrote, and can be read again'
   test.describe('the format', () => {
     test.it(`of operations ${unchanged}`, async () => {

@@ -1,4 +1,4 @@
-import { type InstanceTest, shareClass } from '@copycat/utils'
+import { checkOptions, type InstanceTest, type OptionRules, shareClass } from '@copycat/utils'
 import { runToEnd } from '../installation.ts'
 import { KeyTable } from './key-table.ts'
 import { MapCapture, type MapStore, type ValueCodec } from './map-capture.ts'
@@ -40,6 +40,7 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
   private readonly memoryOf: (value: V) => number
 
   constructor(options: VersionedMapOptions<V> = {}) {
+    checkOptions(options, { codec: true } satisfies OptionRules<VersionedMapOptions<V>>)
     const codec = options.codec ?? plainValues()
     this.isPlain = options.codec === undefined
     this.codec = codec

@@ -1,3 +1,4 @@
+import { checkOptions } from '@copycat/utils'
 import { diskCases } from './disk-cases.ts'
 import { fileCases } from './file-cases.ts'
 import type { FileSystemCapability, FileSystemSetup } from './file-system-setup.ts'
@@ -6,6 +7,7 @@ import { register, type SuiteOptions } from './suite.ts'
 
 /** Registers the cases that every `FileSystem` must pass. Each case gets its own setup. */
 export function testFileSystem(options: SuiteOptions<FileSystemSetup, FileSystemCapability>): void {
+  checkOptions(options, { test: true, create: true, unsupported: true })
   options.test.describe('conforms to the file system contract', () => {
     register(options, [...fileCases, ...folderCases, ...diskCases])
   })

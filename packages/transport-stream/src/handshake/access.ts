@@ -1,5 +1,5 @@
 import type { PeerIdentity } from '@copycat/transport'
-import { ConfigurationError } from '@copycat/utils'
+import { checkOptions, ConfigurationError, type OptionRules } from '@copycat/utils'
 import type { Authentication } from './authentication.ts'
 import type { Mac } from '../mac.ts'
 import { type KnownSecret, resolveSecrets, type Secrets } from './secrets.ts'
@@ -27,7 +27,9 @@ export class Access {
   private readonly mac: Mac
 
   /** @throws {ConfigurationError} */
-  constructor({ secrets, insecure = false }: AccessOptions, mac: Mac) {
+  constructor(options: AccessOptions, mac: Mac) {
+    checkOptions(options, { secrets: true, insecure: true } satisfies OptionRules<AccessOptions>)
+    const { secrets, insecure = false } = options
     if (typeof insecure !== 'boolean') throw new ConfigurationError('insecure', insecure, 'must be true or false')
     this.secrets = secrets === undefined ? [] : resolveSecrets(secrets)
     this.isInsecure = insecure

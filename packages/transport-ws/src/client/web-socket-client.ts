@@ -1,4 +1,4 @@
-import { ConfigurationError } from '@copycat/utils'
+import { checkBoolean, checkOptions, ConfigurationError, type OptionRules } from '@copycat/utils'
 import { TransportError } from '@copycat/transport'
 import type { Address, ConnectOptions, Connection, Transport, TransportServer } from '@copycat/transport'
 import { resolveDialOptions } from './client-options.ts'
@@ -16,6 +16,19 @@ export interface WebSocketClientOptions extends WebSocketDialOptions {
   readonly webSocket?: StandardWebSocketClass
 }
 
+const optionRules: OptionRules<WebSocketClientOptions> = {
+  context: true,
+  logger: true,
+  maxFrameBytes: true,
+  heartbeatInterval: true,
+  handshakeTimeout: true,
+  connectTimeout: true,
+  path: true,
+  secrets: true,
+  secure: checkBoolean,
+  webSocket: true,
+}
+
 /**
  * A transport for browsers. It needs only a `WebSocket`, and cannot listen.
  *
@@ -28,6 +41,7 @@ export class WebSocketClient implements Transport {
 
   /** @throws {ConfigurationError}, also if there is no `WebSocket` class. */
   constructor(options: WebSocketClientOptions = {}) {
+    checkOptions(options, optionRules)
     const { secure = false, webSocket, ...dialOptions } = options
     const WebSocketClass = webSocket ?? (globalThis.WebSocket as StandardWebSocketClass | undefined)
     if (WebSocketClass === undefined) {

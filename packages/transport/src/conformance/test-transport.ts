@@ -1,3 +1,4 @@
+import { checkOptions, type OptionRules } from '@copycat/utils'
 import { closingCases } from './closing-cases.ts'
 import { clusterCases } from './cluster-cases.ts'
 import { connectingCases } from './connecting-cases.ts'
@@ -44,7 +45,9 @@ const allCases = [
  * Registers the cases that every `Transport` must pass. Each case gets its own setup. After the case, also after a failure, the
  * suite closes its transports and disposes of it.
  */
-export function testTransport({ test, create, unsupported = [] }: TransportSuiteOptions): void {
+export function testTransport(options: TransportSuiteOptions): void {
+  checkOptions(options, { test: true, create: true, unsupported: true } satisfies OptionRules<TransportSuiteOptions>)
+  const { test, create, unsupported = [] } = options
   test.describe('conforms to the transport contract', () => {
     for (const { name, needs, run } of allCases) {
       const missing = unsupported.find(({ capability }) => capability === needs)
