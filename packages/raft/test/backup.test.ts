@@ -3,7 +3,7 @@ import { afterEach, describe, expect, it } from 'vitest'
 import type { EncodedResult } from '@copycat/protocol'
 import type { Position } from '@copycat/state-machine'
 import { MemoryFileSystem } from '@copycat/storage'
-import type { LogIndex, SessionId } from '@copycat/utils'
+import { type LogIndex, type SessionId, silentLogger } from '@copycat/utils'
 import { Cluster } from './cluster.ts'
 import { Diary, Write } from './diary.ts'
 
@@ -109,6 +109,26 @@ describe('a backup', () => {
     const again = clusterOn(disks, 'backup')
     await again.openAll()
     expect(await (await again.client()).submit(new Write('page', 'newer'))).toMatch(/^new at/)
+  })
+
+  it.each([
+    ['backup', 'backup', undefined],
+    ['backup', undefined, /did not come from this backup/],
+    ['later', 'backup', /did not come from this backup/],
+    ['missing', 'backup', /cannot be read/],
+  ])('is reported if it is ignored: restoring %s over a cluster that began with %s', async (restore, origin, expected) => {
+    const disks = (await backedUp()).slice(0, 1)
+    const first = clusterOn(disks, origin)
+    await first.openAll()
+    await first.servers.get(1)!.cluster.backup('later')
+    await first.close()
+    const lines: string[] = []
+    await clusterOn(disks, restore).open(1, 10_000, {
+      logger: { ...silentLogger, warn: (line: string) => void lines.push(line) },
+    })
+    expect(lines.filter((line) => line.includes('not restoring'))).toEqual(
+      expected === undefined ? [] : [expect.stringMatching(expected)],
+    )
   })
 
   it('is needed by every initial member: one without it cannot take part', async () => {

@@ -1,6 +1,6 @@
 import { mkdir, readdir, rm } from 'node:fs/promises'
 import { hostname } from 'node:os'
-import { join, resolve } from 'node:path'
+import { basename, join, resolve } from 'node:path'
 import { DistributedAtomicValue, DistributedJobQueue } from '@copycat/all'
 import { Gauge } from 'prom-client'
 
@@ -42,7 +42,10 @@ export async function startBackups(copycat) {
 
 /** Also deletes the .tmp files that a crash has left behind, once they are as old. Files with other names stay. */
 async function deleteOldBackups() {
+  // A restored cluster catches up on its missed backup at once, while you may still want to try an older file.
+  const restored = basename(process.env.COPYCAT_RESTORE ?? '')
+  if (restored !== '' && process.uptime() < 24 * 60 * 60) return
   const names = (await readdir(directory)).filter((name) => /^shop-[\dT.-]+Z\.backup(\.tmp)?$/.test(name)).sort()
   const oldestKept = names.filter((name) => name.endsWith('.backup')).at(-retention) ?? ''
-  for (const name of names) if (name < oldestKept) await rm(join(directory, name), { force: true })
+  for (const name of names) if (name < oldestKept && name !== restored) await rm(join(directory, name), { force: true })
 }

@@ -85,6 +85,8 @@ export class NodeBootstrap {
     // A stored term shows that this member has its initial state already, so it ignores the option `restore`.
     if (options.restore !== undefined && storage.hardState.currentTerm === 0)
       this.backup = await options.storage.openBackup(options.restore, options.context)
+    else if (options.restore !== undefined && wasBootstrapped !== undefined)
+      await this.warnUnlessRestored(wasBootstrapped, options.restore)
     const bootstrapper = new Bootstrapper(storage.identity, options, this.backup)
     const hellos = new HelloExchange(bootstrapper, address, capabilitiesOf(runtime), options.maxMemoryBytes)
     const members: Peers = new Peers(hellos, options, {
@@ -258,6 +260,23 @@ export class NodeBootstrap {
       .catch((error: unknown) => this.setup.options.logger.warn('cannot record whether there are other voters', error))
   }
 
+  /** The option `restore` may stay set after a restore. In any other cluster, the operator expects data that is not there. */
+  private async warnUnlessRestored(bootstrap: BootstrapRecord, restore: string): Promise<void> {
+    const { storage, context, logger } = this.setup.options
+    let reason = 'that did not come from this backup'
+    try {
+      const backup = await storage.openBackup(restore, context)
+      await backup.close()
+      if (beganWith(bootstrap, backup.id)) return
+    } catch {
+      reason = '(and the file cannot be read)'
+    }
+    logger.warn(
+      `not restoring ${restore}, because this member already belongs to a cluster ${reason}. To keep the current data, unset `
+        + 'COPYCAT_RESTORE (or the restore option). To replace it, follow "Restoring a backup" in the manual',
+    )
+  }
+
   /**
    * Gives an initial member its initial state: that of the backup, or an empty one.
    * @throws (rejects) {IdentityError} when the cluster was restored from a backup that this member lacks. It must not vote
@@ -267,7 +286,7 @@ export class NodeBootstrap {
     const { backup, storage } = this
     const { logger, restore } = this.setup.options
     // A server that joined after the bootstrap gets its state from the leader instead.
-    if (!this.isInitialMemberOf(bootstrap)) return
+    if (!this.isInitialMemberOf(bootstrap)) return restore === undefined ? undefined : this.warnUnlessRestored(bootstrap, restore)
     if (!beganWith(bootstrap, backup?.id ?? ''))
       throw new IdentityError('the cluster was bootstrapped from a different backup, or without one: check the restore option')
     if (backup === undefined) return
