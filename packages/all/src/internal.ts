@@ -10,6 +10,6 @@ export {
 export { LocalClusterTransport } from './environment/local-cluster-transport.ts'
 export { placementOf } from './environment/placement.ts'
 export type { Placement } from './environment/placement.ts'
-export { readSettings, secretsOf, withSource } from './environment/settings.ts'
+export { readSettings, secretsOf, withGeneratedSecret, withSource } from './environment/settings.ts'
 export type { Environment, GivenSettings, Settings } from './environment/settings.ts'
 export { SharedDirectory } from './environment/shared-directory.ts'

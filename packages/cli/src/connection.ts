@@ -79,8 +79,9 @@ export function openConnection(
   const directory = local && new SharedDirectory(path)
   const settings = { ...local, ...given }
   const { members = [directory === undefined ? defaultMember : localMember(directory.listening?.port)], clusterId } = settings
+  const secrets = secretsOf(settings)
   const tcp = new TcpTransport({
-    ...(settings.secret !== undefined && { secrets: secretsOf(settings) }),
+    ...(secrets !== undefined && { secrets }),
     ...(options.tls === true && { tls: tlsOptions(options) }),
     logger: silentLogger,
   })

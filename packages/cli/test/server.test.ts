@@ -53,6 +53,14 @@ describe('serverSettings', () => {
     expect(serverAccess({ config }, {}, { ...env, COPYCAT_CLIENT: 'ops' }).transport).toEqual({ secrets: file.secrets })
   })
 
+  it('rejects COPYCAT_SECRET if the file has the secrets of members', async () => {
+    const config = resolve(await newFolder(), 'copycat.json')
+    await writeFile(config, JSON.stringify({ secrets: { members: ['the new secret of members'] } }))
+    expect(() => serverAccess({ config }, {}, { COPYCAT_SECRET: 'the old secret of members' })).toThrow(
+      'COPYCAT_SECRET must not be set together with secrets.members',
+    )
+  })
+
   it.each([
     [{ id: 1 }, {}, {}, /COPYCAT_MEMBERS must list the voters because --id is set/],
     [{}, {}, { NODE_ENV: 'production' }, /COPYCAT_MEMBERS must list the voters because NODE_ENV is production/],

@@ -70,11 +70,12 @@ export interface ProcessFacts {
 export function temporaryPlacementOf({ members, dataDir }: Settings, env: Environment): TemporaryPlacement | undefined {
   const variable = testRunnerOf(env)
   if (variable === undefined || members !== undefined || dataDir !== undefined) return undefined
-  // A stray variable must never give a deployed program a cluster that forgets everything.
-  return env['NODE_ENV'] === 'production' ? undefined : { kind: 'temporary', variable }
+  return { kind: 'temporary', variable }
 }
 
 function testRunnerOf(env: Environment): string | undefined {
+  // A stray variable must never give a deployed program a cluster that forgets everything.
+  if (!['', 'test', 'development'].includes(env['NODE_ENV'] ?? '')) return undefined
   return testRunnerVariables.find((name) => (env[name] ?? '') !== '')
 }
 

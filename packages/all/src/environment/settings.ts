@@ -1,5 +1,6 @@
 import type { Member } from '@copycat/protocol'
 import { checkClusterId, parseAddress } from '@copycat/protocol/internal'
+import type { TcpTransportOptions } from '@copycat/transport-tcp'
 import { checkInteger, ConfigurationError, definedOptions } from '@copycat/utils'
 import { parseMembers } from './member-list.ts'
 
@@ -21,7 +22,11 @@ export interface EnvironmentOptions {
    * @default without `members`, `.copycat` beside the project's `package.json`; under a test runner, a cluster in memory
    */
   readonly dataDir?: string
-  /** `COPYCAT_SECRET`: at least 16 random bytes, the same for all members. It keeps strangers out, but encrypts nothing. */
+  /**
+   * `COPYCAT_SECRET`: at least 16 random bytes, the same for all members. It keeps strangers out, but encrypts nothing. To rotate
+   * it, list several with commas between them: all are accepted, and the first is used to connect. It cannot be combined with
+   * `secrets.members`.
+   */
   readonly secret?: string
   /**
    * `COPYCAT_CLUSTER_ID`: the id that was logged at the first start and that `copycat status` shows. With it, a member never
@@ -108,13 +113,34 @@ export function readSettings(options: GivenSettings, env: Environment): Settings
   }) as Settings
 }
 
-/** The transport's option `secrets`, with which it authenticates as a member or as the named client. */
-export function secretsOf({ secret, client }: Pick<Settings, 'secret' | 'client'>): {
-  readonly members?: readonly string[]
-  readonly clients?: Readonly<Record<string, readonly string[]>>
-} {
-  if (secret === undefined) return {}
-  return client === undefined ? { members: [secret] } : { clients: { [client]: [secret] } }
+type Secrets = NonNullable<TcpTransportOptions['secrets']>
+
+/**
+ * The transport's option `secrets`, with which it authenticates as a member or as the named client.
+ * @param given the `secrets` from the application's options or the configuration file.
+ * @throws {ConfigurationError} if one setting would override the other, or a client's name comes without its secret.
+ */
+export function secretsOf({ secret, client, sources }: Settings, given?: Secrets): Secrets | undefined {
+  const hasOwn = client !== undefined && given?.clients?.[client] !== undefined
+  if (secret === undefined) {
+    if (client === undefined || hasOwn) return given
+    throw new ConfigurationError(sources.secret, undefined, `must hold the client's secret, because ${sources.client} is set`)
+  }
+  if (given?.members !== undefined || hasOwn) {
+    const rule = `must not be set together with ${hasOwn ? `secrets.clients.${client}` : 'secrets.members'}`
+    const advice = 'Remove one of them. To rotate a secret, list the old and the new one in the same place'
+    throw new ConfigurationError(sources.secret, '(hidden)', rule, `${sources.secret} ${rule}. ${advice}`)
+  }
+  return client === undefined ? { ...given, members: splitSecrets(secret) } : { clients: { [client]: splitSecrets(secret) } }
+}
+
+/** Adds the secret that a local or temporary cluster has generated. Its own processes connect with that one. */
+export function withGeneratedSecret(secret: string, given: Secrets | undefined): Secrets {
+  return { ...given, members: [secret, ...(given?.members ?? [])] }
+}
+
+function splitSecrets(list: string): string[] {
+  return list.split(/\s*,\s*/)
 }
 
 /** Rewrites a `ConfigurationError` to name the environment variable from which the option came. Other errors are unchanged. */
@@ -160,8 +186,12 @@ function textOf(value: unknown, source: string): string {
 }
 
 function secretOf(value: unknown, source: string): string {
-  if (typeof value === 'string' && Buffer.byteLength(value) >= 16) return value
-  throw new ConfigurationError(source, '(hidden)', 'must be at least 16 bytes long, such as the output of `openssl rand -hex 32`')
+  if (typeof value === 'string' && splitSecrets(value).every((secret) => Buffer.byteLength(secret) >= 16)) return value
+  throw new ConfigurationError(
+    source,
+    '(hidden)',
+    'must be at least 16 bytes long, such as the output of `openssl rand -hex 32`, or a comma-separated list of such secrets',
+  )
 }
 
 function clusterIdOf(value: unknown, source: string): string {

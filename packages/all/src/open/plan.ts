@@ -11,7 +11,7 @@ import { createIgnoredDirectory, ensureLocalCluster, localMember, readLocalClust
 import { LocalClusterTransport } from '../environment/local-cluster-transport.ts'
 import { isLoopback } from '../environment/member-list.ts'
 import type { Placement, TemporaryPlacement } from '../environment/placement.ts'
-import { secretsOf, type Settings, variables } from '../environment/settings.ts'
+import { secretsOf, type Settings, variables, withGeneratedSecret } from '../environment/settings.ts'
 import { SharedDirectory } from '../environment/shared-directory.ts'
 import type { OpenCopycatOptions } from './options.ts'
 
@@ -40,10 +40,11 @@ export async function planOf(request: Request): Promise<Plan> {
   const { options, settings, placement } = request
   const isConfigured = placement.kind === 'member' || placement.kind === 'client'
   const members = isConfigured ? placement.members : [localMember()]
-  const secret = await secretOf(request)
+  const given = secretsOf(settings, options.secrets)
+  const secrets = isConfigured ? given : withGeneratedSecret(await generatedSecretOf(request), given)
   const directory = 'dataDir' in placement ? new SharedDirectory(placement.dataDir) : undefined
   const logger = options.logger ?? warningLogger()
-  const transport = transportOf({ ...settings, ...definedOptions({ secret }) } as Settings, options, members, logger)
+  const transport = transportOf(secrets, options, members, logger)
   const { sessionTimeout, callTimeout, serializer, thread, permissions, maxMemoryBytes, upgradeAfter, checkDeterminism } = options
   const { clusterId, bootstrap, join, restore, ignoreHashesBefore } = settings
   // In development, compilers often block the event loop, so warn only about stalls long enough to end the session.
@@ -77,9 +78,8 @@ export async function planOf(request: Request): Promise<Plan> {
   return { ...plan, member: replica }
 }
 
-async function secretOf({ options, settings, placement }: Request): Promise<string | undefined> {
-  if (placement.kind === 'temporary') return settings.secret ?? randomBytes(32).toString('hex')
-  if (placement.kind !== 'local') return settings.secret
+async function generatedSecretOf({ options, placement }: Request): Promise<string> {
+  if (placement.kind !== 'local') return randomBytes(32).toString('hex')
   const directory = placement.dataDir
   const local = options.role === 'client' ? readLocalCluster(directory) : await ensureLocalCluster(directory)
   if (local !== undefined) return local.secret
@@ -88,14 +88,13 @@ async function secretOf({ options, settings, placement }: Request): Promise<stri
 }
 
 function transportOf(
-  settings: Settings,
+  secrets: OpenCopycatOptions['secrets'],
   options: OpenCopycatOptions,
   members: readonly Member[],
   logger: LoggerTarget,
 ): TcpTransport {
   const { tls, insecure } = options
-  const secrets = { ...options.secrets, ...secretsOf(settings) }
-  const hasSecrets = Object.keys(secrets).length > 0
+  const hasSecrets = secrets !== undefined && Object.keys(secrets).length > 0
   if (!hasSecrets && tls === undefined && insecure !== true && !members.every(({ host }) => isLoopback(host))) {
     const rule = 'must be the same random string on all instances, such as the output of `openssl rand -hex 32`'
     throw new ConfigurationError(variables.secret, undefined, rule)

@@ -3,7 +3,14 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { parseMembers } from '../../src/environment/member-list.ts'
-import { ensureLocalCluster, type Environment, type GivenSettings, placementOf, readSettings } from '../../src/internal.ts'
+import {
+  ensureLocalCluster,
+  type Environment,
+  type GivenSettings,
+  placementOf,
+  readSettings,
+  secretsOf,
+} from '../../src/internal.ts'
 
 const shop = { COPYCAT_MEMBERS: 'shop-{0..2}.shop', COPYCAT_SECRET: 'x'.repeat(32), COPYCAT_DATA_DIR: '/nowhere' }
 
@@ -159,5 +166,28 @@ describe('a variable with a mistake in its name', () => {
   it('is not assumed for the variables that Kubernetes sets, or if the setting has a value', () => {
     const env = { ...shop, COPYCAT_PORT: 'tcp://10.0.0.1:5001', COPYCAT_SERVICE_HOST: '10.0.0.1', COPYCAT_SECRETS: 'of the app' }
     expect(place(env)).toMatchObject({ kind: 'client' })
+  })
+})
+
+describe('COPYCAT_SECRET', () => {
+  const [fresh, old] = ['the new secret of members', 'the old secret of members']
+
+  it('can list several secrets, for members and for clients', () => {
+    const env = { COPYCAT_SECRET: `${fresh}, ${old}\n` }
+    expect(secretsOf(readSettings({}, env))).toEqual({ members: [fresh, old] })
+    expect(secretsOf(readSettings({ client: 'web' }, env))).toEqual({ clients: { web: [fresh, old] } })
+  })
+
+  it.each([
+    [{ COPYCAT_SECRET: old }, { members: [fresh] }, 'must not be set together with secrets.members'],
+    [
+      { COPYCAT_SECRET: old, COPYCAT_CLIENT: 'web' },
+      { clients: { web: [fresh] } },
+      'must not be set together with secrets.clients.web',
+    ],
+    [{ COPYCAT_SECRET: `${old},short` }, undefined, 'must be at least 16 bytes'],
+    [{ COPYCAT_CLIENT: 'web' }, undefined, "must hold the client's secret"],
+  ])('is rejected in %j with the secrets %j', (env, secrets, message) => {
+    expect(() => secretsOf(readSettings({}, env), secrets)).toThrow(`COPYCAT_SECRET ${message}`)
   })
 })

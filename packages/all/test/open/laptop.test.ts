@@ -21,8 +21,10 @@ describe('under a test runner', () => {
     expect((temporaryPlacementOf(settings, env) ?? placementOf(settings, { env })).kind).toBe(kind)
   })
 
-  it('a production process never gets a temporary cluster', () => {
-    expect(temporaryPlacementOf(readSettings({}, {}), { VITEST: 'true', NODE_ENV: 'production' })).toBeUndefined()
+  it.each(['production', 'staging'])('a process with NODE_ENV=%s is not taken for a test', (mode) => {
+    const env = { VITEST: 'true', NODE_ENV: mode, KUBERNETES_SERVICE_HOST: '10.0.0.1' }
+    expect(temporaryPlacementOf(readSettings({}, env), env)).toBeUndefined()
+    expect(() => placementOf(readSettings({}, env), { env })).toThrow('COPYCAT_MEMBERS must list the voters')
   })
 
   it.each(['auto', 'client'] as const)('the role %s has a cluster until the last close, and leaves no file', async (role) => {

@@ -8,7 +8,9 @@ import {
   type Placement,
   placementOf,
   readSettings,
+  secretsOf,
   type Settings,
+  withGeneratedSecret,
 } from '@copycat/all/internal'
 import { definedOptions } from '@copycat/utils'
 import { type ConnectionOptions, connectionSettings, textOf, tlsOptions } from '../connection.ts'
@@ -59,7 +61,14 @@ export interface ServerSettings extends ServerAccess {
 }
 
 /** The command-line flag of each setting, so that error messages can name it. */
-const flagNames = { members: '--members', memberId: '--id', dataDir: '--data-dir', listen: '--listen', bootstrap: '--bootstrap' }
+const flagNames = {
+  members: '--members',
+  memberId: '--id',
+  dataDir: '--data-dir',
+  listen: '--listen',
+  bootstrap: '--bootstrap',
+  secret: '--secret-file',
+}
 
 /**
  * Merges the configuration. The command line overrides the environment, which overrides the configuration file.
@@ -84,7 +93,7 @@ export async function serverSettings(flags: ServerFlags, common: ConnectionOptio
   }
   if (placement.kind === 'local') {
     const { secret } = await ensureLocalCluster(placement.dataDir)
-    const transport = { ...access.transport, secrets: { ...access.transport.secrets, members: [secret] } }
+    const transport = { ...access.transport, secrets: withGeneratedSecret(secret, access.transport.secrets) }
     return {
       ...rest,
       ...access,
@@ -134,7 +143,7 @@ function readAll(
   const transport = definedOptions({
     insecure,
     tls,
-    secrets: given.secret === undefined ? secrets : { ...secrets, members: [given.secret] },
+    secrets: given.secret === undefined ? secrets : secretsOf({ secret: given.secret, sources }, secrets),
   })
   const files = [flags.config, common.secretFile, common.tlsKey, common.tlsCert, common.tlsCa, ...named]
   const access = { transport: transport as ServerAccess['transport'], files: files.filter((name) => name !== undefined) }

@@ -61,10 +61,10 @@ export function resolveSecrets(secrets: Secrets): readonly KnownSecret[] {
 }
 
 function listOf(option: string, secrets: readonly Secret[], identity: PeerIdentity): readonly KnownSecret[] {
-  if (!Array.isArray(secrets) || secrets.length === 0 || secrets.length > maxSecrets)
+  const values = Array.isArray(secrets) ? (secrets as readonly Secret[]).flatMap((secret) => textOrBytes(option, secret)) : []
+  if (values.length === 0 || values.length > maxSecrets)
     throw new ConfigurationError(option, '(hidden)', `must list 1 to ${maxSecrets} secrets`)
-  return (secrets as readonly Secret[]).map((secret) => {
-    const value = textOrBytes(option, secret)
+  return values.map((value) => {
     const bytes = typeof value === 'string' ? new TextEncoder().encode(value) : value.slice()
     if (bytes.length < minSecretBytes)
       throw new ConfigurationError(option, '(hidden)', `must each be at least ${minSecretBytes} bytes long`)
@@ -72,12 +72,13 @@ function listOf(option: string, secrets: readonly Secret[], identity: PeerIdenti
   })
 }
 
-function textOrBytes(option: string, secret: Secret): string | Uint8Array {
+function textOrBytes(option: string, secret: Secret): string | Uint8Array | string[] {
   if (typeof secret === 'string' || secret instanceof Uint8Array) return secret
   const { process } = globalThis
   if (typeof secret === 'object' && secret !== null && 'env' in secret) {
     const text = process?.env[secret.env]
-    if (text !== undefined) return text.trimEnd()
+    // A variable can hold a list, so that `COPYCAT_SECRET` means the same here as it does to `openCopycat`.
+    if (text !== undefined) return text.trimEnd().split(/\s*,\s*/)
     throw new ConfigurationError(option, secret, 'must name an environment variable that is set')
   }
   if (typeof secret === 'object' && secret !== null && 'file' in secret) {
