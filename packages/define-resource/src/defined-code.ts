@@ -15,7 +15,7 @@ import type { CheckedDefinition } from './checked-definition.ts'
 import { DefinedDraft, type RunnableDefinition } from './defined-draft.ts'
 import { failureOf } from './errors.ts'
 import { HandlerContext } from './handler-context.ts'
-import { checkSentInput } from './input.ts'
+import { receivedInput } from './input.ts'
 import { type DefinedQuery, operationOf, OperationTypes } from './operations.ts'
 
 /** A definition as replicas use it: it validates what clients send, and starts the drafts in which handlers run. */
@@ -70,7 +70,6 @@ export class DefinedCode implements DefinitionCode, RunnableDefinition {
   }
 
   private checked(name: string, input: unknown, isQuery: boolean): Call {
-    checkSentInput(name, operationOf(this.definition, name, isQuery).schema, input)
-    return { name, input }
+    return { name, input: receivedInput(name, operationOf(this.definition, name, isQuery).schema, input) }
   }
 }

@@ -7,6 +7,7 @@ import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
 import { defineResource, table } from '../src/index.ts'
 import { forged, send } from './clusters.ts'
+import { Machine } from './machines.ts'
 
 const nothing = (): void => {}
 const valid = { name: 'a', state: { rows: table() }, timers: { ring: nothing }, commands: { put: nothing } }
@@ -56,21 +57,20 @@ describe.each([
     queries: { peek: (_c, { id }) => id },
   })
   const open = () => new ResourceClient(new StateMachineClient(new ResourceManager([Ids]))).create('/ids', Ids)
-  const refusal = { code: 'COPYCAT_INVALID_INPUT', outcome: 'not-applied' }
 
-  it('draws a random default at the caller, and a server draws none', async () => {
+  it('draws a random default at the caller, or on the server if the caller has not', async () => {
     const ids = await open()
-    expect(await ids.make({})).toHaveLength(36)
-    await expect(send(ids, forged('make', { input: {} }))).rejects.toMatchObject(refusal)
-    await expect(send(ids, forged('peek', { input: {} }, 'query'))).rejects.toMatchObject(refusal)
+    expect(Ids.command('make', {})).toHaveProperty('input.id.length', 36)
+    expect(await send(ids, forged('make', { input: {} }))).toHaveLength(36)
+    expect(await send(ids, forged('peek', { input: {} }, 'query'))).toHaveLength(36)
   })
 
   it('names the field that is wrong', async () => {
     await expect((await open()).make({ id: 1 as never })).rejects.toThrow(/input of 'make' is invalid: id: /)
   })
 
-  it('must accept its own output', async () => {
-    await expect((await open()).parse('1')).rejects.toThrow(/must accept its own output/)
+  it('may transform the input into another type', async () => {
+    expect(await (await open()).parse('1')).toBe(1)
   })
 
   it('cannot be passed by a client that guesses the id of a resource which the leader has not applied yet', async () => {
@@ -83,5 +83,21 @@ describe.each([
     // That leader logs the call as it is. By the time it is applied, the resource exists.
     expect(behind.admit(command, 0, command.length)).toBeUndefined()
     expect(() => manager.command(command, 0, command.length, { index: 9, time: 2_000_000 }, 1)).toThrow(VoidEntryError)
+  })
+})
+
+describe("a handler gets the output of the leader's schema", () => {
+  const shop = (order: z.ZodType) =>
+    defineResource({ name: 'shop', state: {}, input: { order }, commands: { order: (_c, input) => input } })
+  const plain = z.object({ price: z.number() })
+  const withCount = plain.extend({ count: z.number().default(1) })
+  const inCents = z.object({ price: z.number().transform((euros) => 100 * euros) })
+
+  it.each([
+    ['with a default that the caller lacks', withCount, plain, { price: 2, count: 1 }],
+    ['without a field that only the caller knows', plain, withCount, { price: 2 }],
+    ['transformed only once', inCents, inCents, { price: 200 }],
+  ])('%s', (_name, leader, caller, expected) => {
+    expect(new Machine(shop(leader)).submit(shop(caller).command('order', { price: 2 }))).toEqual(expected)
   })
 })

@@ -38,7 +38,7 @@ describe('the seats in a cluster', () => {
     const { two, bob } = await twoClients()
     const refusal = { code: 'COPYCAT_INVALID_INPUT', outcome: 'not-applied' }
     await expect(bob.hold({ seats: ['1'], ms: -1 })).rejects.toThrow(/input of 'hold' is invalid: ms: Too small/)
-    for (const input of [{ seats: ['1'], ms: 1e9 }, { seats: ['1'], ms: 1, admin: true }, undefined])
+    for (const input of [{ seats: ['1'], ms: 1e9 }, undefined])
       await expect(send(bob, forged('hold', { input }))).rejects.toMatchObject(refusal)
     const long = { seats: ['1'], ms: 1e9 }
     await expect(send(bob, forged('held.after', { after: [['hold', long]] }, 'query'))).rejects.toMatchObject(refusal)
