@@ -11,6 +11,14 @@ const busyTime = 200
 const tickDelay = 100
 
 /**
+ * In a chain of timers, where each handler sets the next timer, the log is busy only with the chain's own entries, so its ticks
+ * are not postponed. To keep an endless chain from occupying the disks, only `chainBurst` such ticks come without a pause. After
+ * that there is one every `chainInterval` milliseconds.
+ */
+const chainBurst = 1_000
+const chainInterval = 20
+
+/**
  * After a batch of overdue timers, the next batch waits `pausePart` times as long as that one ran, and at most `maxPause`
  * milliseconds. This leaves time for clients: 10 ms of timers are followed by a pause of 50 ms.
  */
@@ -50,6 +58,8 @@ export class IdleTicks {
   private appliedAt = -Infinity
   private appliedBeforeAt = -Infinity
   private appliedIndex: LogIndex = 0
+  /** The monotonic time from which the next tick for a chain of timers is allowed. It lags behind while a burst is available. */
+  private chainTickAt = -Infinity
 
   constructor(context: Context, driver: Driver, state: ReplicatedState, mayTick: () => boolean) {
     this.context = context
@@ -125,9 +135,20 @@ export class IdleTicks {
     const dueAt = this.context.monotonic() + due - this.driver.clock.now()
     this.timer = this.context.timer(dueAt, () => {
       const isBusy = this.context.monotonic() - this.appliedBeforeAt < busyTime
-      if (isBusy) this.timer = this.context.timer(dueAt + tickDelay, () => this.tick())
+      if (due - this.state.timerOutcomeTime < busyTime) this.tickForChain()
+      else if (isBusy) this.timer = this.context.timer(dueAt + tickDelay, () => this.tick())
       else this.tick()
     })
+  }
+
+  private tickForChain(): void {
+    const now = this.context.monotonic()
+    const tick = (): void => {
+      this.chainTickAt = Math.max(this.chainTickAt, now - chainBurst * chainInterval) + chainInterval
+      this.tick()
+    }
+    if (now < this.chainTickAt) this.timer = this.context.timer(this.chainTickAt, tick)
+    else tick()
   }
 
   private tick(): void {

@@ -1,0 +1,28 @@
+import { expect, it } from 'vitest'
+import { defineResource } from '../src/index.ts'
+import { openCluster } from './clusters.ts'
+
+const Chain = defineResource({
+  name: 'chain',
+  state: { links: 0 },
+  timers: {
+    next(c) {
+      c.state.links += 1
+      c.timers.next.set('', { after: 0 })
+    },
+  },
+  commands: { start: (c) => c.timers.next.set('', { after: 0 }) },
+  queries: { links: (c) => c.state.links },
+})
+
+it('a chain of timers runs without pauses at first, and slows down to sixty links a second if it goes on', async () => {
+  const { cluster } = await openCluster(Chain)
+  const chain = await (await cluster.client()).create('/chain', Chain)
+  await chain.start()
+  await cluster.advance(3_000)
+  const early = await chain.links()
+  expect(early).toBeGreaterThan(1_000)
+  await cluster.advance(2_000)
+  // Each second has fifty ticks, and ten hash entries that advance the time too.
+  expect((await chain.links()) - early).toBeCloseTo(120, -1)
+}, 30_000)
