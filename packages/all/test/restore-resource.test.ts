@@ -41,7 +41,7 @@ async function open(resources: RestoreResourceOptions['resources'] = allResource
   const file = join(folder, 'backup')
   const restore = (path: string, options?: Partial<RestoreResourceOptions>) =>
     restoreResource(replica, { file, path, resources: allResources, ...options })
-  return { replica, restore, backup: () => replica.server.cluster.backup(file) }
+  return { replica, file, restore, backup: () => replica.server.cluster.backup(file) }
 }
 
 async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
@@ -75,6 +75,34 @@ describe('restoreResource', () => {
     const copy = await replica.create('/copy', Shelf)
     await expect.poll(() => copy.read(), { timeout: 15_000 }).toEqual([1, 2_000, { title: 'book 1999' }])
     expect(await replica.server.cluster.resources({ prefix: '/copy' })).toMatchObject([{ counts: { timers: 1 } }])
+  })
+
+  it('writes back a defined resource in the middle of a migration, which then goes on from its cursor', async () => {
+    const definition = { name: 'log', state: { cursors: [] as string[] }, commands: {} }
+    let isStuck = true
+    const Log = defineResource({
+      ...definition,
+      version: 2,
+      migrations: {
+        2(c, cursor = 'start') {
+          c.state.cursors.push(cursor)
+          if (cursor === 'start') c.continueLater('half')
+          else if (isStuck) throw new Error('not yet')
+        },
+      },
+      queries: { read: (c) => c.state.cursors },
+    })
+    const OldLog = defineResource(definition)
+    const [before, after] = [await open([OldLog]), await open([Log])]
+    await before.replica.create('/log', OldLog)
+    await before.backup()
+    await after.restore('/log', { file: before.file })
+    await expect((await after.replica.create('/log', Log)).read()).rejects.toMatchObject({ code: 'COPYCAT_MIGRATING' })
+    await after.backup()
+    await after.restore('/log', { to: '/copy' })
+    isStuck = false
+    const copy = await after.replica.create('/copy', Log)
+    await expect.poll(() => copy.read(), { timeout: 15_000 }).toEqual(['start', 'half'])
   })
 
   it('writes back each kind of data, in its order', async () => {

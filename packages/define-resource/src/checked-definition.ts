@@ -72,7 +72,7 @@ function migrationsOf(migrations: unknown, version: number): CheckedDefinition['
     checkHandler(`migrations.${to}`, handler)
     return [Number(to), handler as AnyHandler] as const
   })
-  return new Map(entries.sort(([a], [b]) => a - b))
+  return new Map(entries)
 }
 
 function operationsOf({

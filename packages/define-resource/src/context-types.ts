@@ -84,3 +84,13 @@ export interface CommandContext<State, Code extends string = never, Events = obj
     ...value: undefined extends Events[Name] ? [value?: Frozen<Events[Name]>] : [value: Frozen<Events[Name]>]
   ): void
 }
+
+/** What the first argument of a migration has in addition to that of a command. @inline */
+export interface MigrationControl {
+  /**
+   * Says that the migration is not finished. When it returns, its changes are committed, and it is called again with `cursor`.
+   * A slice that changes neither the state nor the cursor fails.
+   * @param cursor where to go on, such as the key of the last converted row. Up to 2,048 characters.
+   */
+  continueLater(cursor?: string): void
+}

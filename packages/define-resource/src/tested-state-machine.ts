@@ -1,4 +1,4 @@
-import { decodeValue, DefinedStateMachine, type Draft } from '@copycat/core/internal'
+import { decodeValue, DefinedStateMachine, type Draft, noTimeLimit } from '@copycat/core/internal'
 import type { Commit, Executor } from '@copycat/state-machine'
 import type { SessionId } from '@copycat/utils'
 import type { DefinedCode } from './defined-code.ts'
@@ -40,7 +40,7 @@ export class TestedStateMachine extends DefinedStateMachine {
   }
 
   private runDueTimers(): void {
-    for (const timer of this.dueTimers) {
+    for (const timer of this.dueTimers()) {
       const draft = this.draft(this.executor.context.timeOfDay(), 0)
       const error = draft.timer(timer)
       this.applyDraft(draft)
@@ -49,7 +49,8 @@ export class TestedStateMachine extends DefinedStateMachine {
   }
 
   private draft(now: number, session: SessionId): Draft {
-    return this['~definition'].draft({ state: this, now, session, isOverQuota: this.executor.isOverQuota, maxBytes: Infinity })
+    const { isOverQuota } = this.executor
+    return this['~definition'].draft({ state: this, now, session, isOverQuota, maxBytes: Infinity, timeLimit: noTimeLimit })
   }
 
   private applyDraft({ changes }: Draft): void {

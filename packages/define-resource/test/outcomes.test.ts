@@ -34,7 +34,7 @@ class Leader extends Machine {
 
   prepare(command: Operation<unknown> | Uint8Array): PreparedCommand | 'wait' {
     const bytes = command instanceof Uint8Array ? command : this.encode(command)
-    return this.manager.preparer.prepare(bytes, 0, bytes.length, this.session, this.view)
+    return this.manager.preparer.prepare(bytes, 0, bytes.length, { session: this.session, sequence: 1 }, this.view)
   }
 
   log(command: Operation<unknown> | Uint8Array) {

@@ -147,17 +147,17 @@ describe('a new version', () => {
     const state = { log: [] as number[] }
     const machine = new Machine(defineResource({ name: 'log', version: 2, state, commands: {} }))
     const to = (version: number) => (c: { state: typeof state }) => void c.state.log.push(version)
-    const migrations = { 10: to(10), 2: to(2), 3: to(3) }
-    machine.restart(defineResource({ name: 'log', version: 10, state, migrations, commands: { read: (c) => c.state.log } }))
+    const migrations = { 4: to(4), 2: to(2), 3: to(3) }
+    machine.restart(defineResource({ name: 'log', version: 4, state, migrations, commands: { read: (c) => c.state.log } }))
     expect([machine.command('read'), machine.command('read')]).toEqual([
-      [3, 10],
-      [3, 10],
+      [3, 4],
+      [3, 4],
     ])
   })
 
   it.each<[string, Parameters<typeof wallet>[0], RegExp]>([
     ['throws', (state) => ((state.euros = 0), void JSON.parse('{')), /to version 2 failed.*SyntaxError.*Fix it/],
-    ['does not fit into an entry', (state) => Object.assign(state, { euros: 'x'.repeat(9e6) }), /maxEntrySize.*set a timer/],
+    ['does not fit into an entry', (state) => Object.assign(state, { euros: 'x'.repeat(9e6) }), /maxEntrySize.*continueLater/],
   ])('whose migration %s changes nothing, and can be corrected in place or rolled back', (_name, migrate, message) => {
     const machine = new Machine(OldWallet)
     machine.restart(wallet(migrate))

@@ -8,14 +8,14 @@ export interface HealthProblem {
   readonly since: number
 }
 
-/** The code revisions of one resource type that are in use. @inline */
+/** The code revisions of one resource type that are in use, or the versions of a type from `defineResource`. @inline */
 export interface RevisionStatus {
   /**
    * The resource type, such as `order/1`. Copycat's own code is `copycat`, and the state machine of a `RaftServer` is
    * `state-machine`.
    */
   readonly type: string
-  /** The code revision to which the cluster has upgraded. */
+  /** The code revision to which the cluster has upgraded, or the newest version of a definition. */
   readonly active: number
   /** The oldest code revision that this member's log or resources still use. Only the code of older revisions may be deleted. */
   readonly oldest: number
@@ -37,8 +37,8 @@ export interface Health {
   /** Everything that an operator should know. Some problems do not prevent writing. Empty when all is well. */
   readonly problems: readonly HealthProblem[]
   /**
-   * The resource types that are beyond code revision 1, or that a recent update has added. Absent when there are none, and for
-   * clients.
+   * The resource types that are beyond code revision or version 1, or that a recent update has added. Absent when there are
+   * none, and for clients.
    */
   readonly revisions?: readonly RevisionStatus[]
 }

@@ -17,6 +17,7 @@ import {
   resourceTypeKey,
   Restore,
   Subscribe,
+  type TimeLimit,
   Unsubscribe,
 } from '@copycat/core/internal'
 import type { EncodedResult } from '@copycat/protocol'
@@ -28,6 +29,7 @@ import { DeferredQueryError, type NeededVersions, VoidEntryError } from '@copyca
 import type { CopycatError, SessionId } from '@copycat/utils'
 import type { KnownTypes } from './known-types.ts'
 import { readPreparedCreate } from './manager-fields.ts'
+import { SlowHandlers, type TimedRequest, timedRequestOf } from './slow-handlers.ts'
 import type { ManagedResource } from './table/managed-resource.ts'
 import type { ResourceTable } from './table/resource-table.ts'
 
@@ -40,6 +42,18 @@ export interface DefinedSurroundings {
   host(): StateMachineHost | undefined
   /** The time of day for a query at this position. */
   timeOfDay(position: Position): number
+}
+
+/** What the queries of one request have used so far. */
+export interface QueryMeter {
+  steps: number
+  request?: TimedRequest
+}
+
+/** A definition, and the time limit under which its code runs. */
+export interface LimitedCode {
+  readonly definition: DefinitionCode
+  readonly timeLimit: TimeLimit
 }
 
 /** A verdict or outcome in a logged transaction, after its base has been checked. */
@@ -57,6 +71,7 @@ export interface CheckedPart {
 export class DefinedResources {
   /** The resources that may have due timers. Every member keeps this set, because each may become the leader. */
   readonly due: Set<ResourceId> = new Set()
+  readonly slowHandlers: SlowHandlers = new SlowHandlers(() => this.surroundings.host())
   private readonly resources: ResourceTable
   private readonly types: KnownTypes
   private readonly surroundings: DefinedSurroundings
@@ -119,10 +134,10 @@ export class DefinedResources {
 
   /**
    * Answers a query with this member's definition.
-   * @param meter gets the steps that the query takes, even if it fails.
+   * @param meter gets the steps and the time that the query takes, even if it fails.
    * @throws {CopycatError}; {DeferredQueryError}
    */
-  query(bytes: Uint8Array, part: Part, position: Position, session: SessionId, meter?: { steps: number }): EncodedResult {
+  query(bytes: Uint8Array, part: Part, position: Position, session: SessionId, meter: QueryMeter = { steps: 0 }): EncodedResult {
     const resource = this.addressed(bytes, part.start)
     const [key, state] = [resourceTypeKey(resource.type), this.machineOf(resource)]
     const own = this.types.definitionOf(resource.type)
@@ -130,13 +145,21 @@ export class DefinedResources {
     const isUnknown = own?.has(nameAt(bytes, part.start + operationHeaderBytes, part.end)) === false
     if (this.defers(key, own?.version ?? 0, isUnknown ? Infinity : state.version)) throw new DeferredQueryError()
     const definition = this.definitionFor(resource, state.version)
-    const call = this.callOf(definition, bytes, part, true)
+    const timeLimit = this.slowHandlers.limitOf((meter.request ??= timedRequestOf(bytes, part)), resource)
+    const call = this.callOf({ definition, timeLimit }, bytes, part, true)
     const now = this.surroundings.timeOfDay(position)
-    const draft = definition.draft({ state, now, session, isOverQuota: this.isOverQuota(resource), maxBytes: Infinity })
+    const draft = definition.draft({
+      state,
+      now,
+      session,
+      isOverQuota: this.isOverQuota(resource),
+      maxBytes: Infinity,
+      timeLimit,
+    })
     try {
       return draft.query(call)
     } finally {
-      if (meter !== undefined) meter.steps += draft.steps
+      meter.steps += draft.steps
     }
   }
 
@@ -166,7 +189,7 @@ export class DefinedResources {
   }
 
   /** Decodes and validates the operation in a part. @throws {CopycatError} */
-  callOf(definition: DefinitionCode, bytes: Uint8Array, { start, end }: Part, isQuery: boolean): Call {
+  callOf({ definition, timeLimit }: LimitedCode, bytes: Uint8Array, { start, end }: Part, isQuery: boolean): Call {
     const name = nameAt(bytes, start + operationHeaderBytes, end)
     if (!isWireName(name)) throw new UnknownOperationError('the name of the operation is malformed')
     let fields: unknown
@@ -175,7 +198,7 @@ export class DefinedResources {
     } catch (cause) {
       throw new UnknownOperationError(`the fields of operation '${name}' cannot be read`, { cause })
     }
-    return definition.callOf(name, fields, isQuery)
+    return timeLimit.run(`the schema for ${name}`, () => definition.callOf(name, fields, isQuery))
   }
 
   /** The permission for the operation at `at`. It depends on the name alone, so that it is the same without the definition. */
@@ -204,7 +227,8 @@ export class DefinedResources {
   neededVersions(): NeededVersions {
     const wanted = [...this.wanted]
     this.wanted.clear()
-    return { stored: this.resources.revisions.newestVersions(), wanted }
+    const ranges = this.resources.revisions.versionRanges()
+    return { stored: new Map(Array.from(ranges, ([key, { newest }]) => [key, newest])), wanted }
   }
 
   /** See `StateMachineHost.defersHandlers`. */

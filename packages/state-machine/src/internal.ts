@@ -15,7 +15,7 @@ export { listChunks } from './list-chunks.ts'
 export { countMemory } from './memory-use.ts'
 export type { MemoryCount } from './memory-use.ts'
 export { DeferredQueryError, definitionPrefix, definitionVersion, VoidEntryError } from './preparation.ts'
-export type { LeaderView, NeededVersions, PreparedCommand, Preparer } from './preparation.ts'
+export type { CommandId, LeaderView, NeededVersions, PreparedCommand, Preparer, StoredVersions } from './preparation.ts'
 export type { AccountVisitor, MemoryAccount, QuotaTarget } from './quota.ts'
 export { HaltError, haltIfMachineDependent, noClockOffset, OutdatedCodeError, stopsServer } from './runtime.ts'
 export type {

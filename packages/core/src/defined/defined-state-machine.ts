@@ -22,10 +22,12 @@ import type { StateView } from './layer.ts'
 import type { Changes } from './outcome.ts'
 import { restoreCommands } from './restore.ts'
 import {
+  cursorKey,
   decodeValue,
   encodeValue,
   firstFieldKey,
   isTimerKey,
+  migrationTimerKeys,
   rowCountKey,
   sessionKey,
   sessionPrefix,
@@ -70,9 +72,20 @@ export class DefinedStateMachine extends StateMachine implements Snapshottable, 
   private readonly endOfSession = new IncrementalLoop((session) => this.fireTimersOf(session), EndTimers)
   protected executor!: Executor
 
-  /** The timers that wait for the leader to run their handlers. */
-  get dueTimers(): ReadonlySet<FireTimer> {
-    return this.timers.due
+  get hasDueTimers(): boolean {
+    return this.timers.due.size > 0
+  }
+
+  /** Whether the migration to {@link version} has begun and is not finished. */
+  get isMigrating(): boolean {
+    return this.data.has(cursorKey)
+  }
+
+  /** The timers that wait for the leader to run their handlers. That of a migration comes first, as the others wait for it. */
+  *dueTimers(): Generator<FireTimer, void, undefined> {
+    const first = this.migrationTimer()
+    if (first?.isDue === true) yield first
+    for (const timer of this.timers.due) if (timer !== first) yield timer
   }
 
   configure(executor: Executor): void {
@@ -149,9 +162,14 @@ export class DefinedStateMachine extends StateMachine implements Snapshottable, 
   override problems(): readonly HealthProblem[] {
     const [first] = this.timers.failed
     if (first === undefined) return []
-    const message =
-      `${describeTimer(first.key)} keeps failing and is being retried (${this.timers.failed.size} failing in total). `
-      + 'The error is in the log of the member that was leader when it first failed. Fix the handler and redeploy'
+    const advice = 'The error is in the log of the member that was leader when it first failed. Fix the handler and redeploy'
+    const since = this.migrationTimer()?.failedSince ?? 0
+    if (since !== 0) {
+      const message = `a migration failed or took too long and is being retried, so calls are rejected. ${advice}`
+      return [{ code: 'COPYCAT_MIGRATION_FAILED', message, since }]
+    }
+    const { size } = this.timers.failed
+    const message = `${describeTimer(first.key)} keeps failing and is being retried (${size} failing in total). ${advice}`
     return [{ code: 'COPYCAT_TIMER_FAILED', message, since: first.failedSince }]
   }
 
@@ -175,6 +193,10 @@ export class DefinedStateMachine extends StateMachine implements Snapshottable, 
     const version = this.data.get(versionKey)
     this.version = version === undefined ? 0 : (decodeValue(version) as number)
     if (this.timers.due.size > 0) this.onDue?.()
+  }
+
+  private migrationTimer(): FireTimer | undefined {
+    return migrationTimerKeys.map((key) => this.timers.get(key)).find((timer) => timer !== undefined)
   }
 
   private fire({ operation }: Commit<FireTimer>): void {
@@ -201,12 +223,14 @@ export class DefinedStateMachine extends StateMachine implements Snapshottable, 
     }
     for (const [key] of this.data.entriesWithPrefix(sessionPrefix))
       yield [timerKey('', key.slice(sessionPrefix.length)), encodeTimer(atOnce)]
+    if (this.isMigrating) yield [cursorKey, this.data.get(cursorKey)!]
     if (this.version > 0) yield [versionKey, encodeValue(this.version)]
   }
 }
 
 /** Names the timer with this key in a message. */
 export function describeTimer(storedKey: string): string {
+  if (migrationTimerKeys.includes(storedKey)) return 'a migration'
   const { name, key } = timerOf(storedKey)
   return name === '' ? `onSessionEnd for session ${key}` : `the timer ${name} with key ${formatValue(key, 100)}`
 }

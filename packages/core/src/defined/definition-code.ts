@@ -5,6 +5,7 @@ import { Resource } from '../resource.ts'
 import { DefinedStateMachine } from './defined-state-machine.ts'
 import type { StateView } from './layer.ts'
 import type { Changes } from './outcome.ts'
+import type { TimeLimit } from './time-limit.ts'
 import type { FireTimer } from './timer-table.ts'
 
 /** The command that only runs the missing migrations. A query needs it first, so it needs only the permission to read. */
@@ -32,6 +33,7 @@ export interface DraftOrigin {
   readonly isOverQuota: boolean
   /** The most bytes of changes and result that fit into a log entry. */
   readonly maxBytes: number
+  readonly timeLimit: TimeLimit
 }
 
 /** Runs handlers for one resource and one log entry, and collects their changes. It never changes the state that it reads. */
@@ -39,11 +41,16 @@ export interface Draft {
   readonly changes: Changes
   /** The work so far, in the steps that limit a handler. */
   readonly steps: number
+  /** Whether a handler could not run because a migration is unfinished. The changes are then those of the migration alone. */
+  readonly awaitsMigration: boolean
   /** Runs the missing migrations and a command. @returns the encoded result, or the error. A failed handler changes nothing. */
   command(call: Call): string | CopycatError | undefined
   /** @returns the encoded answer. @throws {CopycatError} */
   query(call: Call): string | undefined
-  /** Runs a timer that is due, or sets it again if its handler fails. @returns an error to log, at its first failure. */
+  /**
+   * Runs a timer that is due, or sets it again if its handler fails. If it must wait for a migration, it stays due.
+   * @returns an error to log, at its first failure.
+   */
   timer(timer: FireTimer): Error | undefined
 }
 

@@ -2,7 +2,7 @@ import { Command, type OperationCodec } from '@copycat/protocol'
 import { UnknownOperationError } from '@copycat/protocol/internal'
 import { noResult } from '../codecs/result-codecs.ts'
 import { type Changes, encodeOutcome, readOutcome } from './outcome.ts'
-import { decodeValue, firstFieldKey, isTimerKey, versionKey } from './stored-form.ts'
+import { cursorKey, decodeValue, firstFieldKey, isTimerKey, versionKey } from './stored-form.ts'
 import { decodeTimer, maxTimerMillis } from './timer-table.ts'
 
 /** One command of a restore has about this many bytes, counting `bytesPerWrite` for each write besides its key and value. */
@@ -63,7 +63,7 @@ function isRestorable(key: string, value: string): boolean {
     const version = decodeValue(value)
     return Number.isSafeInteger(version) && (version as number) >= 1
   }
-  if (!isTimerKey(key)) return key >= firstFieldKey
+  if (!isTimerKey(key)) return key >= firstFieldKey || key === cursorKey
   const { isByDate, millis, owner, attempts, failedSince } = decodeTimer(value)
   const isOnTime = typeof isByDate === 'boolean' && typeof millis === 'number' && Math.abs(millis) < maxTimerMillis
   return isOnTime && owner === 0 && attempts === 0 && failedSince === 0

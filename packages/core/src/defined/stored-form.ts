@@ -20,6 +20,9 @@ export function decodeValue(stored: string): unknown {
 /** The key of the version of the definition that the state has. A resource lacks it while it is being restored. */
 export const versionKey = '\x03'
 
+/** The key that exists while the migration to the stored version is unfinished. It holds the cursor for the next slice. */
+export const cursorKey = '\x03cursor'
+
 /** All keys from this one on belong to fields and tables. */
 export const firstFieldKey = '\x04'
 
@@ -36,6 +39,15 @@ export function rowCountKey(table: string): string {
 export function timerKey(name: string, key: string): string {
   return `\x01${name}\0${key}`
 }
+
+/** The timer that runs the next slice of a migration. Calls and other timers wait for it. */
+export const nextSliceKey: string = /* @__PURE__ */ timerKey('.migration', 'next')
+
+/** The timer that retries a slice which has thrown. Calls try the slice too, so that they get its error or find it fixed. */
+export const failedSliceKey: string = /* @__PURE__ */ timerKey('.migration', 'failed')
+
+/** At most one of these timers is set. */
+export const migrationTimerKeys: readonly string[] = [nextSliceKey, failedSliceKey]
 
 export function isTimerKey(key: string): boolean {
   return key.startsWith('\x01')

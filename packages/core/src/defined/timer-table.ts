@@ -84,6 +84,10 @@ export class TimerTable implements MemoryUser {
     return emptyBytes + this.size * timerBytes
   }
 
+  get(key: string): FireTimer | undefined {
+    return this.byKey.get(key)?.operation as FireTimer | undefined
+  }
+
   /** Sets a timer in place of the one with its key. */
   set(executor: Executor, key: string, setting: TimerSetting): void {
     const { isByDate, millis } = setting

@@ -3,7 +3,7 @@ import type { RaftCore } from '@copycat/consensus'
 import type { RevisionStatus } from '@copycat/protocol/internal'
 import type { ReplicatedState } from '@copycat/replicated-state'
 import { missingRevision } from '@copycat/replicated-state/internal'
-import type { Capabilities } from '@copycat/state-machine/internal'
+import { type Capabilities, definitionVersion } from '@copycat/state-machine/internal'
 import type { Context, LogIndex } from '@copycat/utils'
 import type { Peers } from '../peers/peers.ts'
 import { type MemberCode, unavailableReasonsOf, type PendingRevision, pendingRevisions } from './common-capabilities.ts'
@@ -91,6 +91,16 @@ export class MemberCapabilities {
         ...(logged.includes(0) ? [`an update added the type ${type}; ${noRollbackNote}`] : []),
       ]
       return notes.length === 0 ? [] : [{ type, active, oldest, message: notes.join('; ') }]
+    })
+  }
+
+  /** For the health report: the oldest stored version of each defined type that is beyond version 1, in code or in the state. */
+  storedVersions(): RevisionStatus[] {
+    return [...(this.state.preparer?.storedVersions() ?? [])].flatMap(([type, { oldest, newest }]) => {
+      const active = Math.max(newest, ...this.codes.map(({ code }) => definitionVersion(code, type)))
+      const advice = oldest < active ? `keep the migrations from ${oldest + 1} on` : 'no resource here needs a migration'
+      const message = `the oldest stored version of ${type} is ${oldest}, so ${advice}`
+      return active > 1 ? [{ type, active, oldest, message }] : []
     })
   }
 

@@ -1,5 +1,5 @@
 import type { ResourceType } from '@copycat/core'
-import type { ResourceId } from '@copycat/core/internal'
+import { type DefinedStateMachine, type ResourceId, resourceTypeKey } from '@copycat/core/internal'
 import type { StateMachineExecutor } from '@copycat/executor'
 import type { HealthProblem, StateSummary } from '@copycat/protocol'
 import { forEachInSlices, type SnapshotInstallation, memoryOf } from '@copycat/state-machine'
@@ -10,6 +10,7 @@ import {
   type MemoryAccount,
   type MemoryCount,
   type StatePart,
+  type StoredVersions,
 } from '@copycat/state-machine/internal'
 import type { SessionId } from '@copycat/utils'
 import { SortedPaths } from './sorted-paths.ts'
@@ -185,6 +186,19 @@ export class ResourceTable {
       if (found.length >= maxProblems) break
     }
     return found
+  }
+
+  /** See `Preparer.storedVersions`. */
+  storedVersions(): Map<string, StoredVersions> {
+    const ranges = this.revisions.versionRanges()
+    // An unfinished migration has a timer, so its resource is loaded, and is among those that can report problems.
+    for (const { type, isDefined, executor } of this.reporters) {
+      const machine = isDefined ? (executor!.machine as DefinedStateMachine) : undefined
+      if (machine?.isMigrating !== true) continue
+      const range = ranges.get(resourceTypeKey(type))
+      if (range?.oldest === machine.version) ranges.set(resourceTypeKey(type), { ...range, oldest: machine.version - 1 })
+    }
+    return ranges
   }
 
   /** Hash of all resources' states. It does not depend on which of them are passivated. */

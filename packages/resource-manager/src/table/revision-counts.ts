@@ -1,4 +1,5 @@
 import { resourceTypeKey } from '@copycat/core/internal'
+import type { StoredVersions } from '@copycat/state-machine/internal'
 import type { ManagedResource } from './managed-resource.ts'
 
 /** Counts the resources of each type by the oldest code revision that they need, so that `health()` need not scan them all. */
@@ -19,10 +20,14 @@ export class RevisionCounts {
     return held.length === 0 ? undefined : Math.min(...held)
   }
 
-  /** The newest version that any resource has, for each defined type that has resources. */
-  newestVersions(): Map<string, number> {
-    const newest = Array.from(this.versions, ([key, counts]) => [key, Math.max(0, ...heldOf(counts))] as const)
-    return new Map(newest.filter(([, version]) => version > 0))
+  /** The range of versions for each defined type that has resources. Those that are being restored have no version yet. */
+  versionRanges(): Map<string, StoredVersions> {
+    const ranges = new Map<string, StoredVersions>()
+    for (const [key, counts] of this.versions) {
+      const held = heldOf(counts).filter((version) => version > 0)
+      if (held.length > 0) ranges.set(key, { oldest: Math.min(...held), newest: Math.max(...held) })
+    }
+    return ranges
   }
 
   clear(): void {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { defineResource } from '@copycat/all'
+import { defineResource, table } from '@copycat/all'
 import { TestCluster } from '@copycat/testing'
 import { z } from 'zod'
 
@@ -26,9 +26,44 @@ const Shop = defineResource({
 })
 // #endregion migration
 
-await using cluster = await TestCluster.open({ resources: [OldShop] })
+const OldCatalog = defineResource({
+  name: 'catalog',
+  state: { prices: table<number>() },
+  commands: {
+    fill(c) {
+      for (let item = 0; item < 2_500; item++) c.state.prices.set(String(item), 2)
+    },
+  },
+})
+
+// #region slices
+const Catalog = defineResource({
+  name: 'catalog',
+  version: 2,
+  state: { prices: table<number>() },
+  migrations: {
+    2(c, after) {
+      let count = 0
+      for (const [item, euros] of c.state.prices.entries({ after })) {
+        c.state.prices.set(item, Math.round(100 * euros))
+        if (++count === 1_000) return c.continueLater(item)
+      }
+    },
+  },
+  commands: {},
+  queries: { cents: (c, item: string) => c.state.prices.get(item) },
+})
+// #endregion slices
+
+await using cluster = await TestCluster.open({ resources: [OldShop, OldCatalog] })
 const shop = await (await cluster.client()).create('/shop', Shop)
 assert.equal(await shop.place(10), 10)
-for (const id of cluster.members) await cluster.update(id, [Shop])
+await (await (await cluster.client()).create('/catalog', OldCatalog)).fill()
+for (const id of cluster.members) await cluster.update(id, [Shop, Catalog])
 assert.equal(await cluster.until(shop.cents()), 1_000)
 assert.equal(await shop.place(0.5), 10.5)
+
+const catalog = await (await cluster.client()).create('/catalog', Catalog)
+await assert.rejects(catalog.cents('0'), { code: 'COPYCAT_MIGRATING' })
+await cluster.advance(1_000)
+assert.deepEqual([await catalog.cents('0'), await catalog.cents('999')], [200, 200])

@@ -1,0 +1,136 @@
+import { describe, expect, it } from 'vitest'
+import { z } from 'zod'
+import { defineResource } from '../src/index.ts'
+import { openCluster, problemsOf } from './clusters.ts'
+import { Machine, thrownBy } from './machines.ts'
+
+const timeout = { code: 'COPYCAT_HANDLER_TIMEOUT', outcome: 'not-applied', retryable: true }
+
+/** @param take lets this many milliseconds pass inside a handler. */
+function slowType(take: (millis: number) => void) {
+  return defineResource({
+    name: 'slow',
+    state: { done: 0 },
+    input: { validate: z.number().refine((millis) => (take(millis), true)) },
+    timers: { work: (c, millis) => ((c.state.done += 1), take(Number(millis))) },
+    commands: {
+      work: (c, millis: number) => ((c.state.done += 1), take(millis)),
+      later: (c, millis: number) => c.timers.work.set(String(millis), { after: 1 }),
+      validate() {},
+      loop(c) {
+        try {
+          for (let round = 0; round < 100; round++) {
+            c.state.done += 1
+            take(100)
+          }
+        } catch {
+          // Catching the interruption must not save the writes.
+        }
+      },
+    },
+    queries: { done: (c) => c.state.done, think: (_c, millis: number) => take(millis) },
+  })
+}
+
+function slowMachine(): { machine: Machine; runs: number[] } {
+  const runs: number[] = []
+  const machine: Machine = new Machine(slowType((millis) => void (runs.push(millis), (machine.cluster.time += millis))))
+  return { machine: machine.limitTime(), runs }
+}
+
+describe('a handler that exceeds its time limit', () => {
+  it('is interrupted when it touches the state, and has no effect', () => {
+    const { machine, runs } = slowMachine()
+    expect(thrownBy(() => machine.command('loop'))).toMatchObject(timeout)
+    expect([runs.length, machine.query('done')]).toEqual([6, 0])
+  })
+
+  it('may be a schema', () => {
+    expect(thrownBy(() => slowMachine().machine.command('validate', 600))).toMatchObject(timeout)
+  })
+
+  it.each([
+    ['command', 'work'],
+    ['query', 'think'],
+  ] as const)('is held back after it has blocked twice with one input, but serves other input (%s)', (kind, name) => {
+    const { machine, runs } = slowMachine()
+    const call = (): void => expect(thrownBy(() => machine[kind](name, 1_000))).toMatchObject(timeout)
+    for (let retry = 0; retry < 5; retry++) call()
+    machine[kind](name, 1)
+    call()
+    expect(runs).toEqual([1_000, 1_000, 1])
+    machine.advance(30_000)
+    call()
+    expect(runs).toHaveLength(4)
+  })
+
+  it('is retried after growing delays if it is a timer', () => {
+    const { machine, runs } = slowMachine()
+    machine.command('later', 1_000)
+    const counts = [1, 29_000, 1_000, 59_000, 1_000].map((millis) => (machine.advance(millis), runs.length))
+    expect([counts, machine.problems, machine.query('done')]).toEqual([[1, 1, 2, 2, 3], ['COPYCAT_TIMER_FAILED'], 0])
+  })
+
+  it('does not run for each of many slow timers in a row, and drops or starves none', () => {
+    const { machine, runs } = slowMachine()
+    for (const millis of [1_000, 1_001, 1_002, 1_003, 1]) machine.command('later', millis)
+    machine.advance(1)
+    expect(runs).toEqual([1_000, 1_001])
+    for (let second = 0; second < 1_200; second++) machine.advance(1_000)
+    expect(machine.counts).toEqual({ done: 1, timers: 4 })
+  })
+})
+
+describe('in a cluster', () => {
+  async function slowCluster() {
+    const [ranOn, paused]: [number[], number[]] = [[], []]
+    const Slow = slowType((millis) => {
+      // All members share one virtual clock, which a handler can only move from the inside.
+      ;(cluster as unknown as { time: { now: number } }).time.now += millis
+      if (millis < 500) return
+      const leader = cluster.members.find((id) => !paused.includes(id) && cluster.replica(id).server.state === 'leader')!
+      cluster.pause(leader)
+      for (const list of [ranOn, paused]) list.push(leader)
+    })
+    const { cluster } = await openCluster(Slow)
+    const client = await cluster.client()
+    /** Keeps each blocked leader paused until the others have had time to replace it. */
+    async function passElections(): Promise<void> {
+      for (let round = 0; round < 10; round++) {
+        const { length } = paused
+        await cluster.advance(2_000)
+        for (const id of paused.splice(0, length)) cluster.resume(id)
+      }
+    }
+    return { cluster, client, ranOn, passElections, slow: await client.create('/slow', Slow) }
+  }
+
+  it('a command that deposes its leader runs at most once on each member, and then fails', async () => {
+    const { slow, ranOn, passElections } = await slowCluster()
+    const call = slow.work(2_000, { timeout: 60_000 }).catch((error: unknown) => error)
+    await passElections()
+    expect(ranOn.length).toBeGreaterThan(1)
+    expect(ranOn).toEqual([...new Set(ranOn)])
+    expect(await call).toMatchObject(timeout)
+  })
+
+  it('a timer that deposes its leader runs at most once on each member, and is then reported', async () => {
+    const { cluster, slow, ranOn, passElections } = await slowCluster()
+    await slow.later(2_000)
+    await passElections()
+    expect(ranOn.length).toBeGreaterThan(1)
+    expect(ranOn).toEqual([...new Set(ranOn)])
+    expect(await problemsOf(cluster)).toContain('COPYCAT_TIMER_FAILED')
+  })
+
+  it('the handlers of a transaction share one time limit', async () => {
+    const { cluster, client, slow } = await slowCluster()
+    const other = await client.create(
+      '/other',
+      slowType(() => {}),
+    )
+    const both = client.transaction((t) => [slow, other].forEach((resource) => t.on(resource).work(300)))
+    await expect(cluster.until(both)).rejects.toMatchObject(timeout)
+    expect(await cluster.until(slow.done())).toBe(0)
+  })
+})
