@@ -2,7 +2,9 @@ packages:
   - packages/*
   - tooling/*
 catalog:
+  cross-env: 10.1.0
   eslint: 10.15.0
+  execa: 9.6.1
   fast-check: 4.10.2
   tsup: 8.5.1
   tsx: 4.23.15
@@ -16,7 +18,9 @@ allowBuilds:
   msgpackr-extract: false
   protobufjs: false
   sqlite3: false
+  yarn: false
 strictDepBuilds: true
+disallowWorkspaceCycles: true
 # `npm test` and `npm start` rely on this: pnpm installs before it runs a command, if anything is missing.
 verifyDepsBeforeRun: install
 # `engines` are compared with this version. Keyv 6, kubernetes-models and a part of NestJS ask for Node.js 22. Only tests use

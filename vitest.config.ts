@@ -1,10 +1,11 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import path from 'node:path'
-import { reporters, vitestConfig } from '@copycat-tooling/vitest-config'
-import { defineConfig } from 'vitest/config'
+import { isDeepStrictEqual } from 'node:util'
+import { vitestConfig } from '@copycat-tooling/vitest-config'
+import { loadConfigFromFile } from 'vite'
 import type { Reporter } from 'vitest/node'
-import type { TestProjectConfiguration, ViteUserConfig } from 'vitest/config'
+import type { ConfigEnv, TestProjectConfiguration, ViteUserConfigFnPromise } from 'vitest/config'
 
 const root = import.meta.dirname
 const configOf = (folder: string): string => path.join(root, folder, 'vitest.config.ts')
@@ -12,24 +13,33 @@ const folders = ['packages', 'tooling']
   .flatMap((parent) => readdirSync(path.join(root, parent)).map((name) => `${parent}/${name}`))
   .filter((folder) => existsSync(configOf(folder)))
 
+/** A project does not inherit the mode by itself. */
+function projectOf(folder: string, { mode }: ConfigEnv): TestProjectConfiguration {
+  return { extends: configOf(folder), root: path.join(root, folder), mode, test: { name: folder } }
+}
+
 /**
  * Each project of vitest transforms and loads all the sources that its tests import, which is most of the repository. So for
  * `npm test`, the packages that use the default settings form a single project.
  */
-function fastProjects(): TestProjectConfiguration[] {
+async function fastProjects(env: ConfigEnv): Promise<TestProjectConfiguration[]> {
   const fast = folders.filter((folder) => folder !== 'tooling/chaos')
-  const plain = fast.filter((folder) => readFileSync(configOf(folder), 'utf8').includes('vitestConfig()'))
+  const loaded = await Promise.all(fast.map((folder) => loadConfigFromFile(env, configOf(folder))))
+  const plain = fast.filter((_, at) => isDeepStrictEqual(loaded[at]?.config.test, vitestConfig().test))
   return [
-    vitestConfig({ name: 'shared', include: plain.map((folder) => `${folder}/test/**/*.test.ts`) }),
-    ...fast.filter((folder) => !plain.includes(folder)).map(configOf),
+    { ...vitestConfig({ name: 'shared', include: plain.map((folder) => `${folder}/test/**/*.test.ts`) }), mode: env.mode },
+    ...fast.filter((folder) => !plain.includes(folder)).map((folder) => projectOf(folder, env)),
   ]
 }
 
-const isFast = process.env['TESTS'] === 'fast'
-
-/** Makes the totals the last line of the output. */
+/** Says why tests were skipped, and makes the totals the last line of the output. */
 const totals = {
   onTestRunEnd(modules, errors, reason) {
+    const skipped = modules.flatMap(({ children }) => [...children.allTests('skipped')])
+    for (const { name, description, skip } of modules[0]?.project.config.tags ?? []) {
+      const { length } = skipped.filter(({ tags }) => tags.includes(name))
+      if (skip && length > 0) console.log(`Skipped ${length} tests that ${description}.`)
+    }
     const count = (state: 'passed' | 'failed'): number => modules.flatMap(({ children }) => [...children.allTests(state)]).length
     // A file that cannot be loaded, or an unhandled error, fails the run without failing a test.
     const failed = Math.max(count('failed'), errors.length, reason === 'passed' ? 0 : 1)
@@ -37,13 +47,16 @@ const totals = {
   },
 } satisfies Reporter
 
-const config: ViteUserConfig = defineConfig({
-  test: {
-    projects: isFast ? fastProjects() : folders.map(configOf),
-    maxWorkers: availableParallelism(),
-    reporters: [isFast ? 'dot' : 'default', ...reporters, totals],
-    silent: isFast ? 'passed-only' : false,
-  },
-})
+const config: ViteUserConfigFnPromise = async (env) => {
+  const isFast = env.mode === 'fast'
+  return {
+    test: {
+      projects: isFast ? await fastProjects(env) : folders.map((folder) => projectOf(folder, env)),
+      maxWorkers: availableParallelism(),
+      reporters: [isFast ? 'dot' : 'default', totals],
+      silent: isFast ? 'passed-only' : false,
+    },
+  }
+}
 
 export default config

@@ -1,8 +1,11 @@
 // JavaScript, because Node.js 20 loads this file without help.
 import { readFileSync } from 'node:fs'
+import { copyFile } from 'node:fs/promises'
+import path from 'node:path'
 import { writeDeclarations } from './declarations.js'
 import { entryPoints } from './exports.js'
 import { withoutInstruments } from './instruments.js'
+import { writeSbom } from './sbom.js'
 
 /**
  * Build settings of every published package: one file per entry point of its package.json plus shared chunks, as ES modules and
@@ -23,12 +26,17 @@ export function tsupConfig({ entry, onSuccess } = {}) {
     splitting: true,
     removeNodeProtocol: false,
     esbuildPlugins: [withoutInstruments()],
-    // esbuild remembers the folder in which it was loaded, but `buildPackages` builds many packages in one process.
+    // esbuild remembers the folder in which it was loaded, but `install-into` builds many packages in one process.
     esbuildOptions: (options) => void (options.absWorkingDir = folder),
+  }
+  const writeOtherFiles = async () => {
+    // pnpm packs the repository's LICENSE by itself, but not its NOTICE.
+    await copyFile(path.join(folder, '../../NOTICE'), path.join(folder, 'dist/NOTICE'))
+    await Promise.all([writeSbom(folder), writeDeclarations(folder, exported)])
   }
   return [
     { ...code, format: 'esm', sourcemap: true, clean: true, onSuccess },
     // With `treeshake`, Rollup writes the CommonJS. Without it, Sucrase does, and leaves `import.meta` there: a syntax error.
-    { ...code, format: 'cjs', treeshake: true, onSuccess: () => writeDeclarations(folder, exported) },
+    { ...code, format: 'cjs', treeshake: true, onSuccess: writeOtherFiles },
   ]
 }

@@ -1,5 +1,4 @@
 // JavaScript, because Node.js 20 loads this file without help.
-import { randomUUID } from 'node:crypto'
 import path from 'node:path'
 import { defaultServerConditions } from 'vite'
 import { defineConfig } from 'vitest/config'
@@ -7,14 +6,20 @@ import { defineConfig } from 'vitest/config'
 // `module` is for bundlers: what some packages name there, Node.js cannot load.
 const conditions = ['@copycat/source', ...defaultServerConditions.filter((condition) => condition !== 'module')]
 
-/** The files that each value of the variable `TESTS` leaves out. Without it, `vitest run FILE` runs any file. */
+/** The files that `--mode fast` and `--mode slow` leave out. Without a mode, `vitest run FILE` runs any file. */
 const leftOut = { fast: ['**/*.slow.test.ts', '**/*.long.test.ts'], slow: ['**/*.long.test.ts'] }
 
-/** `.ci/run` names a folder in `TEST_REPORTS`, and adds up the reports that all runs of vitest leave there. */
-export const reporters =
-  process.env.TEST_REPORTS === undefined
-    ? []
-    : [['json', { outputFile: path.join(process.env.TEST_REPORTS, `${randomUUID()}.json`) }]]
+/** A description completes the sentence with which `npm test` explains why it skipped tests. */
+const tagsOf = (mode) => [
+  {
+    name: 'heavy',
+    description: 'run with TEST_RUNS=full, as in CI',
+    skip: mode === 'fast' && process.env.TEST_RUNS !== 'full',
+    timeout: 120_000,
+  },
+  { name: 'linux', description: 'need Linux', skip: process.platform !== 'linux' },
+  { name: 'posix', description: 'need Linux or macOS', skip: process.platform === 'win32' },
+]
 
 /**
  * Test settings of every package: workspace packages resolve to their sources, nothing has to be built first.
@@ -23,13 +28,18 @@ export const reporters =
  */
 export function vitestConfig(test = {}) {
   return defineConfig({
+    plugins: [
+      { name: 'test-modes', config: (_config, { mode }) => ({ test: { exclude: leftOut[mode] ?? [], tags: tagsOf(mode) } }) },
+    ],
     resolve: { conditions },
     ssr: { resolve: { conditions } },
     test: {
       include: ['test/**/*.test.ts'],
-      exclude: leftOut[process.env.TESTS] ?? [],
+      // Applies with `--coverage`, which CI passes to every published package.
+      coverage: { include: ['src/**/*.ts'], reporter: ['text'], thresholds: { lines: 80 } },
       setupFiles: [path.join(import.meta.dirname, 'fail-on-warnings.ts')],
-      testTimeout: 20_000,
+      // Measuring coverage slows down busy code several times.
+      testTimeout: process.argv.includes('--coverage') ? 60_000 : 20_000,
       // A poll ends as soon as its condition holds. Its default limit, one second, is short for a busy machine.
       expect: { poll: { timeout: 10_000 } },
       // The test files of a package share a thread and the modules that they import, which halves the time. A package whose tests

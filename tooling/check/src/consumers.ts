@@ -6,8 +6,6 @@ import { pack } from '@copycat-tooling/release'
 import { startCluster } from './cluster-process.ts'
 import { compileClient, compilers, installedPackages, installProject, writeCluster } from './consumer-projects.ts'
 import { ConsumerReport } from './consumer-report.ts'
-import { PnpmProjects } from './pnpm-projects.ts'
-import { selectiveInstalls } from './selective-installs.ts'
 import { ToolConsumers } from './tool-consumers.ts'
 
 const versions = ['20', '22', '24', '26']
@@ -24,9 +22,6 @@ async function main(chosen: string): Promise<void> {
   const report = new ConsumerReport(chosen, (line) => console.log(line))
   try {
     const tarballs = pack(root, directory)
-    const projects = new PnpmProjects(root, path.join(directory, 'pnpm'), tarballs)
-    for (const install of selectiveInstalls)
-      await report.try(`pnpm with only ${install.packages.join(', ')}`, () => projects.run(install))
     await report.try(`a client on Node.js ${versions.join(', ')}`, () => runClients(directory, tarballs))
     await new ToolConsumers(path.join(directory, 'tools'), report).run(tarballs, versions)
   } finally {

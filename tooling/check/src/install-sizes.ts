@@ -1,13 +1,13 @@
 import { readdirSync, statSync } from 'node:fs'
 import path from 'node:path'
-import { installInto } from '@copycat-tooling/release'
+import { installInto } from '@copycat-tooling/release/project'
 
 /** The most that `node_modules` may hold after the install of one package, in megabytes. Raise a limit only for a reason. */
 export const maxMegabytes: Readonly<Record<string, number>> = { client: 3.5, all: 13.5 }
 
 /** Installs a package in an empty project, in the way that the README describes. @returns the megabytes of `node_modules`. */
-export function measureInstall(root: string, project: string, folder: string): number {
-  installInto(root, project, [folder])
+export async function measureInstall(root: string, project: string, folder: string): Promise<number> {
+  await installInto(root, project, [folder])
   const modules = path.join(project, 'node_modules')
   const files = readdirSync(modules, { recursive: true, encoding: 'utf8' }).map((file) => statSync(path.join(modules, file)))
   return files.reduce((sum, file) => sum + (file.isFile() ? file.size : 0), 0) / 1e6

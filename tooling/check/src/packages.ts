@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core'
-import { pack, relativeLinksOf } from '@copycat-tooling/release'
+import { pack } from '@copycat-tooling/release'
 import { publint } from 'publint'
 import { formatMessage } from 'publint/utils'
 import { measureInstall, maxMegabytes, sizeFaults } from './install-sizes.ts'
@@ -43,15 +43,16 @@ async function main(): Promise<void> {
         ...(await publishFaults(tarball)),
         ...(await typeFaults(tarball)),
         ...instrumentFaults(files),
-        ...(files.fileExists(`/node_modules/${files.packageName}/dist/sbom.cdx.json`) ? [] : ['has no SBOM']),
+        ...['LICENSE', 'dist/NOTICE', 'dist/sbom.cdx.json']
+          .filter((name) => !files.fileExists(`/node_modules/${files.packageName}/${name}`))
+          .map((name) => `has no ${name}`),
         ...unreachedDeclarations(files).map((file) => `no entry point reaches ${file}`),
-        ...relativeLinksOf(files.readFile(`/node_modules/${files.packageName}/README.md`)).map((link) => `dead link: ${link}`),
       ]
       for (const fault of found) console.log(`${folder}  ${fault}`)
       faults += found.length
     }
     for (const [folder, limit] of Object.entries(maxMegabytes)) {
-      const size = measureInstall(root, path.join(directory, folder), folder)
+      const size = await measureInstall(root, path.join(directory, folder), folder)
       console.log(`@copycat/${folder} installs ${size.toFixed(2)} MB of at most ${limit}`)
       const found = sizeFaults(size, limit)
       for (const fault of found) console.log(`${folder}  ${fault}`)

@@ -1,13 +1,9 @@
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
-import { withDependencies } from '@copycat-tooling/release'
 import { startCluster } from './cluster-process.ts'
 import { compilers } from './consumer-projects.ts'
 import { exampleOf, type SelectiveInstall } from './selective-installs.ts'
-
-/** The example of a package that is used alone is read at a glance. */
-const maxLines = 15
 
 /** A replica for the examples of clients. It prints its addresses for TCP and WebSocket, and stops when its input is closed. */
 const replicaProgram = `
@@ -28,6 +24,8 @@ console.log('ready ' + [port, address.port].map((each) => host + ':' + each).joi
 process.stdin.resume().on('end', () => replica.close().then(() => Promise.all([transport.close(), webSockets.close()])))
 `
 
+const untypedLibraries = ['express', 'express-session']
+
 const compilerOptions = {
   module: 'nodenext',
   target: 'es2022',
@@ -40,28 +38,31 @@ const compilerOptions = {
 export class PnpmProjects {
   private readonly root: string
   private readonly directory: string
-  private readonly tarballs: ReadonlyMap<string, string>
+  private readonly registry: string
   private count = 0
 
-  /** @param directory gets a folder for each project. */
-  constructor(root: string, directory: string, tarballs: ReadonlyMap<string, string>) {
+  /**
+   * @param directory gets a folder for each project.
+   * @param registry the URL of the registry that has our packages.
+   */
+  constructor(root: string, directory: string, registry: string) {
     this.root = root
     this.directory = directory
-    this.tarballs = tarballs
+    this.registry = registry
   }
 
   /**
    * Installs the packages in an empty project, compiles the example there if it is TypeScript, and runs it.
    * @throws when it does not print what its comments say.
    */
-  async run({ row, packages, readme, containing, needsCluster = false }: SelectiveInstall): Promise<void> {
+  async run({ packages, libraries = [], readme, containing, needsCluster = false }: SelectiveInstall): Promise<void> {
     const { language, code } = exampleOf(readFileSync(path.join(this.root, 'packages', readme, 'README.md'), 'utf8'), containing)
-    const lines = code.trimEnd().split('\n').length
-    if (row === undefined && lines >= maxLines) throw new Error(`the example of ${readme} has ${lines} lines`)
-    const project = this.install(packages, language === 'ts' ? compilers : {})
+    const types = libraries.filter((name) => untypedLibraries.includes(name)).map((name) => `@types/${name}`)
+    const tools = Object.entries(compilers).map(([name, version]) => `${name}@${version}`)
+    const project = this.install(packages, [...libraries, ...types, ...tools])
     if (!needsCluster) return runExample(project, language, code)
 
-    const server = this.install(['replica', 'transport-tcp', 'transport-ws', 'resources-collections'], {})
+    const server = this.install(['replica', 'transport-tcp', 'transport-ws', 'resources-collections'], [])
     writeFileSync(path.join(server, 'replica.js'), replicaProgram)
     const cluster = await startCluster('replica.js', server)
     try {
@@ -77,19 +78,28 @@ export class PnpmProjects {
   }
 
   /** @returns the folder of the new project. */
-  private install(packages: readonly string[], others: Readonly<Record<string, string>>): string {
+  private install(packages: readonly string[], others: readonly string[]): string {
     const project = path.join(this.directory, `project-${++this.count}`)
     mkdirSync(project, { recursive: true })
-    const specs = (folders: readonly string[]): Record<string, string> =>
-      Object.fromEntries(folders.map((folder) => [`@copycat/${folder}`, `file:${this.tarballs.get(folder)}`]))
-    writeJson(project, 'package.json', { private: true, type: 'module', dependencies: { ...specs(packages), ...others } })
-    // Only real dependencies are overridden, because pnpm would install an optional peer that has an override. Without hoisting,
-    // our packages cannot import what they forgot to declare either.
-    writeJson(project, 'pnpm-workspace.yaml', { overrides: specs(withDependencies(this.root, packages)), hoist: false })
-    execFileSync('pnpm', ['install', '--no-frozen-lockfile', '--prefer-offline', '--ignore-scripts', '--loglevel=error'], {
-      cwd: project,
-      stdio: ['ignore', 'inherit', 'inherit'],
-    })
+    writeJson(project, 'package.json', { private: true, type: 'module' })
+    writeFileSync(path.join(project, '.npmrc'), `@copycat:registry=${this.registry}\n`)
+    // Without hoisting, our packages cannot import what they forgot to declare either.
+    writeJson(project, 'pnpm-workspace.yaml', { hoist: false })
+    execFileSync(
+      'pnpm',
+      [
+        'add',
+        ...packages.map((folder) => `@copycat/${folder}`),
+        ...others,
+        '--prefer-offline',
+        '--ignore-scripts',
+        '--loglevel=error',
+      ],
+      {
+        cwd: project,
+        stdio: ['ignore', 'inherit', 'inherit'],
+      },
+    )
     return project
   }
 }

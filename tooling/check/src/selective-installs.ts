@@ -4,6 +4,8 @@ export interface SelectiveInstall {
   readonly row?: string
   /** Folders of `packages/`. */
   readonly packages: readonly string[]
+  /** The names of other libraries that it installs. */
+  readonly libraries?: readonly string[]
   /** The folder of the README. */
   readonly readme: string
   /** The example is the first block of code that contains this text. @default the first block */
@@ -13,7 +15,7 @@ export interface SelectiveInstall {
 }
 
 /** Packages that are of use without any other of ours. */
-const lonePackages = [
+export const lonePackages: readonly string[] = [
   'buffer',
   'buffer-mapped',
   'serializer',
@@ -57,7 +59,6 @@ export const selectiveInstalls: readonly SelectiveInstall[] = [
     readme: 'client',
   },
   { row: 'is a test', packages: ['testing', 'resources-coordination'], readme: 'testing' },
-  ...lonePackages.map((folder) => ({ packages: [folder], readme: folder })),
 ]
 
 /** @throws when the README has no such example. */
@@ -65,4 +66,12 @@ export function exampleOf(readme: string, containing: string = ''): { language: 
   const block = [...readme.matchAll(/^```(ts|js)\n([^]*?)^```$/gm)].find((match) => match[2]!.includes(containing))
   if (block === undefined) throw new Error(`the README has no example with '${containing}'`)
   return { language: block[1]!, code: block[2]! }
+}
+
+/** What the commands above a README's first example install. */
+export function readmeInstall(folder: string, readme: string): SelectiveInstall {
+  const head = readme.slice(0, readme.indexOf(exampleOf(readme).code))
+  const namesAfter = (command: string): string[] =>
+    [...head.matchAll(new RegExp(`^${command} ([^#\\n]+)`, 'gm'))].flatMap((match) => match[1]!.trim().split(' '))
+  return { readme: folder, packages: namesAfter('npm run install-into \\S+'), libraries: namesAfter('npm install') }
 }

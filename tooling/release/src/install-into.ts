@@ -1,6 +1,6 @@
 import path from 'node:path'
-import { buildPackages } from './build-packages.ts'
-import { installedIn, installInto, withDependencies } from './tarballs.ts'
+import { build } from 'tsup'
+import { installedIn, installInto } from './project.ts'
 
 // Builds packages from this clone, and installs them in a project: for versions that the registry does not have.
 
@@ -18,9 +18,15 @@ if (`${project}${path.sep}`.startsWith(`${root}${path.sep}`)) {
   // The `copycat` command depends on `all`, so `all` cannot bring it along as a dependency.
   if (named.has('@copycat/all')) named.add('@copycat/cli')
   const wanted = [...named]
-  const folders = withDependencies(root, wanted)
+  const manager = await installInto(root, project, wanted, buildPackages)
+  console.log(`Installed ${wanted.join(', ')} in ${project}. Keep its vendor directory, because ${manager} installs from there.`)
+}
+
+/** Unlike `pnpm build`, this uses one process, because loading the tools takes several times as long as building a package. */
+async function buildPackages(folders: readonly string[]): Promise<void> {
   console.log(`Building ${folders.length} packages, which takes about a minute.`)
-  await buildPackages(root, folders)
-  installInto(root, project, wanted)
-  console.log(`${project} has ${wanted.join(', ')} now. Keep its folder vendor: npm installs from there.`)
+  for (const folder of folders) {
+    process.chdir(path.join(root, 'packages', folder))
+    await build({ silent: true })
+  }
 }

@@ -1,31 +1,38 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
-import { installInto } from '../src/tarballs.ts'
+import { temporaryFiles } from '@copycat-tooling/vitest-config/temporary-files'
+import { execaSync } from 'execa'
+import { expect, it } from 'vitest'
+import { installInto } from '../src/project.ts'
 
-it('a project gets one dependency, in a folder with ordinary permissions', { timeout: 120_000 }, () => {
-  const scratch = mkdtempSync(path.join(tmpdir(), 'copycat-install-'))
-  onTestFinished(() => rmSync(scratch, { recursive: true }))
-  const [root, project] = [path.join(scratch, 'clone'), path.join(scratch, 'shop')]
-  for (const [folder, dependencies] of Object.entries({ all: { '@copycat/utils': '1.0.0' }, utils: {} })) {
-    const directory = path.join(root, 'packages', folder)
-    mkdirSync(directory, { recursive: true })
-    writeFileSync(path.join(directory, 'README.md'), folder)
-    writeFileSync(
-      path.join(directory, 'package.json'),
-      JSON.stringify({ name: `@copycat/${folder}`, version: '1.0.0', dependencies }),
-    )
+const newPath = temporaryFiles()
+
+function folderWith(files: Readonly<Record<string, string | object>>): string {
+  const folder = newPath()
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(path.dirname(path.join(folder, name)), { recursive: true })
+    writeFileSync(path.join(folder, name), typeof content === 'string' ? content : JSON.stringify(content))
   }
-  const files = {
-    LICENSE: '',
-    NOTICE: '',
-    'package.json': '{ "private": true }',
+  return folder
+}
+
+/** A repository whose package `all` gets this text from the package `utils`. */
+function cloneWith(text: string): string {
+  const common = { version: '1.0.0', exports: { '.': './index.js' } }
+  return folderWith({
+    'package.json': { private: true },
     'pnpm-workspace.yaml': 'packages: [packages/*]',
-  }
-  for (const [name, text] of Object.entries(files)) writeFileSync(path.join(root, name), text)
+    '.pnpmfile.cjs': readFileSync(new URL('../../../.pnpmfile.cjs', import.meta.url), 'utf8'),
+    'packages/all/package.json': { ...common, name: '@copycat/all', dependencies: { '@copycat/utils': '1.0.0' } },
+    'packages/all/index.js': "module.exports = require('@copycat/utils')",
+    'packages/utils/package.json': { ...common, name: '@copycat/utils' },
+    'packages/utils/index.js': `module.exports = '${text}'`,
+  })
+}
 
-  installInto(root, project, ['all'])
+it('a new project gets one dependency, in a folder with ordinary permissions', async () => {
+  const project = newPath()
+  await installInto(cloneWith('text'), project, ['all'])
 
   const vendor = path.join(project, 'vendor')
   const [folder] = readdirSync(vendor)
@@ -35,5 +42,23 @@ it('a project gets one dependency, in a folder with ordinary permissions', { tim
     type: 'module',
     dependencies: { '@copycat/all': `file:vendor/${folder}/copycat-all-1.0.0.tgz` },
   })
-  expect(readdirSync(path.join(project, 'node_modules/@copycat'))).toEqual(['all', 'utils'])
+})
+
+const workspace = { 'package.json': { private: true, workspaces: ['shop'] } }
+
+it.each([
+  ['an npm project', 'npm', {}],
+  ['a pnpm project', 'pnpm', { 'shop/pnpm-lock.yaml': '' }],
+  ['a Yarn project', 'yarn', { 'shop/yarn.lock': '' }],
+  ['a member of an npm workspace', 'npm', { ...workspace, 'package-lock.json': {} }],
+  ['a member of a pnpm workspace', 'pnpm', { 'package.json': {}, 'pnpm-workspace.yaml': 'packages: [shop]' }],
+  ['a member of a Yarn workspace', 'yarn', { ...workspace, 'yarn.lock': '' }],
+  ['a project below a workspace that excludes it', 'npm', { 'package.json': {}, 'pnpm-workspace.yaml': 'packages: [other]' }],
+])('%s is installed and updated with %s', async (_what, manager, files) => {
+  const project = path.join(folderWith({ ...files, 'shop/package.json': { name: 'shop', version: '1.0.0' } }), 'shop')
+  for (const text of ['first', 'second']) {
+    expect(await installInto(cloneWith(text), project, ['all'])).toBe(manager)
+    expect(execaSync({ cwd: project })`node --print ${"require('@copycat/all')"}`.stdout).toBe(text)
+  }
+  expect(readdirSync(path.join(project, 'vendor'))).toHaveLength(1)
 })

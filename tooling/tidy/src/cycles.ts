@@ -4,43 +4,8 @@ import { fault } from './finding.ts'
 import type { Finding } from './finding.ts'
 import type { TextFile, Workspace } from './workspace.ts'
 
-/** The parts of a package.json that name other packages. */
-interface Dependencies {
-  readonly name: string
-  readonly dependencies?: Readonly<Record<string, string>>
-  readonly devDependencies?: Readonly<Record<string, string>>
-  readonly peerDependencies?: Readonly<Record<string, string>>
-  readonly optionalDependencies?: Readonly<Record<string, string>>
-}
-
 /** For each name, the names that it needs. */
 type Graph = ReadonlyMap<string, readonly string[]>
-
-/**
- * No package depends on itself through others, not even by what its tests need: so each can be built and tested after those below
- * it.
- */
-export function checkPackageCycles(workspace: Workspace): Finding[] {
-  const manifests = workspace.files
-    .filter((file) => /^(packages|tooling)\/[^/]+\/package\.json$/.test(file.path))
-    .map((file) => ({ place: file.path, manifest: JSON.parse(file.text) as Dependencies }))
-  const placeOf = new Map(manifests.map(({ place, manifest }) => [manifest.name, place]))
-  const needs = new Map(
-    manifests.map(({ manifest }) => [manifest.name, dependencyNames(manifest).filter((name) => placeOf.has(name))]),
-  )
-  return cyclesOf(needs).map((cycle) => fault(placeOf.get(cycle[0]!)!, `is in a cycle of dependencies: ${cycle.join(' -> ')}`))
-}
-
-/**
- * Finds modules that import themselves through others. Imports of types count too: they load nothing, but a reader cannot
- * understand one module of a cycle without all the others.
- */
-export function checkModuleCycles(workspace: Workspace): Finding[] {
-  const sources = workspace.files.filter((file) => /\.(ts|js)$/.test(file.path))
-  const paths = new Set(sources.map((file) => file.path))
-  const needs = new Map(sources.map((file) => [file.path, relativeImports(file).filter((target) => paths.has(target))]))
-  return cyclesOf(needs).map((cycle) => fault(cycle[0]!, `is in a cycle of imports: ${cycle.join(' -> ')}`))
-}
 
 /**
  * Finds folders of a package that import themselves through their neighbours, also by imports of types. The neighbours of a
@@ -74,11 +39,6 @@ function branchOf(file: string, other: string): string {
     if (!other.startsWith(folder)) return folder
   }
   return file
-}
-
-function dependencyNames(manifest: Dependencies): string[] {
-  const { dependencies, devDependencies, peerDependencies, optionalDependencies } = manifest
-  return Object.keys({ ...dependencies, ...devDependencies, ...peerDependencies, ...optionalDependencies })
 }
 
 /** The files that a module imports by relative specifiers. */

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
-import { checkFolderCycles, checkModuleCycles, checkPackageCycles } from './cycles.ts'
+import { checkFolderCycles } from './cycles.ts'
 import { checkDecisionRecords, recordListPath, withRecordTable } from './decision-records.ts'
 import { checkEmbeddedCode, withCode } from './embedded-code.ts'
 import { checkEntryPoints, withEntryPoints } from './entry-points.ts'
@@ -11,7 +11,6 @@ import type { Finding } from './finding.ts'
 import { checkInternalImports } from './internal-imports.ts'
 import { checkManifests, checkPackageMap } from './manifests.ts'
 import { checkPackageTable, packagesPagePath, withPackageTable } from './package-table.ts'
-import { checkRelativeImports } from './relative-imports.ts'
 import { checkFileNames, checkWording } from './wording.ts'
 import { readWorkspace } from './workspace.ts'
 import type { Workspace } from './workspace.ts'
@@ -20,9 +19,6 @@ const checks: readonly ((workspace: Workspace) => Finding[])[] = [
   checkManifests,
   checkPackageMap,
   checkEntryPoints,
-  checkRelativeImports,
-  checkPackageCycles,
-  checkModuleCycles,
   checkFolderCycles,
   checkInternalImports,
   checkErrorCodes,

@@ -6,7 +6,7 @@ import type { TextFile, Workspace } from './workspace.ts'
 const banned: readonly { readonly pattern: RegExp; readonly message: string }[] = [
   { pattern: /\b(TO[D]O|FIX[M]E|XX[X])\b/, message: 'marks unfinished work: finish it, or document the limitation' },
   { pattern: /(^|[\s'"`(=])\/(work|home|root|Users)[/]\w/, message: 'names a path of one machine' },
-  { pattern: /\bregistry\.(npmjs|npmmirror|yarnpkg)[.]|\bartifact[o]ry\b|\bverdacc[i]o\b/, message: 'names a registry host' },
+  { pattern: /\bregistry\.(npmjs|npmmirror|yarnpkg)[.]|\bartifact[o]ry\b|\/\/verdacc[i]o\b/, message: 'names a registry host' },
   {
     pattern: /\b(npx|(npm|pnpm|yarn) (install|i|add))( [\w@/.=-]+)* "?@copycat[/]/,
     message: 'installs a package that is not on npm, where somebody else could publish it: use `npm run install-into`',

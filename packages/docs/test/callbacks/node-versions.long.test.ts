@@ -29,7 +29,7 @@ it.each([
       {
         cwd: root,
         encoding: 'utf8',
-        env: { ...process.env, TESTS: undefined, NO_COLOR: '1' },
+        env: { ...process.env, NO_COLOR: '1' },
       },
     )
     expect(status, stdout + stderr).toBe(0)

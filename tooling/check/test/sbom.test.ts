@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { type Sbom, withBundled } from '../src/sbom.ts'
+import { type Sbom, withBundled } from '@copycat-tooling/build-config/sbom'
 
 const library = { name: 'msgpackr', version: '2.1.3', license: 'MIT' }
 const purl = 'pkg:npm/msgpackr@2.1.3'

@@ -1,0 +1,143 @@
+import { createHash, randomUUID } from 'node:crypto'
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import path from 'node:path'
+import { DEFAULT_TOOLS, findRootSync } from '@manypkg/find-root'
+import { execaSync } from 'execa'
+import { detect } from 'package-manager-detector'
+import { parseDocument } from 'yaml'
+import { folderOf, isOurs, pack, publishedFolders, tarballName, withDependencies } from './tarballs.ts'
+
+type Ranges = Record<string, string>
+
+interface Manifest {
+  dependencies?: Ranges
+  devDependencies?: Ranges
+  resolutions?: Ranges
+  pnpm?: { overrides?: Ranges }
+}
+
+/** The setting with which a package manager replaces indirect dependencies. */
+interface Overrides {
+  readonly current: Ranges | undefined
+  add(ranges: Ranges): void
+}
+
+const installFlags = { npm: ['--no-audit', '--no-fund', '--loglevel=error'], pnpm: ['--no-frozen-lockfile'], yarn: [] }
+
+// npx puts our version of pnpm first in the PATH, but a project must be installed with its owner's version.
+const isAdded = (folder: string): number => Number(folder.endsWith(path.join('node_modules', '.bin')))
+const searched = (process.env['PATH'] ?? '').split(path.delimiter).sort((a, b) => isAdded(a) - isAdded(b))
+const run = execaSync({ env: { PATH: searched.join(path.delimiter), YARN_ENABLE_IMMUTABLE_INSTALLS: 'false' } })
+
+/** The packages of Copycat that a project names in its package.json, if it has one. */
+export function installedIn(project: string): string[] {
+  const { dependencies, devDependencies } = manifestIn(project)
+  return Object.keys({ ...dependencies, ...devDependencies }).filter(isOurs)
+}
+
+/**
+ * Installs packages in a project with its own package manager, although no registry has them. The tarballs stay in the project's
+ * folder `vendor`, so that its lockfile works wherever it is copied to.
+ * @param project absolute path. The folder and its package.json are created if they are missing.
+ * @param wanted as for {@link withDependencies}. It must include those that the project has already.
+ * @param build builds these folders of `packages/`. Without it, they must have been built.
+ * @returns the name of the package manager.
+ */
+export async function installInto(
+  root: string,
+  project: string,
+  wanted: readonly string[],
+  build?: (folders: readonly string[]) => Promise<void>,
+): Promise<string> {
+  const needed = withDependencies(root, wanted)
+  mkdirSync(project, { recursive: true })
+  // Without it, the package manager would look for a project in the folders above.
+  if (!existsSync(path.join(project, 'package.json')))
+    editManifest(project, (manifest) => Object.assign(manifest, { private: true, type: 'module' }))
+  const workspace = workspaceOf(project)
+  const manager = (await detect({ cwd: workspace, stopDir: workspace }))?.name ?? 'npm'
+  if (manager !== 'npm' && manager !== 'pnpm' && manager !== 'yarn')
+    throw new Error(`${project} uses ${manager}, but install-into supports only npm, pnpm and Yarn`)
+  const overrides = { npm: undefined, pnpm: pnpmOverrides, yarn: yarnResolutions }[manager]?.(workspace)
+  // The projects of a workspace share their overrides, and all of those must come from one build.
+  const overridden = publishedFolders(root).filter((folder) => overrides?.current?.[`@copycat/${folder}`] !== undefined)
+  const folders = withDependencies(root, [...needed, ...overridden])
+  await build?.(folders)
+
+  const vendor = path.join(project, 'vendor')
+  const name = packInto(root, vendor, folders, manager === 'npm')
+  const specOf = (folder: string, from: string): string =>
+    `file:${path.relative(from, path.join(vendor, name, tarballName(root, folder))).replaceAll(path.sep, '/')}`
+  overrides?.add(Object.fromEntries(folders.map((folder) => [`@copycat/${folder}`, specOf(folder, workspace)])))
+  editManifest(project, (manifest) => {
+    for (const folder of wanted.map(folderOf)) {
+      const kind = manifest.devDependencies?.[`@copycat/${folder}`] === undefined ? 'dependencies' : 'devDependencies'
+      manifest[kind] = { ...manifest[kind], [`@copycat/${folder}`]: specOf(folder, project) }
+    }
+  })
+  run(manager, ['install', ...installFlags[manager]], { cwd: workspace, stdio: 'inherit' })
+  for (const old of readdirSync(vendor))
+    if (old !== name && /^copycat-[\da-f]{8}$/.test(old)) rmSync(path.join(vendor, old), { recursive: true })
+  return manager
+}
+
+/** @returns the name of the new folder in `vendor`. */
+function packInto(root: string, vendor: string, folders: readonly string[], linked: boolean): string {
+  // Not `mkdtemp`: only the owner could read that folder, and a container image is often built as another user.
+  const packing = path.join(vendor, `.copycat-${randomUUID()}`)
+  mkdirSync(packing, { recursive: true })
+  const tarballs = pack(root, packing, { folders, linked })
+  // Other contents need another path, or the package manager would keep the old ones from its lockfile and cache.
+  const hash = [...tarballs.values()].reduce((sum, file) => sum.update(readFileSync(file)), createHash('sha256')).digest('hex')
+  const name = `copycat-${hash.slice(0, 8)}`
+  rmSync(path.join(vendor, name), { recursive: true, force: true })
+  renameSync(packing, path.join(vendor, name))
+  return name
+}
+
+/** The root of the workspace that the project belongs to, or else the project itself. */
+function workspaceOf(project: string): string {
+  const { rootDir, tool } = findRootSync(project)
+  const { packages } = DEFAULT_TOOLS.find(({ type }) => type === tool)!.getPackagesSync(rootDir)
+  return packages.some(({ dir }) => path.relative(dir, project) === '') ? rootDir : project
+}
+
+function yarnResolutions(workspace: string): Overrides {
+  return {
+    current: manifestIn(workspace).resolutions,
+    add: (ranges) => editManifest(workspace, (manifest) => Object.assign((manifest.resolutions ??= {}), ranges)),
+  }
+}
+
+/** pnpm 9 reads overrides only from package.json, pnpm 11 only from pnpm-workspace.yaml, and pnpm 10 from either. */
+function pnpmOverrides(workspace: string): Overrides {
+  const file = path.join(workspace, 'pnpm-workspace.yaml')
+  const settings = parseDocument(textOf(file) ?? '')
+  if (!settings.has('overrides') && Number.parseInt(run({ cwd: workspace })`pnpm --version`.stdout) < 11)
+    return {
+      current: manifestIn(workspace).pnpm?.overrides,
+      add: (ranges) => editManifest(workspace, (manifest) => Object.assign(((manifest.pnpm ??= {}).overrides ??= {}), ranges)),
+    }
+  return {
+    current: (settings.toJS() as { overrides?: Ranges } | null)?.overrides,
+    add(ranges) {
+      for (const [name, range] of Object.entries(ranges)) settings.setIn(['overrides', name], range)
+      writeFileSync(file, settings.toString({ lineWidth: 0 }))
+    },
+  }
+}
+
+function editManifest(folder: string, edit: (manifest: Manifest) => unknown): void {
+  const [file, manifest] = [path.join(folder, 'package.json'), manifestIn(folder)]
+  edit(manifest)
+  const indent = /^[ \t]+/m.exec(textOf(file) ?? '')?.[0] ?? 2
+  writeFileSync(file, `${JSON.stringify(manifest, undefined, indent)}\n`)
+}
+
+function manifestIn(folder: string): Manifest {
+  return JSON.parse(textOf(path.join(folder, 'package.json')) ?? '{}') as Manifest
+}
+
+function textOf(file: string): string | undefined {
+  return existsSync(file) ? readFileSync(file, 'utf8') : undefined
+}
