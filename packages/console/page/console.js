@@ -1,3 +1,4 @@
+/** @import { LoadedState, PageMessages, Query, State } from './types.ts' */
 import { badge, element, render } from './elements.js'
 import { count } from './format.js'
 import { act } from './job-actions.js'
@@ -9,17 +10,23 @@ import { showResources, showSessions } from './resources.js'
 /** Milliseconds that the graphs show at most. */
 const maxShown = 600_000
 
-/** The views by their names in the address, and the link of the navigation that each belongs to. */
-const views = new Map([
-  ['overview', { show: showOverview, link: 'overview' }],
-  ['queues', { show: showQueues, link: 'queues' }],
-  ['queue', { show: showQueue, link: 'queues' }],
-  ['job', { show: showJob, link: 'queues' }],
-  ['resources', { show: showResources, link: 'resources' }],
-  ['sessions', { show: showSessions, link: 'sessions' }],
-])
+/**
+ * The views by their names in the address, and the link of the navigation that each belongs to.
+ * @type {Record<string, { show: (state: LoadedState, parameters: Query, isNew: boolean) => void, link: string }>}
+ */
+const views = {
+  overview: { show: showOverview, link: 'overview' },
+  queues: { show: showQueues, link: 'queues' },
+  queue: { show: showQueue, link: 'queues' },
+  job: { show: showJob, link: 'queues' },
+  resources: { show: showResources, link: 'resources' },
+  sessions: { show: showSessions, link: 'sessions' },
+}
 
-/** What the console has sent. `points` say how busy the cluster was, the oldest first. */
+/**
+ * What the console has sent. `points` say how busy the cluster was, the oldest first.
+ * @type {State}
+ */
 const state = { cluster: undefined, points: [], sessions: [], queues: [], manageJobs: false, isConnected: true }
 
 /** @param {boolean} isNew whether the view must load its content again at once. */
@@ -28,19 +35,19 @@ function show(isNew) {
   if (location.hash.startsWith('#token=')) history.replaceState(null, '', location.pathname)
   const [given, query] = location.hash.slice(1).split('?')
   // Until the first event, the console answers no other request.
-  const name = views.has(given) && state.cluster !== undefined ? given : 'overview'
-  const view = views.get(name)
-  for (const each of views.keys()) element(`${each}-view`).hidden = each !== name
-  for (const link of element('navigation').children) link.ariaCurrent = link.hash === `#${view.link}` ? 'page' : null
+  const name = Object.hasOwn(views, given) && state.cluster !== undefined ? given : 'overview'
+  const view = views[name]
+  for (const each of Object.keys(views)) element(`${each}-view`).hidden = each !== name
+  for (const link of element('navigation').querySelectorAll('a')) link.ariaCurrent = link.hash === `#${view.link}` ? 'page' : null
   if (name !== 'queue') leaveQueue()
   showHeader()
-  view.show(state, Object.fromEntries(new URLSearchParams(query)), isNew)
+  view.show(/** @type {LoadedState} */ (state), Object.fromEntries(new URLSearchParams(query)), isNew)
 }
 
 function showHeader() {
   const { tone, text } = verdictOf(state)
-  const label = { good: 'Healthy', warning: 'Needs attention', bad: state.isConnected ? 'No writes' : 'Disconnected' }[tone]
-  render(element('health'), label !== undefined && badge(label, tone))
+  const labels = { good: 'Healthy', warning: 'Needs attention', bad: state.isConnected ? 'No writes' : 'Disconnected' }
+  render(element('health'), tone !== '' && badge(labels[tone], tone))
   document.title = tone === 'bad' ? `! ${text}` : 'Copycat console'
   const failed = state.queues.reduce((sum, { counts }) => sum + (counts.failed ?? 0), 0)
   render(element('failed'), failed > 0 && badge(count(failed), 'bad'))
@@ -48,7 +55,11 @@ function showHeader() {
 
 const events = new EventSource('events')
 
-/** @param {(data: unknown) => void} take */
+/**
+ * @template {keyof PageMessages} Name
+ * @param {Name} name
+ * @param {(data: PageMessages[Name]) => unknown} take
+ */
 const on = (name, take) => events.addEventListener(name, ({ data }) => take(JSON.parse(data)))
 
 on('options', ({ manageJobs }) => (state.manageJobs = manageJobs))
@@ -77,5 +88,5 @@ addEventListener('hashchange', () => {
 })
 
 document.addEventListener('click', ({ target }) => {
-  if (target.dataset.action !== undefined) void act({ ...target.dataset }).then(() => show(true))
+  if (target instanceof HTMLElement && target.dataset.action !== undefined) void act({ ...target.dataset }).then(() => show(true))
 })

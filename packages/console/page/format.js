@@ -1,9 +1,15 @@
+/** @import { Query, Session, Tone } from './types.ts' */
+
 const numbers = new Intl.NumberFormat('en', { maximumFractionDigits: 0 })
 
 /** @param {number} value */
 export const count = (value) => numbers.format(value)
 
-/** `1 job`, `2 jobs`. */
+/**
+ * `1 job`, `2 jobs`.
+ * @param {number} value
+ * @param {string} noun
+ */
 export const counted = (value, noun) => `${count(value)} ${noun}${value === 1 ? '' : 's'}`
 
 /** @param {number} millis */
@@ -16,7 +22,11 @@ export function duration(millis) {
   return `${count(millis / 86_400_000)} days`
 }
 
-/** `3 min ago` or `in 5 s`. Both times are milliseconds since 1970. */
+/**
+ * `3 min ago` or `in 5 s`. Both times are milliseconds since 1970.
+ * @param {number} at
+ * @param {number} now
+ */
 export function relative(at, now) {
   if (Math.abs(at - now) < 1_000) return 'now'
   return at < now ? `${duration(now - at)} ago` : `in ${duration(at - now)}`
@@ -39,14 +49,24 @@ export function bytes(value) {
   return `${scaled.toFixed(scaled < 10 && unit > 0 ? 1 : 0)} ${units[unit]}`
 }
 
-/** The quotes mark the name that a client merely claims. */
+/**
+ * The quotes mark the name that a client merely claims.
+ * @param {Pick<Session, 'name' | 'account' | 'address'>} origin
+ */
 export function clientOf({ name, account, address }) {
   const proved = account.startsWith('@') ? '' : `client ${account}, `
   return `${name === '' ? 'no name' : JSON.stringify(name)} (${proved}from ${address})`
 }
 
-/** A link to a view of this page, such as `#queue?path=%2Fmails&tab=failed`. */
+/**
+ * A link to a view of this page, such as `#queue?path=%2Fmails&tab=failed`.
+ * @param {string} view
+ * @param {Query} parameters
+ */
 export const linkTo = (view, parameters) => `#${view}?${new URLSearchParams(parameters)}`
 
-/** The states of jobs whose counts stand out when they are not zero. */
+/**
+ * The states of jobs whose counts stand out when they are not zero.
+ * @type {Record<string, Tone>}
+ */
 export const countTones = { failed: 'bad', retrying: 'warning' }

@@ -1,3 +1,4 @@
+/** @import { JobRow } from './types.ts' */
 import { element, h, render } from './elements.js'
 import { counted } from './format.js'
 import { request } from './requests.js'
@@ -13,6 +14,7 @@ const actions = {
   cancelled: ['remove'],
 }
 
+/** @type {Record<string, { label: string, done: string, question?: string }>} */
 const words = {
   retry: { label: 'Retry', done: 'was requeued' },
   requeue: { label: 'Requeue', done: 'was stopped and will run again', question: 'Stop job # and run it again?' },
@@ -23,8 +25,13 @@ const words = {
 /** Milliseconds for which the outcome of an action is shown. */
 const noticeDuration = 8_000
 
+/** @type {ReturnType<typeof setTimeout> | undefined} */
 let noticeTimer
 
+/**
+ * @param {string} path
+ * @param {Pick<JobRow, 'id' | 'state'>} job
+ */
 export function jobButtons(path, { id, state }) {
   return actions[state].map((action) => {
     const { label } = words[action]
@@ -33,12 +40,16 @@ export function jobButtons(path, { id, state }) {
   })
 }
 
+/**
+ * @param {string} path
+ * @param {number} failed
+ */
 export function retryAllButton(path, failed) {
   return h('button.primary', { 'data-action': 'retryAll', 'data-path': path, 'data-count': failed }, 'Retry all')
 }
 
 /** Does what one of these buttons says, and shows the outcome. @param {DOMStringMap} data of the button. */
-export async function act({ action, path, id, count }) {
+export async function act({ action = '', path = '', id = '', count }) {
   const isAll = action === 'retryAll'
   const question = isAll ? `Retry ${counted(Number(count), 'failed job')} of ${path}?` : words[action].question?.replace('#', id)
   if (question !== undefined && !confirm(question)) return
@@ -50,10 +61,11 @@ export async function act({ action, path, id, count }) {
     else if (result) notify(`Job ${id} ${words[action].done}.`)
     else notify(`Job ${id} was not changed. Its state has changed since, or another job now has its key.`)
   } catch (error) {
-    notify(`${isAll ? 'Retry all' : `Job ${id}`}: ${error.message}`)
+    notify(`${isAll ? 'Retry all' : `Job ${id}`}: ${/** @type {Error} */ (error).message}`)
   }
 }
 
+/** @param {string} text */
 function notify(text, duration = noticeDuration) {
   render(element('notice'), text)
   clearTimeout(noticeTimer)

@@ -1,14 +1,20 @@
+/** @import { Column, Content, JobDetails, LoadedState, Query, Tone } from './types.ts' */
 import { badge, element, h, render, table } from './elements.js'
 import { count, dateAndClock, linkTo, relative } from './format.js'
 import { jobButtons } from './job-actions.js'
 import { workerOf } from './queue.js'
 import { Latest } from './requests.js'
 
+/** @type {Record<string, Tone>} */
 const tones = { active: 'accent', retrying: 'warning', completed: 'good', failed: 'bad' }
 
 const requests = new Latest()
 
-/** @param {boolean} isNew whether the person has just come here, or has changed the job. */
+/**
+ * @param {LoadedState} state
+ * @param {Query} parameters
+ * @param {boolean} isNew whether the person has just come here, or has changed the job.
+ */
 export function showJob(state, { path = '', id = '' }, isNew) {
   if (requests.isPending && !isNew) return
   const target = element('job-view')
@@ -24,6 +30,11 @@ export function showJob(state, { path = '', id = '' }, isNew) {
   })
 }
 
+/**
+ * @param {string} path
+ * @param {JobDetails} job
+ * @param {LoadedState} state
+ */
 function pageOf(path, job, state) {
   const { id, name, errors, data, result, progress, steps, decodeFailure } = job
   const title = h(
@@ -34,9 +45,10 @@ function pageOf(path, job, state) {
     ' ',
     badge(job.state, tones[job.state]),
   )
+  /** @type {Column<JobDetails['steps'][number]>[]} */
   const stepColumns = [
     { head: 'Step', style: 'name', cell: (step) => step.name },
-    { head: 'Stored value', style: 'grow', cell: ({ value }) => h('code', {}, value) },
+    { head: 'Stored value', style: 'grow', cell: ({ value }) => h('code', {}, String(value)) },
   ]
   const cards = [
     errors.length > 0 && card(job.state === 'completed' ? 'Why the result was not kept' : 'Last error', errors.map(errorOf)),
@@ -52,9 +64,17 @@ function pageOf(path, job, state) {
   ]
 }
 
+/**
+ * @param {string} title
+ * @param {Content} content
+ */
 const card = (title, content) => h('section.card', { 'aria-label': title }, h('h2', {}, title), content)
 
-/** The error of an attempt, or one of its causes. */
+/**
+ * The error of an attempt, or one of its causes.
+ * @param {JobDetails['errors'][number]} error
+ * @param {number} depth
+ */
 function errorOf({ title, stack }, depth) {
   return h(
     'div.cause',
@@ -64,7 +84,12 @@ function errorOf({ title, stack }, depth) {
   )
 }
 
+/**
+ * @param {JobDetails} job
+ * @param {LoadedState} state
+ */
 function detailsOf(job, state) {
+  /** @param {number | undefined} at */
   const time = (at) => (at === undefined ? undefined : `${dateAndClock(at)} (${relative(at, state.cluster.at)})`)
   const details = {
     Added: time(job.addedAt),

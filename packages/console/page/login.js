@@ -3,8 +3,8 @@ function logInFromAddress() {
   const token = new URLSearchParams(location.hash.slice(1)).get('token')
   if (token === null) return
   history.replaceState(null, '', location.pathname)
-  const form = document.querySelector('form')
-  form.elements.token.value = token
+  const form = document.forms[0]
+  form.token.value = token
   form.submit()
 }
 

@@ -1,11 +1,17 @@
-import { badge, detail, element, h, render, table } from './elements.js'
+/** @import { Cluster, Column, Content, Format, LeaderChange } from './types.ts' */
+/** @import { LoadPoint, MemberView, QueueView, SlowView, State, Tone } from './types.ts' */
+import { badge, detail, element, h, parentOf, render, table } from './elements.js'
 import { bytes, clientOf, clock, count, counted, countTones, duration, linkTo } from './format.js'
 import { plot } from './plot.js'
 
 /** Rows in each list of recent events. */
 const maxRecent = 5
 
-/** The state of the cluster in one sentence, with its tone. */
+/**
+ * The state of the cluster in one sentence, with its tone.
+ * @param {State} state
+ * @returns {{ tone: Exclude<Tone, 'accent'>, text: string }}
+ */
 export function verdictOf({ cluster, queues, isConnected }) {
   if (!isConnected) return { tone: 'bad', text: 'This page has lost its connection to the console' }
   if (cluster === undefined) return { tone: '', text: 'Connecting to the cluster …' }
@@ -17,6 +23,7 @@ export function verdictOf({ cluster, queues, isConnected }) {
   return { tone: 'warning', text: `The cluster is working, with ${counted(problems, 'problem')}` }
 }
 
+/** @param {State} state */
 export function showOverview(state) {
   const { cluster, queues, points } = state
   const { tone, text } = verdictOf(state)
@@ -24,24 +31,27 @@ export function showOverview(state) {
   render(element('verdict-text'), text)
   if (cluster === undefined) return
   render(element('facts'), factsOf(cluster))
-  render(element('problems'), problemsOf(state))
+  render(element('problems'), problemsOf(cluster, state))
   showPlot('rate', count, points, cluster)
   showPlot('latency', duration, points, cluster)
   render(element('members'), table(memberColumns, cluster.members, { empty: 'No member has responded yet.' }))
   render(element('leaders'), table(leaderColumns, cluster.changes.slice(0, maxRecent)))
-  element('overview-queues').parentElement.hidden = queues.length === 0
+  parentOf('overview-queues').hidden = queues.length === 0
   render(element('overview-queues'), queueTable(state, queues.slice(0, maxRecent)))
   const empty = 'No command has blocked a member for long.'
   render(element('slow'), table(slowColumns, cluster.slow.slice(0, maxRecent), { empty }))
 }
 
+/** @param {State} state */
 export function showQueues(state) {
   render(element('queues'), queueTable(state, state.queues))
   element('queues-note').hidden = state.manageJobs
 }
 
+/** @param {QueueView} queue */
 const hasFailedJobs = ({ counts }) => counts.failed > 0
 
+/** @param {Cluster} cluster */
 function factsOf({ at, leader, term, members, sessions }) {
   const answering = members.filter(({ state }) => state !== undefined).length
   return [
@@ -51,7 +61,11 @@ function factsOf({ at, leader, term, members, sessions }) {
   ].join(' · ')
 }
 
-function problemsOf({ cluster: { at, problems }, queues, manageJobs }) {
+/**
+ * @param {Cluster} cluster
+ * @param {State} state
+ */
+function problemsOf({ at, problems }, { queues, manageJobs }) {
   const ofMembers = problems.map(({ members, message, since }) => {
     const who = members.length === 0 ? '' : `, reported by ${members.length === 1 ? 'member' : 'members'} ${members.join(', ')}`
     const sentence = message.charAt(0).toUpperCase() + message.slice(1)
@@ -66,24 +80,35 @@ function problemsOf({ cluster: { at, problems }, queues, manageJobs }) {
   return [ofMembers, ofQueues.slice(0, maxRecent), rest]
 }
 
-/** @param {'rate' | 'latency'} name */
+/**
+ * @param {'rate' | 'latency'} name
+ * @param {Format} format
+ * @param {readonly LoadPoint[]} points
+ * @param {Cluster} cluster
+ */
 function showPlot(name, format, points, { at, changes }) {
   const values = points.map((point) => ({ at: point.at, value: point[name] }))
   const outages = changes.flatMap((change, index) =>
     change.leader === undefined ? [{ from: change.at, to: changes[index - 1]?.at ?? at }] : [],
   )
-  const { value } = values.at(-1)
+  const value = values.at(-1)?.value
   render(element(name), value === undefined ? '–' : format(value))
   render(element(`${name}-plot`), plot(values, format, outages))
 }
 
+/** @param {MemberView} member */
 function rolesOf({ state, type, isReady }) {
   if (state === undefined) return badge('no answer', 'bad')
   return [badge(type === 'learner' ? type : state, state === 'leader' ? 'accent' : ''), !isReady && badge('not ready', 'warning')]
 }
 
+/**
+ * @param {number | undefined} value
+ * @param {Format} format
+ */
 const ifKnown = (value, format) => (value === undefined ? '–' : format(value))
 
+/** @type {Column<MemberView>[]} */
 const memberColumns = [
   { head: 'Member', cell: ({ id, isReady }) => [h(`span.dot.${isReady ? 'good' : 'bad'}`), id] },
   { head: 'Role', cell: rolesOf },
@@ -93,12 +118,14 @@ const memberColumns = [
   { head: 'On disk', style: 'number.wide', cell: ({ bytesOnDisk }) => ifKnown(bytesOnDisk, bytes) },
 ]
 
+/** @type {Column<LeaderChange>[]} */
 const leaderColumns = [
   { head: 'Seen at', cell: ({ at }) => clock(at) },
   { head: 'Leader', style: 'grow', cell: ({ leader }) => (leader === undefined ? badge('none', 'bad') : `member ${leader}`) },
   { head: 'Term', style: 'number', cell: ({ term }) => term },
 ]
 
+/** @type {Column<SlowView>[]} */
 const slowColumns = [
   { head: 'At', cell: ({ at }) => clock(at) },
   { head: 'Command', style: 'grow', cell: ({ operation, origin }) => [operation, origin && detail(clientOf(origin))] },
@@ -106,13 +133,20 @@ const slowColumns = [
   { head: 'Took', style: 'number', cell: ({ millis }) => duration(millis) },
 ]
 
+/**
+ * @param {State} state
+ * @param {readonly QueueView[]} queues
+ */
 function queueTable({ manageJobs }, queues) {
+  /** @param {QueueView} queue */
   const nameOf = ({ path, counts }) => {
     const href = linkTo('queue', { path, tab: ['failed', 'retrying'].find((name) => counts[name] > 0) ?? 'active' })
     return h(manageJobs ? 'a' : 'span', { href: manageJobs && href }, h('code', {}, path))
   }
+  /** @type {(name: string, value: number) => Content} */
   const numberOf = (name, value) =>
     name in countTones && value > 0 ? badge(count(value), countTones[name]) : ifKnown(value, count)
+  /** @type {(head: string, style?: string) => Column<QueueView>} */
   const column = (head, style = '') => {
     const name = head.toLowerCase()
     return { head, style: `number.${style}`, cell: ({ counts }) => numberOf(name, counts[name]) }

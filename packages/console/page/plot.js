@@ -11,15 +11,18 @@ const height = 100
  * @param {readonly { from: number, to: number }[]} outages times without a leader, which are shaded.
  */
 export function plot(points, format, outages) {
-  const to = points.at(-1).at
+  const to = points[points.length - 1].at
   const from = Math.min(to - 1, points.find(({ value }) => value !== undefined)?.at ?? to)
   const top = roundUp(Math.max(...points.map(({ value }) => value ?? 0)))
+  /** @param {number} at */
   const x = (at) => Number((Math.max(0, (at - from) / (to - from)) * width).toFixed(1))
+  /** @param {number} value */
   const y = (value) => (height - (value / top) * height).toFixed(1)
+  /** @type {[x: number, y: string][][]} */
   const runs = [[]]
   for (const { at, value } of points) {
     if (value === undefined) runs.push([])
-    else runs.at(-1).push([x(at), y(value)])
+    else runs.at(-1)?.push([x(at), y(value)])
   }
   const lines = runs.filter((run) => run.length > 0)
   const areas = lines.map((run) => `M${run.join('L')}V${height}H${String(run[0][0])}Z`)
@@ -32,6 +35,7 @@ export function plot(points, format, outages) {
     h('path.line', { d: lines.map((run) => `M${run.join('L')}`).join('') }),
     shades,
   )
+  /** @param {string[]} texts */
   const labels = (texts) => texts.map((text) => h('span', {}, text))
   return [
     h('div.values', {}, labels([format(top), format(top / 2), '0'])),
@@ -40,8 +44,11 @@ export function plot(points, format, outages) {
   ]
 }
 
-/** The top of an axis: at least 2, and a round number whose half is whole. */
+/**
+ * The top of an axis: at least 2, and a round number whose half is whole.
+ * @param {number} value
+ */
 function roundUp(value) {
   const power = 10 ** Math.floor(Math.log10(Math.max(1, value)))
-  return [2, 4, 6, 8, 10].map((factor) => factor * power).find((top) => top >= value)
+  return [2, 4, 6, 8].map((factor) => factor * power).find((top) => top >= value) ?? 10 * power
 }

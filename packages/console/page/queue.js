@@ -1,8 +1,10 @@
-import { badge, detail, element, h, render, table } from './elements.js'
+/** @import { Column, Counts, JobList, JobRow, LoadedState, Query, Schedule, State } from './types.ts' */
+import { badge, detail, element, h, input, parentOf, render, table } from './elements.js'
 import { clientOf, count, counted, countTones, dateAndClock, duration, linkTo, relative } from './format.js'
 import { jobButtons, retryAllButton } from './job-actions.js'
 import { Latest } from './requests.js'
 
+/** @type {(JobRow['state'] | 'schedules')[]} */
 const tabs = ['failed', 'retrying', 'active', 'waiting', 'delayed', 'completed', 'cancelled', 'schedules']
 
 /** A search reads pages until it has found so many more jobs. */
@@ -14,26 +16,36 @@ const scheduleInterval = 5_000
 const listRequests = new Latest()
 const countRequests = new Latest()
 
-/** What the list shows. `isLive`: it is the newest page of all jobs, and is loaded again each second. */
+/**
+ * What the list shows. `isLive`: it is the newest page of all jobs, and is loaded again each second.
+ * @type {JobList}
+ */
 let list
 
-/** The latest counts of the queue. They stay while another tab loads, so that the tabs keep their widths. */
+/**
+ * The latest counts of the queue. They stay while another tab loads, so that the tabs keep their widths.
+ * @type {Counts}
+ */
 let counts = {}
 
-/** @param {boolean} isNew whether the person has just come here, or has changed a job. */
+/**
+ * @param {LoadedState} state
+ * @param {Query} parameters
+ * @param {boolean} isNew whether the person has just come here, or has changed a job.
+ */
 export function showQueue(state, { path = '', tab = 'failed' }, isNew) {
   if (list?.path !== path || list.tab !== tab) {
     if (list?.path !== path) {
-      element('search').value = ''
+      input('search').value = ''
       counts = {}
     }
-    list = { path, tab, state, loadedAt: 0 }
+    list = { path, tab, state, loadedAt: 0, jobs: [], read: 0, next: undefined }
     render(element('queue-title'), path)
     render(element('jobs'))
     showHead(counts)
     revealTab()
   }
-  element('search').parentElement.hidden = tab === 'schedules'
+  parentOf('search').hidden = tab === 'schedules'
   if (isNew || !countRequests.isPending)
     void countRequests.run(element('queue-facts'), async (get) => showHead(await get('counts', { path })))
   // New jobs push the rows down, which must not happen under a pointer that is about to click.
@@ -53,23 +65,29 @@ export function leaveQueue() {
   listRequests.abort()
 }
 
-/** The client of the worker that has an active job. */
+/**
+ * The client of the worker that has an active job.
+ * @param {Pick<JobRow, 'session'>} job
+ * @param {State} state
+ */
 export function workerOf({ session }, { sessions }) {
   if (session === undefined) return 'a worker that has lost its session'
   const origin = sessions.find(({ id }) => id === session)
   return `${origin === undefined ? '' : `${clientOf(origin)}, `}session ${session}`
 }
 
+/** @param {Counts} latest */
 function showHead(latest) {
   counts = latest
   const { path, tab } = list
   const links = tabs.map((each) => {
-    const number = counts[each] !== undefined && badge(count(counts[each]), (counts[each] > 0 && countTones[each]) || '')
+    const jobs = each === 'schedules' ? undefined : counts[each]
+    const number = jobs !== undefined && badge(count(jobs), (jobs > 0 && countTones[each]) || '')
     const label = each.charAt(0).toUpperCase() + each.slice(1)
     return h('a', { href: linkTo('queue', { path, tab: each }), 'aria-current': each === tab && 'page' }, label, ' ', number)
   })
   render(element('queue-tabs'), links)
-  const { workers, oldestWaitingAge, isPaused, failed } = counts
+  const { workers, oldestWaitingAge = 0, isPaused, failed = 0 } = counts
   const waiting = oldestWaitingAge >= 1_000 && ` · the oldest waiting job has been waiting for ${duration(oldestWaitingAge)}`
   const facts = workers !== undefined && [counted(workers, 'worker'), waiting, ' ', isPaused && badge('paused', 'warning')]
   render(element('queue-facts'), facts)
@@ -77,7 +95,7 @@ function showHead(latest) {
   render(element('queue-actions'), tab === 'failed' && failed > 0 && searchText() === '' && retryAllButton(path, failed))
 }
 
-const searchText = () => element('search').value.trim()
+const searchText = () => input('search').value.trim()
 
 /** @param {boolean} isOlder whether to add older jobs to those that are shown. */
 function loadJobs(isOlder) {
@@ -88,7 +106,7 @@ function loadJobs(isOlder) {
     let { jobs, next, read } = isOlder ? list : { jobs: [], read: 0 }
     const enough = jobs.length + (search === '' ? 1 : wanted)
     for (let goesOn = true; goesOn;) {
-      const page = await get('jobs', { path, state: tab, search, ...(next === undefined ? {} : { after: next }) })
+      const page = await get('jobs', { path, state: tab, search, ...(next === undefined ? {} : { after: String(next) }) })
       jobs = [...jobs, ...page.jobs]
       read += page.read
       next = page.next
@@ -99,6 +117,10 @@ function loadJobs(isOlder) {
   })
 }
 
+/**
+ * @param {string} search
+ * @param {boolean} isSearching
+ */
 function showJobs(search, isSearching) {
   const { tab, jobs, next, read } = list
   const empty = isSearching ? 'Searching …' : search === '' ? `No ${tab} jobs.` : `No ${tab} job contains this text.`
@@ -108,19 +130,28 @@ function showJobs(search, isSearching) {
   render(element('jobs'), table(jobColumns(list), jobs, { empty, row: ({ id }) => ({ 'data-key': id }) }), note)
 }
 
+/**
+ * @param {JobList} list
+ * @returns {Column<JobRow>[]}
+ */
 function jobColumns({ path, tab, state }) {
-  const link = ({ id, name }) => h('a', { href: linkTo('job', { path, id }) }, `#${id}`, name !== undefined && ` ${name}`)
+  /** @param {JobRow} job */
+  const link = ({ id, name }) =>
+    h('a', { href: linkTo('job', { path, id: String(id) }) }, `#${id}`, name !== undefined && ` ${name}`)
+  /** @param {JobRow} job */
   const summary = (job) => [
     tab === 'active' ? h('span.clip', {}, workerOf(job, state)) : job.error !== undefined && h('span.clip', {}, job.error),
     job.result !== undefined && h('code.clip', {}, job.result),
     job.data !== undefined && h('code.clip.quiet', {}, job.data),
   ]
+  /** @type {Record<string, string>} */
   const summaryHeads = {
     failed: 'Error and data',
     retrying: 'Last error and data',
     active: 'Worker and data',
     completed: 'Result and data',
   }
+  /** @param {JobRow} job */
   const time = ({ since, dueAt = since }) => timeOf(dueAt, state)
   return [
     { head: 'Job', style: 'name', cell: link },
@@ -131,6 +162,10 @@ function jobColumns({ path, tab, state }) {
   ]
 }
 
+/**
+ * @param {number} at
+ * @param {LoadedState} state
+ */
 function timeOf(at, { cluster }) {
   return h('span', { title: dateAndClock(at) }, relative(at, cluster.at))
 }
@@ -138,11 +173,14 @@ function timeOf(at, { cluster }) {
 function loadSchedules() {
   const { path, state } = list
   list.loadedAt = Date.now()
-  const last = ({ id, scheduledAt }) => h('a', { href: linkTo('job', { path, id }) }, dateAndClock(scheduledAt))
+  /** @param {NonNullable<Schedule['last']>} run */
+  const last = ({ id, scheduledAt }) => h('a', { href: linkTo('job', { path, id: String(id) }) }, dateAndClock(scheduledAt))
+  /** @param {Schedule['schedule']} rule */
   const rule = ({ cron, timeZone = 'UTC', every }) =>
     cron === undefined
       ? `every ${every % 60_000 === 0 ? `${count(every / 60_000)} min` : `${every / 1_000} s`}`
       : [h('code', {}, cron), detail(timeZone)]
+  /** @type {Column<Schedule>[]} */
   const columns = [
     { head: 'Schedule', style: 'wrap', cell: ({ name, data }) => [name, detail(h('code', {}, data))] },
     { head: 'Runs', style: 'wrap', cell: ({ schedule }) => rule(schedule) },
@@ -166,4 +204,7 @@ element('search').addEventListener('input', () => {
   render(element('queue-actions'))
   void loadJobs(false)
 })
-element('jobs').addEventListener('click', ({ target }) => target.id === 'older' && void loadJobs(true))
+element('jobs').addEventListener(
+  'click',
+  ({ target }) => target instanceof Element && target.id === 'older' && void loadJobs(true),
+)

@@ -1,6 +1,14 @@
+/** @import { Get, Query } from './types.ts' */
 import { h, render } from './elements.js'
 
-/** Sends a request to the console. @returns its JSON. @throws (rejects) an error whose message is for display. */
+/**
+ * Sends a request to the console.
+ * @param {string} name
+ * @param {Query} parameters
+ * @param {RequestInit} options
+ * @returns its JSON.
+ * @throws (rejects) an error whose message is for display.
+ */
 export async function request(name, parameters, options) {
   const response = await fetch(`${name}?${new URLSearchParams(parameters)}`, options).catch((cause) => {
     throw new Error('The console is not responding.', { cause })
@@ -11,6 +19,7 @@ export async function request(name, parameters, options) {
 
 /** Loads one part of the page. A new load aborts the one before, so that a late answer never replaces a newer one. */
 export class Latest {
+  /** @type {AbortController | undefined} */
   #controller
 
   get isPending() {
@@ -24,7 +33,7 @@ export class Latest {
 
   /**
    * @param {Element} target shows the error if `load` fails.
-   * @param {(get: (name: string, parameters: object) => Promise<unknown>) => Promise<void>} load
+   * @param {(get: Get) => Promise<void>} load
    */
   async run(target, load) {
     this.abort()
@@ -36,7 +45,7 @@ export class Latest {
         return answer
       })
     } catch (error) {
-      if (!signal.aborted) render(target, h('p.empty.bad', {}, error.message))
+      if (!signal.aborted) render(target, h('p.empty.bad', {}, /** @type {Error} */ (error).message))
     } finally {
       if (!signal.aborted) this.#controller = undefined
     }

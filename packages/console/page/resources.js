@@ -1,4 +1,5 @@
-import { badge, detail, element, h, render, table } from './elements.js'
+/** @import { Column, Resource, Session, State } from './types.ts' */
+import { badge, detail, element, h, input, render, table } from './elements.js'
 import { bytes, clientOf, count, counted, dateAndClock, duration } from './format.js'
 import { Latest } from './requests.js'
 
@@ -7,10 +8,14 @@ const maxResources = 200
 
 const requests = new Latest()
 
-/** @param {boolean} isNew whether the person has just asked, so that an earlier request is out of date. */
+/**
+ * @param {unknown} _state
+ * @param {unknown} _parameters
+ * @param {boolean} isNew whether the person has just asked, so that an earlier request is out of date.
+ */
 export function showResources(_state, _parameters, isNew) {
   if (requests.isPending && !isNew) return
-  const prefix = element('prefix').value
+  const prefix = input('prefix').value
   void requests.run(element('resources'), async (get) => {
     const resources = await get('resources', { prefix })
     const empty = prefix === '' ? 'This cluster has no resources yet.' : 'No path starts with this prefix.'
@@ -19,12 +24,14 @@ export function showResources(_state, _parameters, isNew) {
   })
 }
 
+/** @param {State} state */
 export function showSessions({ cluster, sessions }) {
   const total = cluster?.sessions ?? 0
   const more = total > sessions.length && h('p.note', {}, `${count(sessions.length)} of ${counted(total, 'session')} are shown.`)
   render(element('sessions'), table(sessionColumns, sessions, { empty: 'No client has a session.' }), more)
 }
 
+/** @type {Column<Resource>[]} */
 const resourceColumns = [
   { head: 'Path', style: 'wrap', cell: pathOf },
   { head: 'Content', style: 'wrap', cell: ({ counts }) => contentOf(counts) },
@@ -33,6 +40,7 @@ const resourceColumns = [
   { head: 'Memory', style: 'number.wide', cell: ({ sizeBytes }) => (sizeBytes === undefined ? '–' : bytes(sizeBytes)) },
 ]
 
+/** @type {Column<Session>[]} */
 const sessionColumns = [
   { head: 'Id', style: 'number', cell: ({ id }) => id },
   { head: 'Client', style: 'grow', hint: 'Names in quotes are self-reported and not verified', cell: clientOf },
@@ -52,7 +60,10 @@ const sessionColumns = [
   { head: 'Events', style: 'number.wide', hint: 'Not yet acknowledged by the client', cell: ({ events }) => count(events) },
 ]
 
-/** The first three. Holders and workers come first. */
+/**
+ * The first three. Holders and workers come first.
+ * @param {NonNullable<Resource['users']>} users
+ */
 function usersOf(users) {
   const lines = users.slice(0, 3).map(({ role, since, session, origin }) => {
     const facts = detail(`session ${session}`, since !== undefined && `, since ${dateAndClock(since)}`)
@@ -61,11 +72,15 @@ function usersOf(users) {
   return [lines, users.length > 3 && detail('and more')]
 }
 
+/** @param {Resource} resource */
 function pathOf({ path, type, isOverQuota }) {
   return [h('code', {}, path), detail(type, ' ', isOverQuota && badge('over quota', 'bad'))]
 }
 
-/** The first count, and all others that are not 0. The name comes first, because state machines have no singular for it. */
+/**
+ * The first count, and all others that are not 0. The name comes first, because state machines have no singular for it.
+ * @param {Resource['counts']} counts
+ */
 function contentOf(counts) {
   return Object.entries(counts)
     .filter(([, value], at) => at === 0 || value !== 0)

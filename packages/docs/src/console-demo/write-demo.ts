@@ -7,7 +7,10 @@ Read about <a href="../packages/console.html">the console</a>, or go back to <a 
 
 /** Writes the page of the console to `directory`, with a recording in place of its server. */
 export function writeConsoleDemo(root: string, directory: string): void {
-  cpSync(path.join(root, 'packages/console/page'), directory, { recursive: true, filter: (file) => !/login\.\w+$/.test(file) })
+  cpSync(path.join(root, 'packages/console/page'), directory, {
+    recursive: true,
+    filter: (file) => !/(login\.\w+|\.ts|\.json)$/.test(file),
+  })
   for (const name of ['replay.js', 'recording.jsonl'])
     cpSync(path.join(root, 'packages/docs/src/console-demo', name), path.join(directory, name))
   const file = path.join(directory, 'index.html')

@@ -1,0 +1,60 @@
+// Types for the scripts in this folder. What the page receives has the types with which the server sends it.
+import type { ClusterWatch, PageMessages } from '../src/cluster-watch.ts'
+import type { JobsApi, JobsView } from '../src/jobs-api.ts'
+
+export type { PageMessages }
+export type { LeaderChange, LoadPoint } from '../src/cluster-history.ts'
+export type { MemberView, SlowView } from '../src/cluster-view.ts'
+export type { JobDetails, JobRow } from '../src/job-views.ts'
+export type { QueueView } from '../src/queue-scan.ts'
+
+/** The responses to GET requests, by the name of the request. */
+interface Responses {
+  readonly jobs: Awaited<ReturnType<JobsApi['list']>>
+  readonly job: Awaited<ReturnType<JobsApi['job']>>
+  readonly counts: Awaited<ReturnType<JobsApi['counts']>>
+  readonly schedules: Awaited<ReturnType<JobsApi['schedules']>>
+  readonly resources: Awaited<ReturnType<ClusterWatch['resources']>>
+}
+
+export type Query = Readonly<Record<string, string>>
+export type Get = <Name extends keyof Responses>(name: Name, parameters: Query) => Promise<Responses[Name]>
+export type Cluster = PageMessages['cluster']
+export type Session = PageMessages['sessions'][number]
+export type Resource = Responses['resources'][number]
+export type Schedule = Responses['schedules']['schedules'][number]
+export type Counts = Partial<Responses['counts']>
+
+export interface State {
+  /** Undefined until the first event. */
+  cluster: Cluster | undefined
+  points: PageMessages['history']['points']
+  sessions: PageMessages['sessions']
+  queues: PageMessages['queues']
+  manageJobs: boolean
+  isConnected: boolean
+}
+
+/** Every view except the overview is shown only after the first event. */
+export type LoadedState = State & { cluster: Cluster }
+
+export interface JobList extends JobsView {
+  readonly path: string
+  readonly tab: string
+  readonly state: LoadedState
+  loadedAt: number
+  isLive?: boolean
+}
+
+export type Tone = 'good' | 'warning' | 'bad' | 'accent' | ''
+export type Format = (value: number) => string
+export type Content = Node | string | number | false | undefined | readonly Content[]
+export type Attributes = Readonly<Record<string, string | number | boolean | undefined>>
+
+export interface Column<T> {
+  readonly head: string
+  readonly cell: (item: T) => Content
+  /** The classes of the column's cells, separated by dots. */
+  readonly style?: string
+  readonly hint?: string
+}
