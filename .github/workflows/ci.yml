@@ -15,7 +15,7 @@ concurrency:
 jobs:
   check:
     runs-on: ubuntu-latest
-    timeout-minutes: 40
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
@@ -29,3 +29,24 @@ jobs:
           check-latest: true
           package-manager-cache: false
       - run: .ci/run
+
+  # The commands of the README, as somebody would run them on a laptop.
+  smoke:
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest, windows-latest]
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          check-latest: true
+          package-manager-cache: false
+      - run: npm run install-into ../shop
+      - run: node --input-type=module --eval "import { openCopycat } from '@copycat/all'; await (await openCopycat()).close()"
+        working-directory: ../shop
+      - run: npm start
+      - run: npm test

@@ -45,7 +45,8 @@ jobs:
           # The test of the Compose template skips itself without a Docker engine. The last command keeps that from going unnoticed.
           - pnpm build && pnpm vitest run .long.test. && docker compose ls
           - pnpm build && pnpm --filter check consumers
-          - pnpm run release --dry-run
+          - pnpm build && pnpm --filter check packages && pnpm --filter docs site
+          - pnpm release:rehearse
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
