@@ -1,4 +1,5 @@
 import { unlinkSync } from 'node:fs'
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import fc from 'fast-check'
 import type { Buffer } from '@copycat/buffer'
 import { bufferFields, checkAgainstModel, checkRoundTrip, testBuffer, testBytes } from '@copycat/buffer/conformance'
@@ -46,7 +47,7 @@ describe('MappedBuffer', () => {
         .afterEach(() => {
           opened.pop()?.close()
         }),
-      { numRuns: 30 },
+      { numRuns: runCount(30) },
     )
   })
 
@@ -60,7 +61,7 @@ describe('MappedBuffer', () => {
           buffer.close()
         }
       }),
-      { numRuns: 20 },
+      { numRuns: runCount(20) },
     )
   })
 })

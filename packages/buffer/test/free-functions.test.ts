@@ -1,3 +1,4 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
@@ -119,7 +120,7 @@ describe('utf8', () => {
         }
         expect(outcome(() => utf8FromBytes(bytes))).toBe(outcome(() => strictUtf8(bytes, 0, bytes.length)))
       }),
-      { numRuns: 1000 },
+      { numRuns: runCount(1000) },
     )
   })
 

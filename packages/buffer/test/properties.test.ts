@@ -1,3 +1,4 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import fc from 'fast-check'
 import { temporaryFiles } from '@copycat-tooling/vitest-config/temporary-files'
 import { describe, it } from 'vitest'
@@ -28,7 +29,7 @@ describe.each(bufferKinds(newFile))('%s', (_name, create) => {
         .afterEach(() => {
           opened.pop()?.close()
         }),
-      { numRuns: 60 },
+      { numRuns: runCount(60) },
     )
   })
 
@@ -42,7 +43,7 @@ describe.each(bufferKinds(newFile))('%s', (_name, create) => {
           buffer.close()
         }
       }),
-      { numRuns: 40 },
+      { numRuns: runCount(40) },
     )
   })
 })

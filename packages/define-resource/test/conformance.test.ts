@@ -1,3 +1,4 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import { testStateMachine } from '@copycat/executor/conformance'
 import { Subscribe } from '@copycat/resource-manager/testing'
 import { describe, it } from 'vitest'
@@ -15,7 +16,7 @@ describe('the seats', () => {
       return Seats.command('hold', { seats: [seat(), seat()], ms: 1 + random.integer(3_000) })
     },
     probes: [Seats.query('held'), Seats.query('owner', '0')],
-    logs: 6,
+    logs: runCount(6),
   })
 })
 
@@ -42,6 +43,6 @@ describe('a resource with dates, bytes, a session hook and timers that throw', (
     create: Files.stateMachine,
     operation: (random) => Files.command(random.pick(['put', 'removeLater', 'remove']), String(random.integer(1_000) % 5)),
     probes: [Files.query('all')],
-    logs: 4,
+    logs: runCount(4),
   })
 })

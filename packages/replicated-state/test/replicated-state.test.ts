@@ -1,3 +1,4 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import { StateMachineExecutor } from '@copycat/executor'
 import { finishRecord, recordHeaderBytes, writeRecordHeader } from '@copycat/protocol/internal'
 import { hashFormat, maxSnapshotChunkBytes, type StateMachineRuntime } from '@copycat/state-machine/internal'
@@ -208,7 +209,7 @@ describe('ReplicatedState', () => {
         apply(copy, blocks.slice(middle))
         expect(visible(copy)).toEqual(visible(original))
       }),
-      { numRuns: 300 },
+      { numRuns: runCount(300) },
     )
   })
 
@@ -222,7 +223,7 @@ describe('ReplicatedState', () => {
         apply(cut, blocks.flatMap(singles))
         expect(visible(cut)).toEqual(visible(whole))
       }),
-      { numRuns: 200 },
+      { numRuns: runCount(200) },
     )
   })
 

@@ -1,3 +1,4 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import { settled } from '@copycat/resource-manager/test/worlds'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
@@ -221,7 +222,7 @@ describe('rate limits', () => {
       expect(starts.length - before).toBe(limit.max)
       expect(starts.filter((at, n) => n >= limit.max && at - starts[n - limit.max]! <= limit.duration)).toEqual([])
     })
-    await fc.assert(property, { numRuns: 15 })
+    await fc.assert(property, { numRuns: runCount(15) })
   })
 
   it('of one group do not hold up others, forget the group after the window, and can be removed', async () => {

@@ -1,3 +1,4 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import { settled } from '@copycat/resource-manager/test/worlds'
 import fc from 'fast-check'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
@@ -162,7 +163,7 @@ describe('a schedule', () => {
       await minutes(3)
       expect(ran()).toMatch(/13:01 13:02 13:03$/)
     })
-    await fc.assert(property, { numRuns: 20 })
+    await fc.assert(property, { numRuns: runCount(20) })
   })
 
   it('notices a step back among hundreds, and then needs no timer but that of its next date', async () => {

@@ -1,3 +1,4 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import { goldenAdvice, readGolden } from '@copycat-tooling/vitest-config/golden'
 import type { BufferInput, BufferOutput } from '@copycat/buffer'
 import fc from 'fast-check'
@@ -137,7 +138,7 @@ describe('the format', () => {
         expect(serializer.readObject(msgpackr.pack(value))).toStrictEqual(value)
         expect(serializer.readObject(new Packr({ useRecords: false }).pack(value))).toStrictEqual(value)
       }),
-      { numRuns: 1000 },
+      { numRuns: runCount(1000) },
     )
   })
 })

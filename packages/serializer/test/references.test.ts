@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import type { BufferInput, BufferOutput } from '@copycat/buffer'
 import { HeapBuffer } from '@copycat/buffer'
 import fc from 'fast-check'
@@ -124,7 +125,7 @@ describe('a serializer that keeps references', () => {
         const copy = plain.copy(value)
         expect(create().encode(copy)).toEqual(plain.encode(copy))
       }),
-      { numRuns: 500 },
+      { numRuns: runCount(500) },
     )
   })
 

@@ -1,3 +1,4 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { SerializationError, Serializer } from '../src/index.ts'
@@ -22,7 +23,7 @@ describe('consecutive values of one kind in an array', () => {
       fc.property(fc.array(element, { maxLength: 60 }), (array) => {
         expect(serializer.readObject(serializer.writeObject(array))).toStrictEqual(array)
       }),
-      { numRuns: 500 },
+      { numRuns: runCount(500) },
     )
   })
 

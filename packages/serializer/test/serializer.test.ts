@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { runInNewContext, runInThisContext } from 'node:vm'
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import { BufferOverflowError, HeapBuffer } from '@copycat/buffer'
 import { CopycatError } from '@copycat/utils'
 import fc from 'fast-check'
@@ -23,7 +24,7 @@ describe('Serializer', () => {
       fc.property(anyValue, (value) => {
         expect(isDeepStrictEqual(serializer.copy(value), value)).toBe(true)
       }),
-      { numRuns: 2000 },
+      { numRuns: runCount(2000) },
     )
   })
 
@@ -36,7 +37,7 @@ describe('Serializer', () => {
         expect(isDeepStrictEqual(new Uint8Array(serializer.encode(value)), bytes)).toBe(true)
         expect(isDeepStrictEqual(new Uint8Array(new Serializer().encode(serializer.readObject(bytes))), bytes)).toBe(true)
       }),
-      { numRuns: 500 },
+      { numRuns: runCount(500) },
     )
   })
 
@@ -66,7 +67,7 @@ describe('Serializer', () => {
         for (const [value, wentToOutput] of values)
           if (wentToOutput) expect(isDeepStrictEqual(serializer.readObject(output), value)).toBe(true)
       }),
-      { numRuns: 500 },
+      { numRuns: runCount(500) },
     )
   })
 

@@ -1,3 +1,4 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type Model, unknownOutput } from '../src/index.ts'
@@ -45,7 +46,7 @@ describe('each model satisfies the rules of Model', () => {
           const after = step(state, read)
           if (step(after, other) !== undefined) expect(step(state, other)).toBeDefined()
         }),
-        { numRuns: 2000 },
+        { numRuns: runCount(2000) },
       )
     })
 
@@ -56,7 +57,7 @@ describe('each model satisfies the rules of Model', () => {
           const next = step(state, one)
           if (told !== undefined && next !== undefined) expect(model.key(next)).toBe(model.key(told))
         }),
-        { numRuns: 2000 },
+        { numRuns: runCount(2000) },
       )
     })
 
@@ -70,7 +71,7 @@ describe('each model satisfies the rules of Model', () => {
           expect(alone).toBeDefined()
           if (step(both, probe) !== undefined) expect(step(alone, probe)).toBeDefined()
         }),
-        { numRuns: 2000 },
+        { numRuns: runCount(2000) },
       )
     })
   }

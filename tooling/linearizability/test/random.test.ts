@@ -1,3 +1,4 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { check, report } from '../src/index.ts'
@@ -13,7 +14,7 @@ describe('random histories', () => {
           const result = check(history, object.model)
           expect(result.verdict, report(result)).toBe('linearizable')
         }),
-        { numRuns: 300 },
+        { numRuns: runCount(300) },
       )
     })
 

@@ -1,3 +1,4 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { RaftLog } from '../../src/log/raft-log.ts'
@@ -48,7 +49,7 @@ describe('TermRuns', () => {
           expect(runs.firstDifference(first, first + span - 1, term)).toBe(difference)
         },
       ),
-      { numRuns: 4_000 },
+      { numRuns: runCount(4_000) },
     )
   })
 

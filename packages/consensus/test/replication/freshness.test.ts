@@ -1,3 +1,4 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Freshness } from '../../src/progress/freshness.ts'
@@ -48,7 +49,7 @@ describe('Freshness', () => {
           if (applied === commit) expect(freshness.at).toBe(now)
         })
       }),
-      { numRuns: 1_000 },
+      { numRuns: runCount(1_000) },
     )
   })
 })

@@ -1,3 +1,4 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { InFlightWindow } from '../../src/progress/in-flight-window.ts'
@@ -168,7 +169,7 @@ describe('Progress', () => {
           match = progress.matchIndex
         }
       }),
-      { numRuns: 1_000 },
+      { numRuns: runCount(1_000) },
     )
   })
 })

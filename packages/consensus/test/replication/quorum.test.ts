@@ -1,3 +1,4 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { RaftState } from '../../src/raft-state.ts'
@@ -27,7 +28,7 @@ describe('quorumMatchIndex', () => {
         expect(quorumMatchIndex(values)).toBe(bruteForce(values))
         expect(values).toEqual(before)
       }),
-      { numRuns: 2_000 },
+      { numRuns: runCount(2_000) },
     )
   })
 
@@ -62,7 +63,7 @@ describe('hasVoteQuorum', () => {
         const granting = voters.filter((voter) => granted.has(voter)).length
         expect(hasVoteQuorum(voters, granted)).toBe(granting * 2 > count)
       }),
-      { numRuns: 2_000 },
+      { numRuns: runCount(2_000) },
     )
   })
 })
@@ -112,7 +113,7 @@ describe('the quorum of a state', () => {
           expect(quorumRound(state)).toBe(bruteForce(counted))
         },
       ),
-      { numRuns: 1_000 },
+      { numRuns: runCount(1_000) },
     )
   })
 })

@@ -1,3 +1,4 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { KeySequence } from '../../src/kit/key-sequence.ts'
@@ -38,7 +39,7 @@ describe('KeySequence', () => {
           expect([...sequence.between(0, 2_200)]).toEqual([])
         },
       ),
-      { numRuns: 60 },
+      { numRuns: runCount(60) },
     )
   })
 })

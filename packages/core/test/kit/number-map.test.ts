@@ -1,3 +1,4 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { countField, NumberMap } from '../../src/kit/index.ts'
@@ -53,7 +54,7 @@ describe('NumberMap', () => {
       const copy = installed(map.snapshot())
       expect([copy.snapshot().stateHash, copy.memoryBytes()]).toEqual([map.snapshot().stateHash, map.memoryBytes()])
     })
-    fc.assert(property, { numRuns: 40 })
+    fc.assert(property, { numRuns: runCount(40) })
   })
 
   it('has equal chunks for equal entries, whatever their order was, and installs them in slices', () => {

@@ -1,3 +1,4 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import { StateMachineTester } from '@copycat/executor/testing'
 import type { Command } from '@copycat/protocol'
 import { type ClientSession, type Executor, type Position, StateMachine } from '@copycat/state-machine'
@@ -122,7 +123,7 @@ describe('StoredValues', () => {
           expect(restored.stateHash()).toBe(steady.stateHash())
         }
       }),
-      { numRuns: 40 },
+      { numRuns: runCount(40) },
     )
   })
 

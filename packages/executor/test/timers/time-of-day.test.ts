@@ -1,3 +1,4 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import { Command, Query, ScheduledCommand } from '@copycat/protocol'
 import { type DatedPosition, type Executor, StateMachine } from '@copycat/state-machine'
 import type { CompactionMode } from '@copycat/state-machine/internal'
@@ -117,6 +118,6 @@ describe.each([
     create: () => new Machine(),
     operation: (random) => new Plan(random.pick(['date', 'date', 'delay', 'cancelling'] as const), random.integer(5_000) - 100),
     probes: [new Look()],
-    logs: 4,
+    logs: runCount(4),
   })
 })

@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import { updatesGolden } from '@copycat-tooling/vitest-config/golden'
 import { HeapBuffer } from '@copycat/buffer'
 import { ManagerTag, writeOperationHeader } from '@copycat/core/internal'
@@ -31,7 +32,7 @@ const [entryCount, hashEvery] = [300, 6]
  * records under `UPDATE_GOLDEN=1` if the present one fails.
  */
 export function testStateMachine(options: StateMachineSuiteOptions): void {
-  testContract(options)
+  testContract({ ...options, logs: runCount(options.logs ?? 50) })
   if (!updatesGolden) return
   it('updates its golden log', () => {
     if (replays(options.create)) return

@@ -1,9 +1,10 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import type { OperationOptions } from '@copycat/core'
 import type { StateMachineClient } from '../../src/testing/index.ts'
 import { ClosedError } from '@copycat/utils'
 
 /** Number of runs of a property. */
-export const numRuns: number = Number(process.env['COPYCAT_MODEL_RUNS'] ?? 100)
+export const numRuns: number = Number(process.env['COPYCAT_MODEL_RUNS'] ?? runCount(100))
 
 /** Resolves when all pending calls have settled. */
 export function settled(): Promise<void> {

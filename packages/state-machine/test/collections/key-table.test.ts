@@ -1,3 +1,4 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { KeyTable } from '../../src/collections/key-table.ts'
@@ -32,7 +33,7 @@ describe('KeyTable', () => {
           expect(new Set(seen)).toEqual(new Set(model.values()))
         },
       ),
-      { numRuns: 40 },
+      { numRuns: runCount(40) },
     )
   })
 

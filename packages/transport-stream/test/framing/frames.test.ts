@@ -1,3 +1,4 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import { checksumTable } from '@copycat/utils'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
@@ -78,7 +79,7 @@ describe('frames', () => {
         expect(told(decode(wire, [1]))).toEqual(told(sent))
         expect(told(decode(wire, [wire.length]))).toEqual(told(sent))
       }),
-      { numRuns: 20 },
+      { numRuns: runCount(20) },
     )
   })
 

@@ -1,3 +1,4 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import { checksumTable } from '@copycat/utils'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
@@ -124,7 +125,7 @@ describe('Handshake', () => {
           code: expect.stringMatching(/_HANDSHAKE|_AUTHENTICATION/),
         })
       }),
-      { numRuns: 200 },
+      { numRuns: runCount(200) },
     )
   })
 

@@ -1,10 +1,11 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { File } from '@copycat/storage'
 import { Machine } from './machine.ts'
 
 const fileBytes = 2_048
-const settings = { numRuns: 150 }
+const settings = { numRuns: runCount(150) }
 
 type ByteStep =
   | { readonly type: 'write'; readonly position: number; readonly length: number }

@@ -1,3 +1,4 @@
+import { runCount } from '@copycat-tooling/vitest-config/runs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { arrivals, body, numberIn, World } from './world.ts'
@@ -55,7 +56,7 @@ describe.each([
         expect(new Set(answered).size).toBe(answers.length)
         expect(world.errors).toEqual([])
       }),
-      { numRuns: runs },
+      { numRuns: runCount(runs) },
     )
   })
 })
