@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import path from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import { vitestConfig } from '@copycat-tooling/vitest-config'
+import { tagsOf, vitestConfig } from '@copycat-tooling/vitest-config'
 import { loadConfigFromFile } from 'vite'
 import type { Reporter } from 'vitest/node'
 import type { ConfigEnv, TestProjectConfiguration, ViteUserConfigFnPromise } from 'vitest/config'
@@ -52,6 +52,7 @@ const config: ViteUserConfigFnPromise = async (env) => {
   return {
     test: {
       projects: isFast ? await fastProjects(env) : folders.map((folder) => projectOf(folder, env)),
+      tags: tagsOf(env.mode),
       maxWorkers: availableParallelism(),
       reporters: [isFast ? 'dot' : 'default', totals],
       silent: isFast ? 'passed-only' : false,

@@ -2,5 +2,8 @@ import type { ViteUserConfig } from 'vitest/config'
 
 type TestOptions = NonNullable<ViteUserConfig['test']>
 
+/** The tags that tests may have, and whether they are skipped in this mode and on this platform. */
+export declare function tagsOf(mode: string): NonNullable<TestOptions['tags']>
+
 /** @param test what differs from the shared settings. */
 export declare function vitestConfig(test?: TestOptions): ViteUserConfig

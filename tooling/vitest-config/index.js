@@ -10,7 +10,7 @@ const conditions = ['@copycat/source', ...defaultServerConditions.filter((condit
 const leftOut = { fast: ['**/*.slow.test.ts', '**/*.long.test.ts'], slow: ['**/*.long.test.ts'] }
 
 /** A description completes the sentence with which `npm test` explains why it skipped tests. */
-const tagsOf = (mode) => [
+export const tagsOf = (mode) => [
   {
     name: 'heavy',
     description: 'run with TEST_RUNS=full, as in CI',
