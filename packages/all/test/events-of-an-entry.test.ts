@@ -10,7 +10,7 @@ import { openShops } from './shop.ts'
 const numbers = (count: number): number[] => Array.from({ length: count }, (_, at) => at)
 
 describe('The events of one log entry', { timeout: 60_000 }, () => {
-  it('end at 200,000 in all resources together, and each resource then reports one gap', async () => {
+  it('end at 200,000 in all resources together, and each resource then reports one gap', { tags: 'heavy' }, async () => {
     const [{ cluster, copycat }] = await openShops()
     const paths = numbers(8).map((at) => `/topic/${at}`)
     const topics = await Promise.all(paths.map((path) => copycat.create(path, DistributedTopic<number>)))

@@ -1,3 +1,4 @@
+// @module-tag linux
 import { execFile } from 'node:child_process'
 import { createReadStream, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'

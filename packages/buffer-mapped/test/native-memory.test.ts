@@ -1,3 +1,4 @@
+// @module-tag linux
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { CopycatError } from '@copycat/utils'

@@ -129,7 +129,7 @@ describe('FileBuffer', () => {
     buffer.close()
   })
 
-  it('D22: leaves no descriptor open, also if opening fails', () => {
+  it('D22: leaves no descriptor open, also if opening fails', { tags: 'linux' }, () => {
     const path = newFile()
     writeFileSync(path, 'too long')
     const before = newFile.descriptors()

@@ -4,7 +4,7 @@ import { ExitCode, runCli } from '../src/index.ts'
 import { FakeTerminal } from './fake-terminal.ts'
 
 describe('copycat completion', () => {
-  it('completes commands and options in bash', async () => {
+  it('completes commands and options in bash', { tags: 'posix' }, async () => {
     const terminal = new FakeTerminal()
     expect(await runCli(['completion', 'bash'], terminal)).toBe(ExitCode.done)
     const complete = (...words: string[]): string => {

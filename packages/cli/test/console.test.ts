@@ -40,11 +40,11 @@ describe('a command whose cluster does not answer', () => {
 
   it.each(['status', 'console', 'members remove 2 --force --yes --timeout 0', 'get /a b'])(
     '`%s` says once which cluster it is using, and why',
+    { tags: 'heavy' },
     async (command) => {
       const errors = await errorsOf(command.split(' '), { COPYCAT_MEMBERS: '127.0.0.1:1' })
       expect(errors.split('is using the cluster at 127.0.0.1:1, as set by COPYCAT_MEMBERS.')).toHaveLength(2)
     },
-    30_000,
   )
 
   it('names the option that overrides the variable', async () => {

@@ -8,7 +8,7 @@ const wide = (inner: unknown): unknown => Object.fromEntries(Array.from({ length
 it.each([
   ['12 KB that refer to each other', wide(wide(wide(1))), '…'],
   ['a huge integer', 1n << 56_000_000n, 'an integer of 56000001 bits'],
-])('the commands that print a stored value stop early for %s', { timeout: 60_000 }, async (_, value, shown) => {
+])('the commands that print a stored value stop early for %s', { tags: 'heavy', timeout: 60_000 }, async (_, value, shown) => {
   const { replica, run } = await openReplica()
   await using writer = await CopycatClient.open({
     members: [replica.server.address],

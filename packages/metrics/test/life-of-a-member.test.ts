@@ -23,22 +23,26 @@ function watchStates(): () => Promise<string[]> {
   }
 }
 
-it('a member has metrics while it waits for the other initial member, and none without a cluster afterwards', async () => {
-  const states = watchStates()
-  const network = new LocalNetwork()
-  const members = [1, 2].map((id) => ({ id, host: `member-${id}`, port: 1 }))
-  const open = (memberId: number): Promise<CopycatReplica> => {
-    const storage = new Storage({ level: 'MEMORY' })
-    const transport = new LocalTransport({ network })
-    const replica = new CopycatReplica({ memberId, members, resources: [DistributedMap], transport, storage, logger: {} })
-    onTestFinished(() => replica.close())
-    return replica.open()
-  }
-  const first = open(1)
-  await expect.poll(states).toEqual(['1 starting without a cluster'])
-  await Promise.all([first, open(2)])
-  await expect.poll(async () => (await states()).join()).toMatch(/^1 (leader|follower),2 (leader|follower)$/)
-})
+it(
+  'a member has metrics while it waits for the other initial member, and none without a cluster afterwards',
+  { tags: 'heavy' },
+  async () => {
+    const states = watchStates()
+    const network = new LocalNetwork()
+    const members = [1, 2].map((id) => ({ id, host: `member-${id}`, port: 1 }))
+    const open = (memberId: number): Promise<CopycatReplica> => {
+      const storage = new Storage({ level: 'MEMORY' })
+      const transport = new LocalTransport({ network })
+      const replica = new CopycatReplica({ memberId, members, resources: [DistributedMap], transport, storage, logger: {} })
+      onTestFinished(() => replica.close())
+      return replica.open()
+    }
+    const first = open(1)
+    await expect.poll(states).toEqual(['1 starting without a cluster'])
+    await Promise.all([first, open(2)])
+    await expect.poll(async () => (await states()).join()).toMatch(/^1 (leader|follower),2 (leader|follower)$/)
+  },
+)
 
 it('a member that was removed has no metrics, so that it does not count as failed', async () => {
   const states = watchStates()

@@ -41,7 +41,7 @@ it('D9: a server votes while its log waits for a full disk, and catches up when 
 it.each([
   ['nearly full', 100_000],
   ['full', 0],
-])('D9: callers notice nothing when only the disk of the leader is %s', async (_, freeBytes) => {
+])('D9: callers notice nothing when only the disk of the leader is %s', { tags: 'heavy' }, async (_, freeBytes) => {
   const faults: MemoryFileSystemFaults[] = [{}, {}, {}]
   const disks = faults.map((each) => new MemoryFileSystem(each))
   cluster = new Cluster(disks)

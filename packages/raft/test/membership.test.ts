@@ -51,23 +51,27 @@ function idsAt(id: number): readonly number[] {
 }
 
 describe('members', () => {
-  it('grow from 1 to 3 to 5, are all replaced, and shrink to 3, while a client writes that knew only the first', async () => {
-    await fresh(1)
-    const client = await cluster.client()
-    const writer = new Writer(client)
-    for (const id of [2, 3, 4, 5]) await cluster.join(id, id - 1)
-    expect(idsAt(5)).toEqual([1, 2, 3, 4, 5])
-    for (const id of [1, 2, 3, 4, 5]) {
-      await cluster.join(id + 5, id + 1)
-      await cluster.servers.get(id + 1)!.cluster.remove(id)
-    }
-    expect(idsAt(10)).toEqual([6, 7, 8, 9, 10])
-    for (const id of [6, 7]) await cluster.servers.get(id)!.cluster.leave()
-    await writer.stop()
-    expect(idsAt(10)).toEqual([8, 9, 10])
-    await cluster.servers.get(8)!.close()
-    expect(await client.submit(new Get())).toBeGreaterThan(20)
-  })
+  it(
+    'grow from 1 to 3 to 5, are all replaced, and shrink to 3, while a client writes that knew only the first',
+    { tags: 'heavy' },
+    async () => {
+      await fresh(1)
+      const client = await cluster.client()
+      const writer = new Writer(client)
+      for (const id of [2, 3, 4, 5]) await cluster.join(id, id - 1)
+      expect(idsAt(5)).toEqual([1, 2, 3, 4, 5])
+      for (const id of [1, 2, 3, 4, 5]) {
+        await cluster.join(id + 5, id + 1)
+        await cluster.servers.get(id + 1)!.cluster.remove(id)
+      }
+      expect(idsAt(10)).toEqual([6, 7, 8, 9, 10])
+      for (const id of [6, 7]) await cluster.servers.get(id)!.cluster.leave()
+      await writer.stop()
+      expect(idsAt(10)).toEqual([8, 9, 10])
+      await cluster.servers.get(8)!.close()
+      expect(await client.submit(new Get())).toBeGreaterThan(20)
+    },
+  )
 
   it('M6: stop and say why when they are removed, and stay out when they are started again', async () => {
     await fresh(3)
@@ -218,7 +222,7 @@ describe('members with empty directories', () => {
     await Promise.all([1, 2, 3].map((id) => cluster.open(id, 10_000, { ...inMemory(), ...options })))
   }
 
-  it('M8: are admitted anew, one after the other, and nothing is lost', async () => {
+  it('M8: are admitted anew, one after the other, and nothing is lost', { tags: 'heavy' }, async () => {
     await openInMemory()
     const writer = new Writer(await cluster.client())
     for (const id of [1, 2, 3, 1]) {

@@ -56,7 +56,7 @@ function servers(): RaftServer[] {
 }
 
 describe('snapshots', () => {
-  it('bound the log of every member, and a member starts from one', async () => {
+  it('bound the log of every member, and a member starts from one', { tags: 'heavy' }, async () => {
     await fresh()
     const client = await cluster.client()
     const first = await client.submit(new Write('page', 'first'))
@@ -84,7 +84,7 @@ describe('snapshots', () => {
     expect(again.status.snapshotIndex).toBeGreaterThanOrEqual(lastIndex)
   })
 
-  it('bound a log whose commands leave half of each segment empty', async () => {
+  it('bound a log whose commands leave half of each segment empty', { tags: 'heavy' }, async () => {
     await fresh()
     const client = await cluster.client()
     // These are 10 MiB of commands, in 19 MiB of segments of 64 KiB.
@@ -92,7 +92,7 @@ describe('snapshots', () => {
     await cluster.time.until(() => servers().every(({ status }) => status.firstIndex > 1 && status.bytesOnDisk < 8 * 1024 * 1024))
   })
 
-  it('that are corrupt are fetched from the other members, if the log does not make up for them', async () => {
+  it('that are corrupt are fetched from the other members, if the log does not make up for them', { tags: 'heavy' }, async () => {
     await fresh()
     const client = await cluster.client()
     await client.submit(new Write('page', 'first'))
@@ -113,7 +113,7 @@ describe('snapshots', () => {
     expect(await client.submit(new Write('page', 'second'))).toMatch('first')
   })
 
-  it('bring a follower up to date whose next entries are gone, and its clients get their events', async () => {
+  it('bring a follower up to date whose next entries are gone, and its clients get their events', { tags: 'heavy' }, async () => {
     await fresh()
     const client = await cluster.client()
     await client.submit(new Write('page', 'first'))
@@ -136,37 +136,44 @@ describe('snapshots', () => {
     await cluster.time.until(() => heard.includes('page: second'))
   })
 
-  it('lead to the same state, results and events as the whole log, on a member that lagged and on a restarted one', async () => {
-    await fresh()
-    const client = await cluster.client()
-    await client.submit(new Write('page', 'first'))
-    const [lagging, restarted] = servers().filter(({ state }) => state === 'follower')
-    await lagging!.close()
-    for (let round = 0; round < 3; round++) await outgrow(client)
-    await cluster.open(lagging!.memberId)
-    await restarted!.close()
-    await cluster.open(restarted!.memberId)
-    const hashes = new Map<number, Map<number, number>>()
-    const events = new Map<number, string[]>()
-    const record = (message: unknown): void => {
-      const event = message as RaftEvent
-      if (event.type === 'hashed')
-        hashes.set(event.index, (hashes.get(event.index) ?? new Map<number, number>()).set(event.member, event.hash))
-      if (event.type === 'published')
-        events.set(event.member, [...(events.get(event.member) ?? []), `${event.index} ${event.session} ${String(event.event)}`])
-    }
-    subscribe(raftChannel, record)
-    try {
-      await Promise.all(Array.from({ length: 1_100 }, (_, at) => client.submit(new Write(`page ${at % 20}`, String(at)))))
-      await cluster.time.until(
-        () => [...hashes.values()].some((of) => of.size === 3) && new Set(servers().map(applied)).size === 1,
-      )
-    } finally {
-      unsubscribe(raftChannel, record)
-    }
-    for (const of of hashes.values()) expect(new Set(of.values()).size).toBe(1)
-    const [one, ...others] = [...events.values()]
-    expect(one!.length).toBeGreaterThanOrEqual(1_100)
-    expect(others).toEqual([one, one])
-  })
+  it(
+    'lead to the same state, results and events as the whole log, on a member that lagged and on a restarted one',
+    { tags: 'heavy' },
+    async () => {
+      await fresh()
+      const client = await cluster.client()
+      await client.submit(new Write('page', 'first'))
+      const [lagging, restarted] = servers().filter(({ state }) => state === 'follower')
+      await lagging!.close()
+      for (let round = 0; round < 3; round++) await outgrow(client)
+      await cluster.open(lagging!.memberId)
+      await restarted!.close()
+      await cluster.open(restarted!.memberId)
+      const hashes = new Map<number, Map<number, number>>()
+      const events = new Map<number, string[]>()
+      const record = (message: unknown): void => {
+        const event = message as RaftEvent
+        if (event.type === 'hashed')
+          hashes.set(event.index, (hashes.get(event.index) ?? new Map<number, number>()).set(event.member, event.hash))
+        if (event.type === 'published')
+          events.set(event.member, [
+            ...(events.get(event.member) ?? []),
+            `${event.index} ${event.session} ${String(event.event)}`,
+          ])
+      }
+      subscribe(raftChannel, record)
+      try {
+        await Promise.all(Array.from({ length: 1_100 }, (_, at) => client.submit(new Write(`page ${at % 20}`, String(at)))))
+        await cluster.time.until(
+          () => [...hashes.values()].some((of) => of.size === 3) && new Set(servers().map(applied)).size === 1,
+        )
+      } finally {
+        unsubscribe(raftChannel, record)
+      }
+      for (const of of hashes.values()) expect(new Set(of.values()).size).toBe(1)
+      const [one, ...others] = [...events.values()]
+      expect(one!.length).toBeGreaterThanOrEqual(1_100)
+      expect(others).toEqual([one, one])
+    },
+  )
 })

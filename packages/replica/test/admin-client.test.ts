@@ -99,7 +99,7 @@ describe('AdminClient', () => {
     await expect(admin.remove(2, { timeout: 0 })).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT', outcome: 'not-applied' })
   })
 
-  it('reads a backup with which a new cluster begins', async () => {
+  it('reads a backup with which a new cluster begins', { tags: 'heavy' }, async () => {
     // A real file needs real time.
     const context = new SystemContext()
     const cluster = await openCluster(1, undefined, { context })

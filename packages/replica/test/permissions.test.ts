@@ -80,7 +80,7 @@ describe.each(['leader', 'follower'])('A client at the %s', (role) => {
     return client
   }
 
-  it('has a whole transaction refused if one part lacks its permission', async () => {
+  it('has a whole transaction refused if one part lacks its permission', { tags: 'heavy' }, async () => {
     await (await connect('admin')).create('/config/web', DistributedMap)
     const web = await connect('web')
     const [config, carts] = [await web.create('/config/web', DistributedMap), await web.create('/carts', DistributedMap)]
@@ -90,7 +90,7 @@ describe.each(['leader', 'follower'])('A client at the %s', (role) => {
     expect(await carts.get('ada')).toBe(0)
   })
 
-  it('may do what its permissions list, and gets an error that names what it may not do', async () => {
+  it('may do what its permissions list, and gets an error that names what it may not do', { tags: 'heavy' }, async () => {
     const admin = await connect('admin')
     const config = await admin.create('/config/web', DistributedMap<string, number>)
     await config.set('limit', 5)
@@ -121,7 +121,7 @@ describe.each(['leader', 'follower'])('A client at the %s', (role) => {
     expect(await web.health()).toMatchObject({ isReady: true, problems: [] })
   })
 
-  it('loses only the denied command of many that were sent together', async () => {
+  it('loses only the denied command of many that were sent together', { tags: 'heavy' }, async () => {
     const admin = await connect('admin')
     await admin.create('/config/web', DistributedMap)
     const web = await connect('web')
@@ -133,7 +133,7 @@ describe.each(['leader', 'follower'])('A client at the %s', (role) => {
     expect([await carts.size(), await config.size()]).toEqual([2, 0])
   })
 
-  it('that may only read does not create anew what is deleted while it opens it', async () => {
+  it('that may only read does not create anew what is deleted while it opens it', { tags: 'heavy' }, async () => {
     const [admin, audit] = await Promise.all([connect('admin'), connect('audit')])
     for (let round = 0; round < 20; round++) {
       await admin.create('/gone', DistributedMap)

@@ -66,7 +66,7 @@ class Run {
 }
 
 describe('a snapshot of the resource manager', () => {
-  it('S11: leads to the same results, events, timers and snapshots as the whole log', () => {
+  it('S11: leads to the same results, events, timers and snapshots as the whole log', { tags: 'heavy' }, () => {
     fc.assert(
       fc.property(steps, (history) => {
         const run = new Run()
@@ -86,7 +86,7 @@ describe('a snapshot of the resource manager', () => {
     )
   })
 
-  it('shows nothing of entries that are applied while it is written', () => {
+  it('shows nothing of entries that are applied while it is written', { tags: 'heavy' }, () => {
     fc.assert(
       fc.property(steps, steps, (before, after) => {
         const run = new Run()
@@ -101,7 +101,7 @@ describe('a snapshot of the resource manager', () => {
     )
   })
 
-  it('replaces the whole state of a replica that has fallen behind', () => {
+  it('replaces the whole state of a replica that has fallen behind', { tags: 'heavy' }, () => {
     fc.assert(
       fc.property(steps, steps, (before, after) => {
         const run = new Run()
@@ -119,7 +119,7 @@ describe('a snapshot of the resource manager', () => {
     )
   })
 
-  it('has chunks of bounded size, also of large state', () => {
+  it('has chunks of bounded size, also of large state', { tags: 'heavy' }, () => {
     const journal = new Journal(types, false)
     const [one, session] = [journal.create('/a', Notebook), journal.register()]
     const long = 'x'.repeat(3 * maxSnapshotChunkBytes)

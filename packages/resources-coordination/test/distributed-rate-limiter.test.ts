@@ -151,7 +151,7 @@ describe('DistributedRateLimiter', () => {
     expect([isAllowed(0), isAllowed(keys), isAllowed(0.02 * keys), isAllowed(0)]).toEqual([false, true, false, true])
   })
 
-  it('counts fewer keys by itself if each has many calls', () => {
+  it('counts fewer keys by itself if each has many calls', { tags: 'heavy' }, () => {
     const counter = new LocalCounter({ max: 20, duration: 1_000 })
     for (let key = 0; key < 9_000; key++) for (let call = 0; call < 20; call++) counter.take(String(key), 1, call)
     expect(['8999', '0'].map((key) => counter.take(key, 1, 20).allowed)).toEqual([false, true])
@@ -164,7 +164,7 @@ describe('DistributedRateLimiter', () => {
     [101, 1],
     [1_000, 1],
     [1_000, 10],
-  ])('Z31: never refuses an even pace just below the limit (max %d, %d instances)', async (max, instances) => {
+  ])('Z31: never refuses an even pace just below the limit (max %d, %d instances)', { tags: 'heavy' }, async (max, instances) => {
     const { cluster, parties } = await createFixture(DistributedRateLimiter, instances)
     const limits = parties.map(({ resource }) => resource.of('api', { max, duration: 60_000 }))
     const start = cluster.time

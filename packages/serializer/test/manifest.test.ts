@@ -46,7 +46,7 @@ write('store/colors/package.json', { type: 'module', name: 'colors', copycat: { 
 write('store/colors/a.js', decorated('Red', 4))
 write('store/colors/b.js', decorated('Blue', 5))
 mkdirSync(path.join(root, 'app/node_modules/shapes/node_modules'), { recursive: true })
-symlinkSync(path.join(root, 'store/colors'), path.join(root, 'app/node_modules/shapes/node_modules/colors'))
+symlinkSync(path.join(root, 'store/colors'), path.join(root, 'app/node_modules/shapes/node_modules/colors'), 'junction')
 write('bare/package.json', { dependencies: { missing: '1' } })
 write('app/node_modules/plain/package.json', { name: 'plain', dependencies: { hidden: '1' } })
 write('app/node_modules/hidden/package.json', { name: 'hidden', copycat: { types: ['./missing.js'] } })

@@ -20,7 +20,7 @@ class Point {
 }
 
 describe('serializeWith', () => {
-  it('works as a standard decorator and as an older one', () => {
+  it('works as a standard decorator and as an older one', { tags: 'heavy' }, () => {
     const expected = 'd4430093cd03e8a17801 true'
     expect([run({}), run({ TSX_TSCONFIG_PATH: path('older-decorators.json') })]).toEqual([expected, expected])
   })

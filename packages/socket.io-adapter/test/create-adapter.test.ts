@@ -119,7 +119,7 @@ describe('Socket.IO on three servers', () => {
     expect(new Set((await servers[first]!.serverSideEmitWithAck('who')) as number[])).toEqual(new Set([1, 2]))
   })
 
-  it('delivers 10 000 broadcasts of one turn to all clients, in order', async () => {
+  it('delivers 10 000 broadcasts of one turn to all clients, in order', { tags: 'heavy' }, async () => {
     const numbers = Array.from({ length: 10_000 }, (_, at) => at)
     for (const number of numbers) servers[first]!.emit('number', number)
     const events = numbers.map((number) => ['number', number])

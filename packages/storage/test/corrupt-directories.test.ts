@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { expect, it } from 'vitest'
 import { added, corruptDirectories, type Outcome } from './corrupt-directory.ts'
 

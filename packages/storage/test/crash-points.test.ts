@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { describe, expect, it } from 'vitest'
 import { crashPoints } from './crash-script.ts'
 import { randomOf } from './random-of.ts'

@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { DistributedMap } from '@copycat/resources-collections'
 import { describe, expect, it } from 'vitest'
 import { TestCluster } from '../src/index.ts'

@@ -53,18 +53,22 @@ const faults: Record<string, (cluster: TestCluster) => Promise<unknown>> = {
 describe('a quiet cluster', () => {
   const cases = Object.keys(faults).flatMap((fault) => Object.keys(delays).map((delay) => [fault, delay]))
 
-  it.each(cases)('L20: loses at most the outage and two seconds with a crash of %s, for %s', async (fault, delay) => {
-    await using cluster = await open()
-    const isOver = await cluster.until(delays[delay]!(await cluster.client()))
-    const start = cluster.now()
-    await cluster.advance(20_900)
-    await faults[fault]!(cluster)
-    const outage = cluster.now() - start - 20_900
-    await cluster.advance(Math.floor(start + 39_000 - cluster.now()))
-    expect(await cluster.until(isOver())).toBe(false)
-    await cluster.advance(Math.floor(start + 42_000 + outage - cluster.now()))
-    expect(await cluster.until(isOver())).toBe(true)
-  })
+  it.each(cases)(
+    'L20: loses at most the outage and two seconds with a crash of %s, for %s',
+    { tags: 'heavy' },
+    async (fault, delay) => {
+      await using cluster = await open()
+      const isOver = await cluster.until(delays[delay]!(await cluster.client()))
+      const start = cluster.now()
+      await cluster.advance(20_900)
+      await faults[fault]!(cluster)
+      const outage = cluster.now() - start - 20_900
+      await cluster.advance(Math.floor(start + 39_000 - cluster.now()))
+      expect(await cluster.until(isOver())).toBe(false)
+      await cluster.advance(Math.floor(start + 42_000 + outage - cluster.now()))
+      expect(await cluster.until(isOver())).toBe(true)
+    },
+  )
 
   it('writes one entry a second while a delay waits, and none when only a date does', async () => {
     await using cluster = await open()

@@ -23,7 +23,7 @@ it.each([
   [8_000, 10],
 ])(
   'Z32: a flood of made-up keys stops neither other resources, nor honest users, nor other limits (%d keys of %d characters)',
-  { timeout: 120_000 },
+  { tags: 'heavy', timeout: 120_000 },
   async (keys, length) => {
     const maxMemoryBytes = (length === 10 ? 3 : 6) * 2 ** 20
     await using cluster = await TestCluster.open({ size: 1, resources, maxMemoryBytes, logger: {} })
@@ -56,7 +56,7 @@ it.each([
   [4, 4_000, 1_000, 0.22],
 ])(
   'Z32: floods of %d limiters, with %d keys of %d characters each, take only a small share of the quota',
-  { timeout: 120_000 },
+  { tags: 'heavy', timeout: 120_000 },
   async (count, keys, length, maxShare) => {
     await using cluster = await TestCluster.open({ size: 1, resources, maxMemoryBytes: 24 * 2 ** 20, logger: {} })
     const replica = cluster.replica(1)

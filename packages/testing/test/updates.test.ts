@@ -32,23 +32,27 @@ async function open(options: Partial<TestClusterOptions> = {}) {
 describe('a new operation', () => {
   const doubling = release({ hasDouble: true })
 
-  it.each([1, 3])('P10: is refused by leader %i while member 3 lacks it, and no member stops', async (leader) => {
-    const { cluster, counter, add, update, problems } = await open()
-    await add(1)
-    await update([1, 2], doubling)
-    const present = await cluster.leader()
-    if (present !== leader) await cluster.until(cluster.replica(present).server.cluster.transferLeadership(leader))
-    await expect(cluster.until(counter.double())).rejects.toMatchObject({
-      code: 'COPYCAT_UNKNOWN_OPERATION',
-      outcome: 'not-applied',
-      message: "operation 'double' of counter/1 is not known to member 3",
-    })
-    await add(1_100)
-    await cluster.advance(1_500)
-    expect(await Promise.all(cluster.members.map(problems))).toEqual(['', '', ''])
-    await update([3], doubling)
-    expect(await cluster.until(counter.double())).toBe(2_202)
-  })
+  it.each([1, 3])(
+    'P10: is refused by leader %i while member 3 lacks it, and no member stops',
+    { tags: 'heavy' },
+    async (leader) => {
+      const { cluster, counter, add, update, problems } = await open()
+      await add(1)
+      await update([1, 2], doubling)
+      const present = await cluster.leader()
+      if (present !== leader) await cluster.until(cluster.replica(present).server.cluster.transferLeadership(leader))
+      await expect(cluster.until(counter.double())).rejects.toMatchObject({
+        code: 'COPYCAT_UNKNOWN_OPERATION',
+        outcome: 'not-applied',
+        message: "operation 'double' of counter/1 is not known to member 3",
+      })
+      await add(1_100)
+      await cluster.advance(1_500)
+      expect(await Promise.all(cluster.members.map(problems))).toEqual(['', '', ''])
+      await update([3], doubling)
+      expect(await cluster.until(counter.double())).toBe(2_202)
+    },
+  )
 
   it('is refused for a member that nobody has heard since the update began', async () => {
     const { cluster, counter, update } = await open()
@@ -133,7 +137,7 @@ describe('a state machine that was changed without a new revision', () => {
     expect(await add(1)).toEqual([4])
   })
 
-  it.each([2, 3, 5])('stops no other of %i members, although they were restarted before', async (size) => {
+  it.each([2, 3, 5])('stops no other of %i members, although they were restarted before', { tags: 'heavy' }, async (size) => {
     const { cluster, add, update } = await open({ size })
     for (const id of cluster.members) {
       await add(3)

@@ -61,7 +61,7 @@ describe('virtual time and real I/O', () => {
 })
 
 describe('long spans of virtual time', () => {
-  it('run each occurrence of a schedule on time, and keep locks and the leader', async () => {
+  it('run each occurrence of a schedule on time, and keep locks and the leader', { tags: 'heavy' }, async () => {
     const cluster = await open()
     const client = await cluster.client()
     const lock = await (await client.create('/lock', DistributedLock)).lock()

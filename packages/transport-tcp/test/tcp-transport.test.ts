@@ -129,7 +129,7 @@ describe('TcpTransport', () => {
     })
   })
 
-  it.runIf(process.platform === 'linux')('distinguishes connections from one port to two of its addresses', async () => {
+  it('distinguishes connections from one port to two of its addresses', { tags: 'linux' }, async () => {
     const transport = new TcpTransport({ logger: silentLogger, heartbeatInterval: 60_000, insecure: true })
     const {
       address: { port },

@@ -146,7 +146,7 @@ describe('WebSocketTransport', () => {
     await third.close()
   })
 
-  it.runIf(process.platform === 'linux')('distinguishes connections from one port to two of its addresses', async () => {
+  it('distinguishes connections from one port to two of its addresses', { tags: 'linux' }, async () => {
     const transport = create({ handshakeTimeout: 60_000, insecure: true })
     const {
       address: { port },

@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { runCount } from '@copycat-tooling/vitest-config/runs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'

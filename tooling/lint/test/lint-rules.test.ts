@@ -134,7 +134,7 @@ describe('the lint rules', () => {
       writeFileSync(path.join(directory, file), text)
     }
     copyFileSync(path.join(root, '.oxlintrc.json'), path.join(directory, '.oxlintrc.json'))
-    symlinkSync(path.join(root, 'node_modules'), path.join(directory, 'node_modules'))
+    symlinkSync(path.join(root, 'node_modules'), path.join(directory, 'node_modules'), 'junction')
     write('package.json', JSON.stringify({ type: 'module' }))
     const base = path.join(root, 'tooling/build-config/tsconfig.base.json')
     write(

@@ -1,3 +1,4 @@
+// @module-tag heavy
 import path from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { importBundle } from '../src/jobs/bundle.ts'

@@ -66,20 +66,24 @@ describe('shrink', () => {
     expect(lines.slice(-2).map((line) => line.split(' ')[0])).toEqual(needed.map(({ fault }) => fault))
   })
 
-  it('finds that a majority with one server too few fails with few faults or none', { timeout: 60_000 }, async () => {
-    const broken = { ...original, mutant: 'R4' }
-    const pool = new WorkerPool({ workers: 1 })
-    try {
-      const { failure } = await pool.run(broken)
-      expect(failure).toBeDefined()
-      const shrunk = await shrink(broken, failure!, { runs: 25, millis: 30_000 }, (job) => pool.run(job))
-      expect(shrunk.failure.invariant).toBe(failure!.invariant)
-      expect(shrunk.case.plan.length).toBeLessThanOrEqual(3)
-      expect((await pool.run(shrunk.case)).failure).toEqual(shrunk.failure)
-    } finally {
-      pool.close()
-    }
-  })
+  it(
+    'finds that a majority with one server too few fails with few faults or none',
+    { tags: 'heavy', timeout: 60_000 },
+    async () => {
+      const broken = { ...original, mutant: 'R4' }
+      const pool = new WorkerPool({ workers: 1 })
+      try {
+        const { failure } = await pool.run(broken)
+        expect(failure).toBeDefined()
+        const shrunk = await shrink(broken, failure!, { runs: 25, millis: 30_000 }, (job) => pool.run(job))
+        expect(shrunk.failure.invariant).toBe(failure!.invariant)
+        expect(shrunk.case.plan.length).toBeLessThanOrEqual(3)
+        expect((await pool.run(shrunk.case)).failure).toEqual(shrunk.failure)
+      } finally {
+        pool.close()
+      }
+    },
+  )
 })
 
 describe('case files', () => {

@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { type ConnectionStrategy, leaderFirst } from '@copycat/client'
 import { silentLogger } from '@copycat/utils'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'

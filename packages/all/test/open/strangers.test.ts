@@ -46,7 +46,7 @@ describe('A program on the same machine without the secret', () => {
   })
 })
 
-describe.skipIf(process.platform === 'win32')('The local directory', () => {
+describe('The local directory', { tags: 'posix' }, () => {
   it.each(['auto', 'client'] as const)('is refused in the role %s if it belongs to another user', async (role) => {
     const dataDir = newFolder()
     const user = vi.spyOn(process, 'geteuid').mockReturnValue(process.geteuid!() + 1)

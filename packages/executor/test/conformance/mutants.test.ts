@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { Serializer } from '@copycat/serializer'
 import { type Commit, type Executor, type StateMachine, VersionedMap } from '@copycat/state-machine'
 import { describe, expect, it } from 'vitest'

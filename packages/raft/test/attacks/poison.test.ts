@@ -74,7 +74,7 @@ describe('Poisoned commands', () => {
     'an unknown kind of value': [...name, 0xc7, 1, 0x55, 1],
   }
 
-  it('fail by themselves on every server, and the next command of their session succeeds', async () => {
+  it('fail by themselves on every server, and the next command of their session succeeds', { tags: 'heavy' }, async () => {
     const attacked = await AttackedCluster.open(3)
     const connection = await attacked.dial(attacked.server('leader'))
     const session = await registerRaw(connection)

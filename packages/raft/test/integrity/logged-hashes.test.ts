@@ -223,7 +223,7 @@ describe('a member with a corrupted state', () => {
 })
 
 describe('a leader', () => {
-  it('logs one hash for an isolated write, at most ten a second under load, and none while idle', async () => {
+  it('logs one hash for an isolated write, at most ten a second under load, and none while idle', { tags: 'heavy' }, async () => {
     await open()
     const entriesOf = async (action: () => Promise<unknown>): Promise<number> => {
       const { lastIndex } = server(1).status

@@ -79,32 +79,40 @@ async function installing(): Promise<{ member: RaftServer; client: RaftClient; e
   return { member, client, early, writer }
 }
 
-it('S10: a member that installs a snapshot forwards keep-alives, commands and queries, and sends events afterwards', async () => {
-  const { member, client, writer } = await installing()
-  const [states, heard]: [string[], unknown[]] = [[], []]
-  client.session.onStateChange((state) => states.push(state))
-  client.session.onReceive((event) => heard.push(event))
-  await client.submit(new Fill())
-  expect(await client.submit(new Read(), { consistency: 'SERIALIZABLE' })).toMatch('first')
-  await writer.submit(new Write('page', 'second'))
-  await cluster.time.sleep(2 * sessionTimeout)
-  expect(member.state).toBe('follower')
-  expect(member.health.isReady).toBe(false)
-  await expect(member.cluster.resources()).rejects.toMatchObject({ code: 'COPYCAT_NOT_LEADER' })
-  expect(heard).toEqual([])
-  gate.isOpen = true
-  await cluster.time.until(() => member.health.isReady && heard.length > 0)
-  expect(heard).toEqual(['page: second'])
-  expect(states).toEqual([])
-})
+it(
+  'S10: a member that installs a snapshot forwards keep-alives, commands and queries, and sends events afterwards',
+  { tags: 'heavy' },
+  async () => {
+    const { member, client, writer } = await installing()
+    const [states, heard]: [string[], unknown[]] = [[], []]
+    client.session.onStateChange((state) => states.push(state))
+    client.session.onReceive((event) => heard.push(event))
+    await client.submit(new Fill())
+    expect(await client.submit(new Read(), { consistency: 'SERIALIZABLE' })).toMatch('first')
+    await writer.submit(new Write('page', 'second'))
+    await cluster.time.sleep(2 * sessionTimeout)
+    expect(member.state).toBe('follower')
+    expect(member.health.isReady).toBe(false)
+    await expect(member.cluster.resources()).rejects.toMatchObject({ code: 'COPYCAT_NOT_LEADER' })
+    expect(heard).toEqual([])
+    gate.isOpen = true
+    await cluster.time.until(() => member.health.isReady && heard.length > 0)
+    expect(heard).toEqual(['page: second'])
+    expect(states).toEqual([])
+  },
+)
 
-it('S10: a member answers no query from an incomplete state, even one that its former state could answer', async () => {
-  const { early } = await installing()
-  // Without `maxStaleness`, the member would forward the query just because the partition has left its state too old.
-  expect(await early.submit(new Read(), { consistency: 'SERIALIZABLE', maxStaleness: 30_000 })).toMatch('first')
-})
+it(
+  'S10: a member answers no query from an incomplete state, even one that its former state could answer',
+  { tags: 'heavy' },
+  async () => {
+    const { early } = await installing()
+    // Without `maxStaleness`, the member would forward the query just because the partition has left its state too old.
+    expect(await early.submit(new Read(), { consistency: 'SERIALIZABLE', maxStaleness: 30_000 })).toMatch('first')
+  },
+)
 
-it('a member without a state lets nobody act for a session whose key was not shown', async () => {
+it('a member without a state lets nobody act for a session whose key was not shown', { tags: 'heavy' }, async () => {
   const { member, writer } = await installing()
   const connection = await cluster.transport().connect(cluster.members[member.memberId - 1]!)
   const answer = await connection.request(MessageType.unregister, [encodeUnregisterRequest(writer.session.id)], {

@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { type File, type FileSystem, MemoryFileSystem, Storage } from '@copycat/storage'
 import type { Log } from '../../src/log/log.ts'
 import type { MemoryFileSystemFaults } from '../../src/memory-file-system.ts'

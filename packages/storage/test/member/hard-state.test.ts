@@ -71,42 +71,46 @@ describe('term and vote', () => {
     }
   })
 
-  it('E1, D14: a crash at any operation leaves what was confirmed last, or the change that was in progress', async () => {
-    let crashes = 0
-    for (const kept of Array.from({ length: 16 }, (_, bits) => bits)) {
-      for (let step = 1, isOver = false; !isOver; step++) {
-        const faults: MemoryFileSystemFaults = {}
-        const fileSystem = new MemoryFileSystem(faults)
-        await memberWith(fileSystem, states[0]!)
-        let steps = 0
-        faults.before = () => {
-          if (++steps >= step) throw new Error('the machine is off')
+  it(
+    'E1, D14: a crash at any operation leaves what was confirmed last, or the change that was in progress',
+    { tags: 'heavy' },
+    async () => {
+      let crashes = 0
+      for (const kept of Array.from({ length: 16 }, (_, bits) => bits)) {
+        for (let step = 1, isOver = false; !isOver; step++) {
+          const faults: MemoryFileSystemFaults = {}
+          const fileSystem = new MemoryFileSystem(faults)
+          await memberWith(fileSystem, states[0]!)
+          let steps = 0
+          faults.before = () => {
+            if (++steps >= step) throw new Error('the machine is off')
+          }
+          // What the member may say after the crash: the last state that it confirmed, or the next one.
+          let confirmed = 0
+          const member = await open(fileSystem).catch(() => undefined)
+          if (member !== undefined) {
+            for (const state of states.slice(1)) if (await isStored(member, state)) confirmed += 1
+            await member.close().catch(() => undefined)
+          }
+          isOver = steps < step
+          crashes += isOver ? 0 : 1
+          delete faults.before
+          fileSystem.powerCut(keeping(kept))
+          const again = await open(fileSystem)
+          const answered = again.hardState
+          expect([states[confirmed], states[confirmed + 1]], `operation ${step}, kept ${kept}`).toContainEqual(answered)
+          // What the member has answered once, it answers again after the next power cut.
+          fileSystem.powerCut()
+          const last = await open(fileSystem)
+          expect(last.hardState).toEqual(answered)
+          await last.close()
         }
-        // What the member may say after the crash: the last state that it confirmed, or the next one.
-        let confirmed = 0
-        const member = await open(fileSystem).catch(() => undefined)
-        if (member !== undefined) {
-          for (const state of states.slice(1)) if (await isStored(member, state)) confirmed += 1
-          await member.close().catch(() => undefined)
-        }
-        isOver = steps < step
-        crashes += isOver ? 0 : 1
-        delete faults.before
-        fileSystem.powerCut(keeping(kept))
-        const again = await open(fileSystem)
-        const answered = again.hardState
-        expect([states[confirmed], states[confirmed + 1]], `operation ${step}, kept ${kept}`).toContainEqual(answered)
-        // What the member has answered once, it answers again after the next power cut.
-        fileSystem.powerCut()
-        const last = await open(fileSystem)
-        expect(last.hardState).toEqual(answered)
-        await last.close()
       }
-    }
-    expect(crashes).toBeGreaterThan(16 * 15)
-  })
+      expect(crashes).toBeGreaterThan(16 * 15)
+    },
+  )
 
-  it('D14: corruption of the newer copy never brings back an older term or vote', async () => {
+  it('D14: corruption of the newer copy never brings back an older term or vote', { tags: 'heavy' }, async () => {
     for (let count = 1; count <= states.length; count++) {
       for (const slot of slots) {
         for (let at = 0; at < 52; at++) {

@@ -114,7 +114,7 @@ it.each([0, 10_000])(
   },
 )
 
-it('D9: a disk that fills up later deletes the quarantined files as soon as others send entries', async () => {
+it('D9: a disk that fills up later deletes the quarantined files as soon as others send entries', { tags: 'heavy' }, async () => {
   const faults: MemoryFileSystemFaults = {}
   const fileSystem = new MemoryFileSystem(faults)
   await formerOn(fileSystem)

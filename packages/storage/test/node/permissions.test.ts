@@ -5,7 +5,7 @@ import { Storage } from '@copycat/storage'
 import { silentLogger, SystemContext } from '@copycat/utils'
 import { expect, it, onTestFinished } from 'vitest'
 
-it.skipIf(process.platform === 'win32')('lets no other user read what a member has stored', async () => {
+it('lets no other user read what a member has stored', { tags: 'posix' }, async () => {
   const parent = await mkdtemp(join(tmpdir(), 'copycat-permissions-'))
   onTestFinished(() => rm(parent, { recursive: true }))
   const directory = join(parent, 'data')
