@@ -23,8 +23,15 @@ describe('one command', () => {
     expect(['1', '2', '3'].map((id) => queues.job(id)?.token)).toEqual(many(3, loopToken))
   })
 
-  it('keeps to the rate limit and to the global concurrency', () => {
-    expect(withJobs(9).takeSeveral(9, 0, { max: 2, duration: 1_000 })).toEqual(['1', '2', undefined])
+  it("fetches nothing ahead under the worker's or the queue's rate limit, so that only started jobs count", () => {
+    const [ofWorker, ofQueue] = [withJobs(9), withJobs(9)]
+    const limiter = { max: 2, duration: 1_000 }
+    ofQueue.send(commands.SetMeta, { fields: Object.entries(limiter).map(([name, value]) => ({ name, value: String(value) })) })
+    expect(many(3, () => ofWorker.takeSeveral(9, 0, limiter))).toEqual([['1'], ['2'], [undefined]])
+    expect(many(3, () => ofQueue.takeSeveral(9))).toEqual([['1'], ['2'], [undefined]])
+  })
+
+  it('keeps to the global concurrency', () => {
     const queues = withJobs(9)
     queues.send(commands.SetMeta, { fields: [{ name: 'concurrency', value: '1' }] })
     expect(queues.takeSeveral(9)).toEqual(['1', undefined])

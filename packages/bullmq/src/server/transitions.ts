@@ -34,7 +34,9 @@ export class Transitions {
     const { store, clients } = this.owner
     this.promoteDue(queue)
     if (fetch.worker !== 0 && queue.hasWaitingJobs) clients.setIdle({ queue: queue.name, session, request: fetch.worker }, false)
-    const share = count === 1 ? 1 : this.shareOf(queue, running)
+    // Under a rate limit, a job that is fetched ahead would take a start from workers that could use it now.
+    const isLimited = (queue.setting('max') ?? fetch.max) > 0
+    const share = count === 1 || isLimited ? 1 : this.shareOf(queue, running)
     const answers: Fetched[] = []
     let length = 0
     for (let token: string | undefined = fetch.token; token !== undefined; token = tokenAfter(token)) {
