@@ -89,6 +89,63 @@ describe('a step that is still running when another one fails', () => {
   )
 })
 
+describe('a handler that catches the errors of its steps', () => {
+  const ignore = (): void => {}
+
+  it.each(['returns', 'throws an UnrecoverableError', 'completes the job in a transaction', 'sleeps'])(
+    'does the remaining steps after a deploy, although it then %s',
+    async (ending) => {
+      const { shop, queue, copycat } = await openShop()
+      const sent: number[] = []
+      let finishSecond = ignore
+      const handler: JobHandler<string, unknown> = async (job) => {
+        const send = (to: number): unknown => sent.push(to) === 2 && new Promise<void>((resolve) => (finishSecond = resolve))
+        for (const to of [1, 2, 3]) await job.step(`mail ${to}`, () => send(to)).catch(ignore)
+        if (ending.startsWith('throws') && sent.length < 3) throw new UnrecoverableError()
+        if (ending.startsWith('completes')) await copycat.transaction((t) => t.on(queue).complete(job))
+        if (ending === 'sleeps' && sent.length < 3) job.snooze(day)
+      }
+      const worker = await queue.work(handler)
+      const { id } = await queue.add('newsletter', { attempts: 1 })
+      await settled()
+      void worker.close({ timeout: 100 })
+      await shop.pass(50)
+      finishSecond()
+      await settled()
+      expect(await queue.get(id)).toMatchObject({ state: 'waiting' })
+      await queue.work(handler)
+      await queue.result(id)
+      expect(sent).toEqual([1, 2, 3])
+    },
+  )
+
+  it('runs again if its last step fails during a deploy', async () => {
+    let fail: (error: Error) => void = ignore
+    const { shop, worker, job } = await withJob(({ step }) =>
+      step('save', () => new Promise((_, reject) => (fail = reject))).catch(ignore),
+    )
+    void worker.close({ timeout: 100 })
+    await shop.pass(50)
+    fail(new Error('the pool is closed'))
+    await settled()
+    expect(await job()).toMatchObject({ state: 'waiting' })
+  })
+
+  it.each<[string, JobHandler<string, unknown>, RegExp]>([
+    ['uses a name twice', ({ step }) => Promise.allSettled([step('a', ignore), step('a', ignore)]), /unique/],
+    ['sleeps for an invalid time', ({ sleep }) => sleep('a', NaN).catch(ignore), /delay/],
+    ['does not await its steps', ({ step }) => void step('a', ignore).then(() => step('b', ignore).catch(ignore)), /await/],
+  ])('fails if it %s', async (_, handler, message) => {
+    const { queue, id } = await withJob(handler, { attempts: 1 })
+    await expect(queue.result(id)).rejects.toThrow(message)
+  })
+
+  it('completes if the error came from the step itself', async () => {
+    const { job } = await withJob(({ step }) => step('mail', () => Promise.reject(new Error('bad address'))).catch(ignore))
+    expect(await job()).toMatchObject({ state: 'completed' })
+  })
+})
+
 describe('the limits of steps', () => {
   it('allow 1,000 steps of 1 KB, each of which runs once', async () => {
     let runs = 0
@@ -170,6 +227,44 @@ describe('sleep', () => {
     await queue.work(({ sleep }) => sleep('a day', day))
     await settled()
     expect(await queue.get(id)).toMatchObject({ state: 'delayed', dueAt: until })
+  })
+
+  it.each([
+    ['all', [1, 7]],
+    ['all', [7, 1]],
+    ['allSettled', [7, 1]],
+  ] as const)('wakes each branch of Promise.%s on time when they sleep for %j days', async (join, days) => {
+    const done: string[] = []
+    const { shop, job } = await withJob(async ({ step, sleep }) => {
+      const branches = days.map(async (count) => {
+        await sleep(`sleep ${count}`, count * day)
+        await settled()
+        for (const name of [`${count}a`, `${count}b`]) await step(name, () => done.push(name))
+      })
+      await (join === 'all' ? Promise.all(branches) : Promise.allSettled(branches))
+      await step('end', () => done.push('end'))
+    })
+    for (const time of [day, 1_000, 1_000, 1_000]) await shop.pass(time)
+    expect([done.join(), (await job()).state]).toEqual(['1a,1b', 'delayed'])
+    await shop.pass(6 * day - 3_000)
+    await settled()
+    expect([done.join(), (await job()).state]).toEqual(['1a,1b,7a,7b,end', 'completed'])
+  })
+
+  it('does not hold up a branch that was in the middle of a step', async () => {
+    const done: string[] = []
+    const { job } = await withJob(({ step, sleep }) =>
+      Promise.all([step('a', settled).then(() => step('b', () => done.push('b'))), sleep('a day', day)]),
+    )
+    await settled()
+    expect([done, (await job()).state]).toEqual([['b'], 'delayed'])
+  })
+
+  it('pauses the job from inside a step', async () => {
+    const { shop, job } = await withJob(({ step, sleep }) => step('outer', () => sleep('a day', day)))
+    expect(await job()).toMatchObject({ state: 'delayed' })
+    await shop.pass(day)
+    expect(await job()).toMatchObject({ state: 'completed' })
   })
 
   it('does not pause for a date in the past', async () => {

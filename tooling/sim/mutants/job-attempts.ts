@@ -376,7 +376,7 @@ export const jobAttempts: readonly Mutant[] = [
     bug: 'An attempt is reported when one step fails, while another one is still running.',
     caughtBy: ['I104'],
     profile: ['jobs'],
-    edits: [{ file: attempt, replace: 'if (this.steps?.isBusy === true) await this.steps.whenIdle()', by: '' }],
+    edits: [{ file: attempt, replace: 'await this.steps.whenIdle()', by: '' }],
   },
   {
     name: 'D9-leader',

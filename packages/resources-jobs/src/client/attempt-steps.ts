@@ -1,5 +1,4 @@
 import { checkCallback, ConfigurationError, CopycatError } from '@copycat/utils'
-import { cover } from '@copycat/utils/instruments'
 import { UnrecoverableError } from '../errors.ts'
 import { limits } from '../formats/fields.ts'
 import type { Step } from '../formats/job-records.ts'
@@ -11,6 +10,9 @@ import type { WorkerLog } from './worker-log.ts'
 
 /** Milliseconds between two tries to store a step while the queue is over quota. */
 const quotaRetryDelay = 1_000
+
+/** Microtasks within which a branch of a handler gets from one step to its next, if it awaits nothing else. */
+const microtasksBetweenSteps = 100
 
 /** What the steps use of their attempt. */
 export interface StepOwner extends AttemptId {
@@ -25,6 +27,10 @@ export interface StepOwner extends AttemptId {
 export class AttemptSteps {
   /** Set once a step could not be stored. The job then fails with this error, even if the handler catches it. */
   failure: UnrecoverableError | undefined
+  /** Set once a step was called with invalid arguments. The attempt then fails, even if the handler catches the error. */
+  misuse: { readonly error: unknown } | undefined
+  /** The number of steps that this attempt has run successfully. */
+  succeeded = 0
   /** Resolves when no step is waiting to be stored any more. The attempt's report is sent only after that. */
   saving: Promise<unknown> | undefined
   private readonly owner: StepOwner
@@ -34,9 +40,9 @@ export class AttemptSteps {
   private readonly names = new Set<string>()
   /** The steps that the job will have once the running ones have succeeded. */
   private count: number
-  private running = 0
-  private onIdle: (() => void) | undefined
-  /** One resolver for each call that is waiting for its value to be stored. */
+  /** The running steps, each by the value that {@link calls} had before it. The promises never reject. */
+  private readonly running = new Map<number, Promise<void>>()
+  /** One resolver for each call of {@link untilInterrupted} that is waiting. */
   private readonly waits = new Set<() => void>()
 
   constructor(owner: StepOwner, queue: QueueConnection, log: WorkerLog, stored: readonly Step[]) {
@@ -49,13 +55,50 @@ export class AttemptSteps {
 
   /** Whether any step has started and not yet settled. */
   get isBusy(): boolean {
-    return this.running > 0
+    return this.running.size > 0
   }
 
-  /** Resolves when the last running step has settled. Call it once, and only while {@link isBusy} is true. */
-  whenIdle(): Promise<void> {
-    cover('attempt-steps.outlive-handler')
-    return new Promise((resolve) => (this.onIdle = resolve))
+  /** How many steps the handler has called, including those that an earlier attempt stored. */
+  get calls(): number {
+    return this.names.size
+  }
+
+  /** Whether an earlier attempt stored this step. */
+  wasStored(name: string): boolean {
+    return this.stored.has(name)
+  }
+
+  /**
+   * Resolves when the steps have settled, and the handler has not gone on to call further ones.
+   * @param skipped how many of the first {@link calls} not to wait for.
+   * @param patience milliseconds to wait for a further step.
+   */
+  async whenIdle(skipped: number = 0, patience: number = 0): Promise<void> {
+    for (let seen = -1; seen < this.calls;) {
+      seen = this.calls
+      for (const [call, settled] of this.running) if (call >= skipped) await settled
+      if (patience > 0) await new Promise<void>((resolve) => this.queue.context.after(patience, resolve))
+      for (let left = microtasksBetweenSteps; left > 0; left--) await Promise.resolve()
+    }
+  }
+
+  /** Waits for a promise that never rejects, but only until the attempt is interrupted. */
+  untilInterrupted(done: Promise<void>): Promise<void> {
+    return new Promise((resolve) => {
+      if (this.owner.interruption !== undefined) return resolve()
+      this.waits.add(resolve)
+      void done.then(() => this.waits.delete(resolve)).then(() => resolve())
+    })
+  }
+
+  /** Runs a check of a step's arguments, and remembers its error as {@link misuse}. */
+  validate(check: () => void): void {
+    try {
+      check()
+    } catch (error) {
+      this.misuse ??= { error }
+      throw error
+    }
   }
 
   /** Lets the calls return that are waiting for the cluster, so that an interrupted handler can finish. Storing continues. */
@@ -65,24 +108,31 @@ export class AttemptSteps {
 
   /** Implements `Job.step`. */
   async run<V>(name: string, fn: () => V | PromiseLike<V>): Promise<V> {
-    checkName('name', name)
-    checkCallback('fn', fn)
     if (this.failure !== undefined) throw this.failure
-    if (this.names.has(name)) throw new ConfigurationError('name', name, 'must be unique among the steps of this attempt')
+    this.validate(() => {
+      checkName('name', name)
+      checkCallback('fn', fn)
+      if (this.names.has(name)) throw new ConfigurationError('name', name, 'must be unique among the steps of this attempt')
+    })
+    const call = this.calls
     this.names.add(name)
     const stored = this.stored.get(name)
     if (stored !== undefined) return decodeValue(this.queue.context, stored)
     if (this.count >= limits.steps)
       throw this.fail(name, `was not run, because a job can have at most ${limits.steps} steps. Split the work into several jobs`)
     this.count += 1
-    this.running += 1
+    let settled!: () => void
+    this.running.set(call, new Promise((resolve) => (settled = resolve)))
     try {
-      return await this.keep(name, await fn())
+      const value = await this.keep(name, await fn())
+      this.succeeded += 1
+      return value
     } catch (error) {
       this.count -= 1
       throw error
     } finally {
-      if (--this.running === 0) this.onIdle?.()
+      this.running.delete(call)
+      settled()
     }
   }
 
@@ -100,16 +150,9 @@ export class AttemptSteps {
     }
     const saved = this.save({ name, value: encoded })
     this.saving = Promise.all([this.saving, saved])
-    if (this.owner.interruption === undefined) await this.untilInterrupted(saved)
+    await this.untilInterrupted(saved)
     if (this.failure !== undefined) throw this.failure
     return decoded
-  }
-
-  private untilInterrupted(saved: Promise<void>): Promise<void> {
-    return new Promise((resolve) => {
-      this.waits.add(resolve)
-      void saved.then(() => this.waits.delete(resolve)).then(() => resolve())
-    })
   }
 
   /** Sends a step until it is stored. A quota is waited out, because giving up would run the step again. Never rejects. */

@@ -7,6 +7,7 @@ import {
   type Timer,
   withoutAsyncContext,
 } from '@copycat/utils'
+import { cover } from '@copycat/utils/instruments'
 import { UnrecoverableError } from '../errors.ts'
 import { limits } from '../formats/fields.ts'
 import type { Assignment, StopReason } from '../formats/job-records.ts'
@@ -33,6 +34,9 @@ import type { WorkerLog } from './worker-log.ts'
 
 /** Milliseconds between two reports of progress. */
 const progressInterval = 1_000
+
+/** Milliseconds that a branch which has just woken up may spend between two steps, while a parallel branch sleeps on. */
+const wokenBranchPatience = 1_000
 
 /** What an attempt uses of its worker. */
 export interface AttemptHost {
@@ -73,7 +77,16 @@ export class Attempt implements JobControls, StepOwner {
   private interruptedAs: 'stopped' | 'stalled' = 'stopped'
   /** Created lazily when the handler first reads `job.signal`, because many handlers never do. */
   private controller: AbortController | undefined
-  private snoozeDelay: number | undefined
+  /** Set once `snooze` or `sleep` has thrown, with the number of steps that had succeeded by then. */
+  private pause: { readonly error: Error; readonly succeededSteps: number } | undefined
+  /** The shortest delay that was passed to `snooze`. */
+  private snoozeDelay = Infinity
+  /** The time of day at which each unfinished sleep ends. */
+  private sleeps: Map<string, number> | undefined
+  /** Whether any sleep was over, so that its branch went on. */
+  private hasWoken = false
+  /** Whether the interruption kept a step from running or finishing. */
+  private hasSkippedStep = false
   private isHandlerDone = false
   /** Created by the first step. */
   private steps: AttemptSteps | undefined
@@ -113,27 +126,73 @@ export class Attempt implements JobControls, StepOwner {
 
   snooze(delay: number): never {
     checkDelay('delay', delay)
-    this.snoozeDelay = Math.max(0, Math.ceil(delay))
-    throw new AbortedError(
-      `${this.description} is snoozed for ${this.snoozeDelay} ms; let this error propagate out of the handler`,
-    )
+    this.snoozeDelay = Math.min(this.snoozeDelay, Math.max(0, Math.ceil(delay)))
+    throw this.pauseFor(this.snoozeDelay)
   }
 
   async step<V>(name: string, fn: () => V | PromiseLike<V>): Promise<V> {
-    if (this.interruption !== undefined) throw this.interruption
-    const steps = (this.steps ??= new AttemptSteps(this, this.host.queue, this.host.log, this.assignment!.steps))
-    // A running step may contain further steps, and must be able to finish whatever has happened to the handler.
-    if (!steps.isBusy && this.isHandlerDone)
-      throw new LockLostError(`this attempt of ${this.description} is over: is the handler missing an await?`)
-    if (!steps.isBusy && this.snoozeDelay !== undefined) this.snooze(this.snoozeDelay)
-    return steps.run(name, fn)
+    const steps = this.openSteps()
+    try {
+      if (this.interruption !== undefined) throw this.interruption
+      // A running step may contain further steps, and must be able to finish whatever has happened to the handler.
+      if (!steps.isBusy && this.pause !== undefined) throw this.pause.error
+      steps.validate(() => {
+        if (!steps.isBusy && this.isHandlerDone)
+          throw new LockLostError(`this attempt of ${this.description} is over: is the handler missing an await?`)
+      })
+      return await steps.run(name, fn)
+    } catch (error) {
+      // A step's own error counts too, because a shutdown also closes the connections that steps use.
+      this.hasSkippedStep ||= this.interruption !== undefined && !(error instanceof UnrecoverableError)
+      throw error
+    }
   }
 
   async sleep(name: string, delay: number): Promise<void> {
-    checkDelay('delay', delay)
-    const until: unknown = await this.step(name, () => new Date(this.timeOfDay + Math.max(0, delay)))
-    const left = Number(until) - this.timeOfDay
-    if (left > 0) this.snooze(Math.min(left, limits.duration))
+    const steps = this.openSteps()
+    steps.validate(() => checkDelay('delay', delay))
+    const earlierCalls = steps.calls
+    const until = Number(await this.step(name, () => new Date(this.timeOfDay + Math.max(0, delay))))
+    const left = (): number => Math.min(until - this.timeOfDay, limits.duration)
+    if (left() > 0) {
+      const sleeps = (this.sleeps ??= new Map()).set(name, until)
+      let timer: Timer | undefined
+      const elapsed = new Promise<void>((resolve) => (timer = this.host.queue.context.after(left(), resolve)))
+      await steps.untilInterrupted(Promise.race([this.otherBranches(name, earlierCalls), elapsed]))
+      timer?.cancel()
+      if (left() > 0 || this.pause !== undefined) throw this.pauseFor(Math.max(0, left()))
+      sleeps.delete(name)
+    }
+    this.hasWoken = true
+  }
+
+  /**
+   * Lets the parallel branches of the handler run their steps before a sleep stops them all. It cannot wait for steps that were
+   * called before the sleep, because the sleep may be inside one of them.
+   */
+  private async otherBranches(sleep: string, earlierCalls: number): Promise<void> {
+    const steps = this.openSteps()
+    await steps.whenIdle(earlierCalls)
+    if (this.hasWoken && steps.wasStored(sleep)) await steps.whenIdle(earlierCalls, wokenBranchPatience)
+  }
+
+  private openSteps(): AttemptSteps {
+    return (this.steps ??= new AttemptSteps(this, this.host.queue, this.host.log, this.assignment!.steps))
+  }
+
+  /** @returns the error that stops the handler. */
+  private pauseFor(delay: number): Error {
+    const error = new AbortedError(`${this.description} is snoozed for ${delay} ms; let this error propagate out of the handler`)
+    this.pause ??= { error, succeededSteps: this.steps?.succeeded ?? 0 }
+    return error
+  }
+
+  /** Milliseconds until the first branch of a paused handler can go on. */
+  private get pauseDelay(): number {
+    // A step has succeeded since a sleep stopped the handler. Its branch is not asleep, so the next attempt continues it.
+    if (this.snoozeDelay === Infinity && this.steps!.succeeded > this.pause!.succeededSteps) return 0
+    const firstWakeUp = Math.min(...(this.sleeps?.values() ?? []))
+    return Math.max(0, Math.min(this.snoozeDelay, firstWakeUp - this.timeOfDay, limits.duration))
   }
 
   /** The cluster's time of day. A sleep may end on another machine, so it cannot rely on this one's wall clock. */
@@ -149,8 +208,15 @@ export class Attempt implements JobControls, StepOwner {
 
   // The following members are called by a transaction that completes the job.
 
-  /** The command that completes the job. @throws {TooLargeError} {SerializationError} */
+  /**
+   * The command that completes the job.
+   * @throws {TooLargeError} {SerializationError}, or the error with which a step was refused or the job was paused.
+   */
   completion(result: unknown): InstanceType<typeof Finish> {
+    if (this.hasSkippedStep) throw this.interruption!
+    if (this.steps?.failure !== undefined) throw this.steps.failure
+    const refusal = this.pause ?? this.steps?.misuse
+    if (refusal !== undefined) throw refusal.error
     const report = this.completedWith(result)
     this.isCompleting = true
     return report.result === '' ? new Finish(report) : new FinishWithResult(report)
@@ -214,7 +280,10 @@ export class Attempt implements JobControls, StepOwner {
     }
     this.isHandlerDone = true
     // `Promise.all` rejects as soon as one step fails. Reporting now would lose the others, and the retry would run them again.
-    if (this.steps?.isBusy === true) await this.steps.whenIdle()
+    if (this.steps?.isBusy === true) {
+      cover('attempt-steps.outlive-handler')
+      await this.steps.whenIdle()
+    }
     report = this.reportAfterSteps(report)
     this.isOver = true
     this.progressTimer?.cancel()
@@ -224,7 +293,7 @@ export class Attempt implements JobControls, StepOwner {
   }
 
   reportOf(outcome: AttemptOutcome, error: string = '', result: string = ''): Report {
-    return { id: this.id, token: this.token, outcome, delay: this.snoozeDelay ?? 0, error, result }
+    return { id: this.id, token: this.token, outcome, delay: outcome === 'snoozed' ? this.pauseDelay : 0, error, result }
   }
 
   /**
@@ -244,7 +313,7 @@ export class Attempt implements JobControls, StepOwner {
 
   private reportAfterReturn(result: unknown): Report {
     if (this.isReleased) return this.reportOf('completed')
-    if (this.snoozeDelay !== undefined) return this.reportOf('snoozed')
+    if (this.pause !== undefined) return this.reportOf('snoozed')
     // The handler has read its signal, and the signal has fired. It may have returned early, so do not count it as completed.
     if (this.controller?.signal.aborted === true) return this.reportOf(this.interruptedAs)
     try {
@@ -255,8 +324,9 @@ export class Attempt implements JobControls, StepOwner {
   }
 
   private reportAfterThrow(error: unknown): Report {
-    if (this.snoozeDelay !== undefined) return this.reportOf('snoozed')
-    const isUnrecoverable = error instanceof UnrecoverableError
+    if (this.pause !== undefined) return this.reportOf('snoozed')
+    // A handler that wraps every error of a step must not turn a deploy into a permanent failure.
+    const isUnrecoverable = error instanceof UnrecoverableError && !this.hasSkippedStep
     if (this.interruption !== undefined && !isUnrecoverable) return this.reportOf(this.interruptedAs)
     if (!this.isReleased) this.failed(error)
     else if (this.interruption === undefined)
@@ -264,12 +334,18 @@ export class Attempt implements JobControls, StepOwner {
     return this.reportOf(isUnrecoverable ? 'unrecoverable' : 'failed', storedErrorOf(error))
   }
 
-  /** A step that could not be stored fails the job, whatever the handler has made of the error. */
+  /** A step that was refused, interrupted or not stored decides the outcome, whatever the handler has made of its error. */
   private reportAfterSteps(report: Report): Report {
-    const error = this.steps?.failure
-    if (error === undefined || this.isReleased) return report
-    if (this.failure?.error !== error) this.failed(error)
-    return this.reportOf('unrecoverable', storedErrorOf(error))
+    if (this.steps === undefined || this.isReleased) return report
+    const { failure: error, misuse } = this.steps
+    if (error !== undefined) {
+      if (this.failure?.error !== error) this.failed(error)
+      return this.reportOf('unrecoverable', storedErrorOf(error))
+    }
+    if (report.outcome !== 'completed' && report.outcome !== 'snoozed') return report
+    if (this.hasSkippedStep) return this.reportOf(this.interruptedAs)
+    if (this.pause !== undefined) return this.reportOf('snoozed')
+    return misuse === undefined ? report : this.reportAfterThrow(misuse.error)
   }
 
   private failed(error: unknown): void {
