@@ -29,6 +29,7 @@ import { QuerySender } from './operations/query-sender.ts'
 import { decideRecovery, type SessionRecovery } from './recovery.ts'
 import { backoff, RetryBudget } from './operations/retry-budget.ts'
 import { byteLimits, type SenderEvents, type SenderOptions } from './operations/sender-ports.ts'
+import { SettlementQueue } from './operations/settlement-queue.ts'
 import { SessionManager } from './session-manager.ts'
 import type { ClientStall } from './stall-watch.ts'
 import { submitOperation } from './submit-operation.ts'
@@ -59,6 +60,8 @@ export class ClientCore {
   /** The permanent error that has closed the client. */
   private failure: Error | undefined
   private readonly draining: Draining
+  /** Whether the client is closing, but still sends the commands that it had accepted. */
+  private isFinishingWrites = false
   /** Set while the client closes. */
   private unregistration: Unregistration | undefined
 
@@ -83,12 +86,14 @@ export class ClientCore {
       context,
       aborts: new AbortListeners(logger),
       deadlines: new CallDeadlines(context, this.options.callTimeout),
+      settlements: new SettlementQueue(),
       unavailableReason: () => this.unavailableReason,
     }
     this.recoveries = new Listeners(listenerLogger(logger, context))
     this.draining = new Draining({
       context,
       logger,
+      drainTimeout: options.drainTimeout,
       isOpen: () => this.lifecycle.isOpen,
       isIdle: () => this.commands.isIdle && this.queries.isIdle,
       millisSinceLastAck: () => this.millisSinceLastAck,
@@ -285,11 +290,13 @@ export class ClientCore {
   }
 
   /**
-   * Settles every call, ends the session and releases all resources. If the cluster does not answer within a second, the session
-   * expires later by itself. Closing twice does nothing.
-   * @param failure the error that forces the client to close, if any. It is the `cause` with which calls reject.
+   * Closes the client as `RaftClient.close` describes.
+   * @param failure the error that forces the client to close, if any. All calls then reject at once, with it as their `cause`.
    */
   close(failure?: Error): Promise<void> {
+    // Ask before `begin`. What listeners release then is not worth waiting for, because the end of the session releases it too.
+    if (this.lifecycle.isOpen || failure !== undefined)
+      this.isFinishingWrites = failure === undefined && this.commands.hasUnsettled
     if (failure === undefined) this.draining.begin()
     return this.lifecycle.close(() => this.stop(failure))
   }
@@ -381,7 +388,7 @@ export class ClientCore {
     if (current === undefined) return
     this.serving = connection
     // The client is closing: `stop` is about to unregister the session over this connection.
-    if (this.isStopping) return
+    if (this.isStopping && !this.isFinishingWrites) return
     if (current.hasEnded) {
       // The session ended during the handshake: register the next one here.
       this.connection.retry(connection, new SessionExpiredError(`session ${current.id} has ended`))
@@ -441,6 +448,8 @@ export class ClientCore {
   }
 
   private async stop(failure: Error | undefined): Promise<void> {
+    if (this.isFinishingWrites) await this.draining.finishWrites(() => !this.isFinishingWrites || !this.commands.hasUnsettled)
+    this.isFinishingWrites = false
     const { serving, current } = this
     this.sessionManager.stop()
     this.receiver.end()

@@ -38,6 +38,7 @@ const stopNotice = 2_000
 export interface DrainingPorts {
   readonly context: Context
   readonly logger: Logger
+  readonly drainTimeout: number
   readonly isOpen: () => boolean
   /** Whether no call is in flight. */
   readonly isIdle: () => boolean
@@ -57,6 +58,8 @@ export class Draining {
   /** Number of running handlers that draining waits for even after their session has ended. */
   private readonly lastingWork = { count: 0 }
   private readonly stop = new ContextFreeAbortController()
+  /** The monotonic time at which the shutdown stops waiting for anything. */
+  private deadline = Infinity
 
   constructor(ports: DrainingPorts) {
     this.ports = ports
@@ -111,25 +114,41 @@ export class Draining {
    */
   async run(options: ClientDrainOptions = {}): Promise<void> {
     checkOptions(options, drainOptionRules)
-    const { timeout = 10_000 } = options
+    const { context, logger, isOpen, isIdle, drainTimeout } = this.ports
+    const { timeout = drainTimeout } = options
     checkDuration('timeout', timeout, { allowZero: true })
-    const { context, logger, isOpen, isIdle, millisSinceLastAck } = this.ports
     const end = context.monotonic() + timeout
-    let [unanswered, lastAckAge] = [0, 0]
     this.begin()
-    await new Promise<void>((resolve) => {
+    await this.waitUntil(end, (now) => {
+      if (now >= end - Math.min(stopNotice, timeout / 2)) this.stop.abort()
+      const hasWork = this.work.count + this.lastingWork.count > 0
+      this.isRefusing ||= !hasWork
+      // A timeout of 0 asks not to wait.
+      if (hasWork && now >= end && timeout > 0 && isOpen()) logger.warn(timeoutWarning(timeout))
+      return (!hasWork && isIdle()) || !isOpen()
+    })
+  }
+
+  /** Tells handlers to stop, and waits for the client's writes within the same limits as a drain, or what is left of them. */
+  finishWrites(areFinished: () => boolean): Promise<void> {
+    const { context, drainTimeout } = this.ports
+    this.end()
+    return this.waitUntil(context.monotonic() + drainTimeout, areFinished)
+  }
+
+  /** Resolves when `isDone` says so, at the monotonic time `end`, or when the cluster does not answer. */
+  private waitUntil(end: number, isDone: (now: number) => boolean): Promise<void> {
+    const { context, isIdle, millisSinceLastAck } = this.ports
+    let [unanswered, lastAckAge] = [0, 0]
+    this.deadline = Math.min(this.deadline, end)
+    return new Promise((resolve) => {
       const check = (): void => {
         const now = context.monotonic()
-        if (now >= end - Math.min(stopNotice, timeout / 2)) this.stop.abort()
-        const hasWork = this.work.count + this.lastingWork.count > 0
-        this.isRefusing ||= !hasWork
         const present = millisSinceLastAck()
         unanswered = isIdle() || present < lastAckAge ? 0 : unanswered + 1
         lastAckAge = present
-        // A timeout of 0 asks not to wait.
-        if (hasWork && now >= end && timeout > 0 && isOpen()) logger.warn(timeoutWarning(timeout))
-        const isDone = !hasWork && isIdle()
-        if (isDone || !isOpen() || now >= end || unanswered > maxUnanswered) resolve()
+        if (unanswered > maxUnanswered) this.deadline = now
+        if (isDone(now) || now >= this.deadline) resolve()
         else context.timer(now + drainInterval, check)
       }
       check()

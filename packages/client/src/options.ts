@@ -60,6 +60,8 @@ export interface RaftClientOptions {
    * @default 30_000
    */
   readonly callTimeout?: number
+  /** Milliseconds that `close` may wait for unfinished writes, and the default `timeout` of `drain`. @default 10_000 */
+  readonly drainTimeout?: number
   /**
    * What the client does when the cluster has ended its session: `close`, `recover`, or a function that decides. With `recover`
    * it registers another session: the handles of lost locks fire their signals, and listeners continue. @default 'recover'
@@ -81,7 +83,7 @@ export interface RaftClientOptions {
 
 /** Options for `RaftClient.drain`. @inline */
 export interface ClientDrainOptions {
-  /** Total milliseconds to wait for running handlers and then for calls in flight. @default 10000 */
+  /** Total milliseconds to wait for running handlers and then for calls in flight. @default `drainTimeout` */
   readonly timeout?: number
 }
 
@@ -115,6 +117,7 @@ const table: OptionTable<RaftClientOptions> = {
   openTimeout: { check: checkLimit, default: 30_000 },
   signal: {},
   callTimeout: { check: checkLimit, default: 30_000 },
+  drainTimeout: { check: (option, value) => checkDuration(option, value, { allowZero: true }), default: 10_000 },
   recovery: { check: (_option, value) => checkRecoveryStrategy(value), default: 'recover' },
   connectTimeout: { check: checkDuration, default: 1_000 },
   stallThreshold: { check: checkLimit, default: 1_000 },

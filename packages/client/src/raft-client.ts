@@ -80,8 +80,9 @@ export class RaftClient {
   }
 
   /**
-   * Settles every call, ends the session and releases all resources. If the cluster does not answer within a second, the session
-   * expires on its own later. Closing twice does nothing.
+   * Rejects new calls, and waits for the commands that were already submitted: up to `drainTimeout`, or about three seconds if
+   * the cluster does not answer at all. Then it rejects the remaining calls, ends the session and releases all resources. If the
+   * cluster does not confirm that within a second, the session expires on its own later. Closing twice does nothing.
    */
   close(): Promise<void> {
     return this.core.close()

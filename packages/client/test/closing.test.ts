@@ -2,7 +2,7 @@ import { MessageType } from '@copycat/protocol/internal'
 import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it } from 'vitest'
 import type { ClientCore } from '../src/internal.ts'
-import { command, end, fate } from './fates.ts'
+import { command, end, fate, query } from './fates.ts'
 import { ScriptedCluster } from './scripted-cluster.ts'
 
 /** States in which a client can be when it is closed. */
@@ -102,7 +102,7 @@ const situations: readonly (readonly [string, (cluster: ScriptedCluster, client:
 describe('RaftClient.close', () => {
   it.each(situations)('settles in time and releases everything: %s', async (_, prepare) => {
     const cluster = new ScriptedCluster()
-    const client = await cluster.client({ recovery: 'recover', ...tuned({ maxQueueSize: 10, maxInFlight: 1 }) })
+    const client = await cluster.client({ recovery: 'recover', drainTimeout: 50, ...tuned({ maxQueueSize: 10, maxInFlight: 1 }) })
     await prepare(cluster, client)
     const last = command(client)
     const closed = fate(client.close())
@@ -112,6 +112,34 @@ describe('RaftClient.close', () => {
     expect(['CLOSED', 'EXPIRED']).toContain(client.session.state)
     expect(cluster.context.timerCount).toBe(0)
     expect(cluster.connections.filter(({ isOpen }) => isOpen)).toEqual([])
+  })
+
+  it('finishes the commands that were already submitted, even across a lost connection, and rejects later ones', async () => {
+    const cluster = new ScriptedCluster()
+    const client = await cluster.client()
+    cluster.unanswered.add(MessageType.commands)
+    const sent = command(client)
+    await cluster.context.settle()
+    const calls = [sent, command(client), fate(client.close()), command(client)]
+    cluster.kill()
+    await cluster.context.advance(100)
+    expect(client.stopping.aborted).toBe(true)
+    cluster.unanswered.clear()
+    cluster.mood = 'serving'
+    await cluster.context.advance(500)
+    expect(calls.map(({ text }) => text)).toEqual(['ok', 'ok', 'ok', 'CLOSED not-applied'])
+    expect([cluster.received.at(-1), cluster.context.timerCount]).toEqual([MessageType.unregister, 0])
+  })
+
+  it('rejects an unanswered command after drainTimeout', async () => {
+    const cluster = new ScriptedCluster()
+    const client = await cluster.client({ drainTimeout: 400 })
+    cluster.unanswered.add(MessageType.commands)
+    const [call, closed] = [command(client), fate(client.close())]
+    await cluster.context.advance(390)
+    expect(call.text).toBe('open')
+    await cluster.context.advance(20)
+    expect([call.text, closed.text]).toEqual(['CLOSED unknown', 'ok'])
   })
 
   it('ends the session at the next server when its own is gone', async () => {
@@ -188,11 +216,10 @@ describe('RaftClient.drain', () => {
   it('accepts calls with whileDraining until the timeout', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
-    cluster.unanswered.add(MessageType.commands)
-    command(client)
+    cluster.unanswered.add(MessageType.queries)
+    query(client)
     await cluster.context.settle()
     const drained = fate(client.drain({ timeout: 200 }))
-    cluster.unanswered.clear()
     const released = command(client, { whileDraining: true })
     await cluster.context.advance(50)
     expect(released.text).toBe('ok')

@@ -17,15 +17,14 @@ export function fate(call: Promise<unknown>): { text: string } {
   return result
 }
 
-/** A command, and how it ends. */
-export const command = (client: ClientCore, options: QueryOptions = {}): { text: string } =>
-  fate(
-    client.submitCommand(
-      (out) => out.writeUint8(1),
-      () => 0,
-      options,
-    ),
+export const write = (client: ClientCore, options: QueryOptions = {}): Promise<number> =>
+  client.submitCommand(
+    (out) => out.writeUint8(1),
+    () => 0,
+    options,
   )
+/** A command, and how it ends. */
+export const command = (client: ClientCore, options: QueryOptions = {}): { text: string } => fate(write(client, options))
 /** A query, and how it ends. */
 export const query = (client: ClientCore, options: QueryOptions = {}): { text: string } =>
   fate(
@@ -39,6 +38,6 @@ export const query = (client: ClientCore, options: QueryOptions = {}): { text: s
 /** Closes a client, whatever the cluster does. */
 export async function end({ context }: ScriptedCluster, client: ClientCore): Promise<void> {
   const closed = client.close()
-  await context.advance(1_100)
+  await context.advance(11_100)
   await closed
 }

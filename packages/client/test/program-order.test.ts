@@ -2,12 +2,39 @@ import { Consistency } from '@copycat/protocol'
 import { encodeEvents, MessageType } from '@copycat/protocol/internal'
 import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it } from 'vitest'
-import { command, end, query } from './fates.ts'
+import { command, end, query, write } from './fates.ts'
 import { ScriptedCluster } from './scripted-cluster.ts'
 
 const weak = { consistency: Consistency.SERIALIZABLE }
 
 describe('Program order', () => {
+  it.each([Infinity, 1])('resolves commands in order when a later answer comes first, with %d results each', async (results) => {
+    const cluster = new ScriptedCluster()
+    const client = await cluster.client()
+    const resolved: number[] = []
+    cluster.maxResults = results
+    for (const [frame, delay] of [100, 50, 0].entries()) {
+      cluster.delay = delay
+      for (const number of [2 * frame, 2 * frame + 1]) void write(client).then(() => resolved.push(number))
+      await cluster.context.advance(1)
+    }
+    await cluster.context.advance(200)
+    expect(resolved).toEqual([0, 1, 2, 3, 4, 5])
+    await end(cluster, client)
+  })
+
+  it('resolves a write that its method has wrapped before a later one that is not wrapped', async () => {
+    const cluster = new ScriptedCluster()
+    const client = await cluster.client()
+    const resolved: string[] = []
+    const wrapped = async (depth: number): Promise<number> => (depth === 0 ? write(client) : wrapped(depth - 1))
+    void wrapped(5).then(() => resolved.push('wrapped'))
+    void write(client).then(() => resolved.push('bare'))
+    await cluster.context.advance(1)
+    expect(resolved).toEqual(['wrapped', 'bare'])
+    await end(cluster, client)
+  })
+
   it.each([
     ['SERIALIZABLE', weak],
     ['LINEARIZABLE', {}],

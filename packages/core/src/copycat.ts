@@ -70,7 +70,10 @@ export interface Copycat extends AsyncDisposable {
    * flight settle, and releases what the session holds.
    */
   drain(options?: ClientDrainOptions): Promise<void>
-  /** Ends the session and releases all resources of the process. Closing twice does nothing. */
+  /**
+   * Rejects new calls, and waits up to `drainTimeout` for the writes that were already made, but not for running jobs. Then it
+   * ends the session and releases all resources of the process. Closing twice does nothing.
+   */
   close(): Promise<void>
   /** True after opening and until closing begins. */
   readonly isOpen: boolean

@@ -79,15 +79,16 @@ export class ResourceClient {
     checkResourcePath(path)
     checkOptions(options, deleteRules)
     this.creator.cancel(path)
-    const call = this.client.submitCommand(
-      (out) => {
-        out.writeUint8(ManagerTag.delete).writeString(path)
-        writeForce(out, options?.force)
-      },
-      isTrue,
-      options,
-    )
-    return namingCall('delete', path, call)
+    const send = (): Promise<boolean> =>
+      this.client.submitCommand(
+        (out) => {
+          out.writeUint8(ManagerTag.delete).writeString(path)
+          writeForce(out, options?.force)
+        },
+        isTrue,
+        options,
+      )
+    return namingCall('delete', path, this.events.copies.write([], send, options))
   }
 
   async keys(prefix = '', options?: ReadOptions): Promise<string[]> {

@@ -128,7 +128,7 @@ export class ResourceContext {
     const { refusal } = this
     if (refusal !== undefined) return Promise.reject(refusal)
     const limits = this.callOptions(options)
-    return this.events.copies.afterWrite(this.id, () => this.send(ManagerTag.command, write, decode, limits, operation), limits)()
+    return this.events.copies.write([this.id], () => this.send(ManagerTag.command, write, decode, limits, operation), limits)
   }
 
   /**

@@ -219,7 +219,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
    * about a second longer than `timeout`, even without a majority.
    * @throws (rejects) {ConfigurationError}
    */
-  async drain({ timeout = 10_000 }: ClientDrainOptions = {}): Promise<void> {
+  async drain({ timeout = this.options.drainTimeout ?? 10_000 }: ClientDrainOptions = {}): Promise<void> {
     checkDuration('timeout', timeout, { allowZero: true })
     const transfer = Math.min(timeout / 2, transferTimeout)
     const leave = (client: CopycatClient): Promise<void> => client.drain({ timeout: timeout - transfer })
@@ -231,7 +231,8 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
   }
 
   /**
-   * Ends the session and stops the server, which stays a member of the cluster. Aborts opening if it is still in progress, and
+   * Finishes the writes that were already made, as described under {@link Copycat.close}.
+   * Then it ends the session and stops the server, which stays a member of the cluster. Aborts opening if it is still in progress, and
    * cuts short a {@link drain}. Closing twice does nothing. If the disk does not respond, closing takes 3 seconds, and the
    * directory stays locked until the disk responds or the process exits.
    */
@@ -294,7 +295,16 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
         logger: this.logger,
         signal,
         ...(await serializerOf(this.options)),
-        ...picked(this.options, 'sessionTimeout', 'openTimeout', 'callTimeout', 'stallThreshold', 'recovery', 'name'),
+        ...picked(
+          this.options,
+          'sessionTimeout',
+          'openTimeout',
+          'callTimeout',
+          'drainTimeout',
+          'stallThreshold',
+          'recovery',
+          'name',
+        ),
       })
       this.running = { host, client }
       this.host = host

@@ -25,6 +25,8 @@ interface CommonOptions extends Omit<RaftServerOptions, 'stateMachine' | 'transp
    * 30_000
    */
   readonly callTimeout?: number
+  /** Milliseconds that `close` may wait for unfinished writes, and the default `timeout` of `drain`. @default 10_000 */
+  readonly drainTimeout?: number
   /** Shortest stall of the event loop that the replica's own client reports, in milliseconds. @default 1000 */
   readonly stallThreshold?: number
   /**
@@ -86,6 +88,7 @@ const optionRules: OptionRules<CopycatReplicaOptions> = Object.freeze({
   ...commonRules,
   recovery: true,
   callTimeout: true,
+  drainTimeout: true,
   stallThreshold: (option: string, value: unknown) => checkDuration(option, value, { allowInfinity: true }),
   name: true,
   thread: true,
@@ -100,8 +103,9 @@ const optionRules: OptionRules<CopycatReplicaOptions> = Object.freeze({
  */
 export function checkReplicaOptions(options: AnyReplicaOptions): void {
   checkOptions(options, optionRules)
-  const { thread, resources, storage, transport, callTimeout, name } = options
+  const { thread, resources, storage, transport, callTimeout, drainTimeout, name } = options
   if (name !== undefined) checkClientName(name)
+  if (drainTimeout !== undefined) checkDuration('drainTimeout', drainTimeout, { allowZero: true })
   if (callTimeout !== undefined) checkDuration('callTimeout', callTimeout, { allowInfinity: true })
   if (!Array.isArray(resources) || resources.length === 0) {
     throw new ConfigurationError('resources', resources, 'must list the resource types that the replica can run')

@@ -89,18 +89,16 @@ describe('CopycatReplica', () => {
 
   it('closes within seconds while it drains with a long timeout', async () => {
     const {
-      network,
-      replicas: [one],
+      replicas: [one, ...others],
     } = await openCluster(3)
     const map = await one!.create('/a', DistributedMap<string, number>)
-    network.partition(['member-1'], ['member-2', 'member-3'])
+    for (const other of others) await other.close()
     const put = map.set('key', 1)
     const start = time().now()
     const drained = one!.drain({ timeout: 600_000 })
     await time().nextTurn()
     await Promise.all([one!.close(), drained, expect(put).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })])
     expect(time().now() - start).toBeLessThan(5_000)
-    network.heal()
   })
 
   it('stops opening when it is closed or its signal fires, and unlocks its directory', async () => {

@@ -64,7 +64,7 @@ it('a call that waits for its turn says so, and other errors have the caller in 
   const { cluster, client, map, queue } = await open(1)
   const late = await cluster.until(theCaller(() => queue.take({ timeout: 100 })))
   expect(late.stack).toMatch(/take on \/jobs: the request is still waiting.*theCaller/s)
-  const failing = theCaller(() => map.set('a', 1))
+  const failing = theCaller(() => map.get('a'))
   await cluster.until(client.close())
   expect(await failing).toBeInstanceOf(ClosedError)
   expect((await failing).stack).toContain('theCaller')

@@ -35,6 +35,14 @@ export const sessions: readonly Mutant[] = [
     ],
   },
   {
+    name: 'X1-promises',
+    row: 'X1',
+    bug: 'The client resolves commands in the order of their answers, so a repeated command resolves after later ones.',
+    caughtBy: ['I105'],
+    profile: ['pipelined-commands'],
+    edits: [{ file: 'client/src/operations/command-sender.ts', replace: 'sent === this.sent[0] ||', by: 'true ||' }],
+  },
+  {
     name: 'X2',
     row: 'X2',
     bug: 'The cluster drops results that the client does not have yet, and answers null instead.',

@@ -49,7 +49,16 @@ export async function planOf(request: Request): Promise<Plan> {
   const { clusterId, bootstrap, join, restore, ignoreHashesBefore } = settings
   // In development, compilers often block the event loop, so warn only about stalls long enough to end the session.
   const stallThreshold = isConfigured ? undefined : (sessionTimeout ?? 5_000)
-  const shared = { stallThreshold, sessionTimeout, callTimeout, serializer, members, clusterId, logger }
+  const shared = {
+    stallThreshold,
+    sessionTimeout,
+    callTimeout,
+    drainTimeout: options.drainTimeout,
+    serializer,
+    members,
+    clusterId,
+    logger,
+  }
   const clientTransport = placement.kind === 'local' ? new LocalClusterTransport(directory!, transport) : transport
   const client = definedOptions({ ...shared, transport: clientTransport }) as RaftClientOptions
   const plan = { transport, client, ...(directory !== undefined && { directory }) }

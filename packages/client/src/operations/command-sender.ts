@@ -3,6 +3,7 @@ import { OverloadedError } from '@copycat/protocol'
 import {
   decodeResults,
   encodeCommandFrameHeader,
+  isOk,
   MessageType,
   recordHeaderBytes,
   resultsEventIndex,
@@ -24,7 +25,8 @@ type Asked = Pick<NumberedFrame, 'operations' | 'firstSequence'>
 
 /**
  * Sends the commands of one session. It puts them into frames, numbers them when a frame is first sent, and sends a frame again,
- * with the same numbers and in order, until it is answered. The cluster applies each number once.
+ * with the same numbers and in order, until it is answered. The cluster applies each number once. Answers can
+ * arrive in any order, but the commands resolve in the order of their numbers.
  */
 export class CommandSender extends Sender<Frame> {
   private readonly window = new SendWindow(this.options)
@@ -92,6 +94,11 @@ export class CommandSender extends Sender<Frame> {
 
   get isAwaitingAnswers(): boolean {
     return this.sent.length > 0
+  }
+
+  /** Whether anybody still waits for a command. Unlike `isIdle`, this ignores commands that were cancelled in flight. */
+  get hasUnsettled(): boolean {
+    return this.waitingCount > 0 || this.sent.some(({ operations }) => operations.some(({ isSettled }) => !isSettled))
   }
 
   /** Rejects every command that is in flight or waits. */
@@ -185,17 +192,29 @@ export class CommandSender extends Sender<Frame> {
     // Measure latency on arrival: time spent here waiting for earlier events says nothing about the server's load.
     this.window.answered(sent.sentAt.monotonic)
     const eventIndex = resultsEventIndex(response)
-    if (!this.events.mustWait(eventIndex)) {
+    // Only results wait for their turn. A refusal must pause the sender at once.
+    if ((sent === this.sent[0] || !isOk([response])) && !this.events.mustWait(eventIndex)) {
       this.settle(sent, asked, response, connection)
+      this.settleEarlyAnswers()
       return
     }
     // Keep the frame in `sent`, so that it is resent after a reconnect. Its commands are in the log, so their sequence numbers
     // must never be reused.
     sent.mayBeLogged = true
     const kept = retainBytes(response)
-    this.events.hold(eventIndex, () => {
-      if (this.sent.includes(sent)) this.settle(sent, asked, kept, connection)
-    })
+    const awaitTurn = (): void => {
+      if (this.sent.indexOf(sent) > 0) cover('command-sender.answered-out-of-order')
+      sent.earlyAnswers ??= []
+      sent.earlyAnswers.push(() => this.settle(sent, asked, kept, connection))
+      this.settleEarlyAnswers()
+    }
+    if (this.events.mustWait(eventIndex)) this.events.hold(eventIndex, awaitTurn)
+    else awaitTurn()
+  }
+
+  /** Settles the oldest frames for as long as their answers are already here. */
+  private settleEarlyAnswers(): void {
+    for (let settle; (settle = this.sent[0]?.earlyAnswers?.shift()) !== undefined;) settle()
   }
 
   private settle(sent: NumberedFrame, { operations, firstSequence }: Asked, response: Uint8Array, connection: Connection): void {
@@ -205,7 +224,7 @@ export class CommandSender extends Sender<Frame> {
     if (!this.sent.includes(sent)) return
     try {
       results = decodeResults(response, operations.length, {
-        value: (position, bytes) => operations[position]!.resolve(bytes),
+        value: (position, bytes) => operations[position]!.resolve(bytes, true),
         error: (position, error) => operations[position]!.reject(error),
       })
     } catch (error) {
@@ -233,6 +252,7 @@ export class CommandSender extends Sender<Frame> {
       // The server applied all commands, and their numbers are used. Only the answer is too large for this client.
       this.remove(sent)
       for (const operation of sent.operations) operation.reject(error)
+      this.settleEarlyAnswers()
       this.send()
       return
     }

@@ -22,6 +22,8 @@ export class NumberedFrame {
   outstanding = 0
   /** Whether the commands may be in the log: then nothing else may ever use their numbers. */
   mayBeLogged = false
+  /** Handles the answers that arrived while an earlier frame had none. */
+  earlyAnswers: (() => void)[] | undefined
   private readonly frame: Frame
   /** Where the records of {@link operations} are in the frame. */
   private places: readonly FramedOperation[]

@@ -3,6 +3,7 @@ import { AbortedError, checkDuration, type Context, CopycatError, type Listener,
 import type { AbortListeners } from '@copycat/utils/internal'
 import { cover } from '@copycat/utils/instruments'
 import type { CallDeadlines, TimedCall } from './call-deadlines.ts'
+import type { SettlementQueue } from './settlement-queue.ts'
 
 /** Options for one call. */
 export interface SubmitOptions {
@@ -20,13 +21,14 @@ export interface OperationQueue {
   withdrawn(): void
 }
 
-/** What a client's calls share to implement timeouts and cancellation. */
+/** What a client's calls share to implement timeouts, cancellation and the order of their promises. */
 export interface CallLimits {
   readonly context: Context
   /** Listens to the signals of callers. */
   readonly aborts: AbortListeners
   /** Times out the calls that have no `timeout` of their own, after the client's `callTimeout`. */
   readonly deadlines: CallDeadlines
+  readonly settlements: SettlementQueue
   /** Says why calls get no answer. */
   readonly unavailableReason: () => string
 }
@@ -104,25 +106,30 @@ export class PendingOperation {
   }
 
   /** The result has arrived. `bytes` is a view. */
-  resolve(bytes: Uint8Array | undefined): void {
+  resolve(bytes: Uint8Array | undefined, isWrite: boolean = false): void {
     if (this.isSettled) return
     this.release()
     try {
-      this.resolvePromise(this.decode(bytes) as never)
+      this.settle(this.resolvePromise, this.decode(bytes), isWrite)
     } catch (error) {
-      this.rejectPromise(this.isSent ? unreadableResult(error) : error)
+      this.settle(this.rejectPromise, this.isSent ? unreadableResult(error) : error, false)
     }
   }
 
   reject(error: unknown): void {
     if (this.isSettled) return
     this.release()
-    this.rejectPromise(error)
+    this.settle(this.rejectPromise, error, false)
   }
 
   /** Rejects with the error for the operation's outcome: `unknown` if it was sent, else `not-applied`. */
   fail(error: (outcome: 'unknown' | 'not-applied') => CopycatError): void {
     this.reject(error(this.outcome))
+  }
+
+  private settle(settle: (value: never) => void, value: unknown, isWrite: boolean): void {
+    if (this.limits === undefined) settle(value as never)
+    else this.limits.settlements.add(settle, value, isWrite)
   }
 
   private abort(signal: AbortSignal): void {

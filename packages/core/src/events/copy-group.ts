@@ -1,4 +1,5 @@
 import { HeapBuffer } from '@copycat/buffer'
+import { afterWrappers } from '@copycat/client/internal'
 import type { Serializer } from '@copycat/serializer'
 import { type Listener, listenerOf, withoutAsyncContext } from '@copycat/utils'
 import type { CallOptions, OperationClient } from '../operation-client.ts'
@@ -18,8 +19,8 @@ export interface GroupedCopy {
   receive(event: unknown): void
   /** Decodes and returns the buffered updates, if there are any. */
   prepare(): PreparedUpdates | undefined
-  /** Sends a command, and holds its result back until the copy shows its effect. */
-  afterWrite<R>(send: () => Promise<R>, options: CallOptions | undefined): Promise<R>
+  /** Waits until the copy shows a write that was sent at `sentAt`. Returns undefined if it already does, and never rejects. */
+  catchUp(sentAt: number, options: CallOptions | undefined): Promise<void> | undefined
 }
 
 /**
@@ -34,6 +35,8 @@ export class CopyGroup {
   private readonly changed = new Set<GroupedCopy>()
   private readonly reloading = new Set<GroupedCopy>()
   private batches: Listener | undefined
+  /** Resolves when the writes that wait for a copy have reached their callers. */
+  private heldWrites: Promise<void> | undefined
 
   constructor(client: OperationClient, serializer: Serializer) {
     this.client = client
@@ -52,10 +55,25 @@ export class CopyGroup {
     })
   }
 
-  /** Wraps `send`, which sends a command, so that its result also waits until the resource's local copies show the write. */
-  afterWrite<R>(resource: ResourceId, send: () => Promise<R>, options: CallOptions | undefined): () => Promise<R> {
-    const copies = this.byResource.get(resource)
-    return copies === undefined ? send : [...copies].reduce((inner, copy) => () => copy.afterWrite(inner, options), send)
+  /**
+   * Sends a command, and holds its result back until the local copies of these resources show the write. Later writes wait
+   * behind it, so that they still resolve in order.
+   */
+  write<R>(resources: Iterable<ResourceId>, send: () => Promise<R>, options: CallOptions | undefined): Promise<R> {
+    if (this.byResource.size === 0 && this.heldWrites === undefined) return send()
+    const copies = [...resources].flatMap((resource) => [...(this.byResource.get(resource) ?? [])])
+    const sentAt = this.client.monotonic()
+    return send().then((result) => {
+      const waits = copies.flatMap((copy) => copy.catchUp(sentAt, options) ?? [])
+      if (this.heldWrites !== undefined) waits.push(this.heldWrites)
+      if (waits.length === 0) return result
+      const shown = Promise.all(waits).then(() => result)
+      const held: Promise<void> = shown.then(afterWrappers).then(() => {
+        if (this.heldWrites === held) this.heldWrites = undefined
+      })
+      this.heldWrites = held
+      return shown
+    })
   }
 
   /** The copy has lost events and is reloading. The other copies hold their updates back until it is done. */

@@ -173,14 +173,11 @@ export class CopySync<K, V> implements GroupedCopy {
     })
   }
 
-  /** Sends a command of this client, and holds its result back until the copy shows its effect. */
-  async afterWrite<R>(send: () => Promise<R>, options: CallOptions | undefined): Promise<R> {
-    if (!this.isOpen) return send()
-    const sentAt = this.context.client.monotonic()
-    const result = await send()
+  /** Waits until the copy shows a write of this client, which was sent at `sentAt` and has just been answered. */
+  catchUp(sentAt: number, options: CallOptions | undefined): Promise<void> | undefined {
+    if (!this.isOpen || this.confirm(sentAt)) return undefined
     // The command was applied. Its caller must learn that, even if the copy cannot catch up within the limits of the call.
-    if (!this.confirm(sentAt)) await this.refresh(options).catch(ignore)
-    return result
+    return this.refresh(options).catch(ignore)
   }
 
   receive(event: unknown): void {

@@ -146,14 +146,13 @@ export class TransactionCall<T> {
    * @returns the number of a condition that is not met, if there is one.
    */
   private commit({ conditions, commands, resourceIds, consumed }: TransactionAttempt): Promise<number | undefined> {
-    let send = (): Promise<number | undefined> =>
+    const send = (): Promise<number | undefined> =>
       this.client.submitCommand(
         (out) => writeTransaction(out, ManagerTag.transaction, conditions, [...commands]),
         optionalCountResult.decodeResult,
         this.options,
       )
-    for (const id of resourceIds) send = this.events.copies.afterWrite(id, send, this.options)
-    return send().catch((error: unknown) => {
+    return this.events.copies.write(resourceIds, send, this.options).catch((error: unknown) => {
       if (!CopycatError.is(error, 'COPYCAT_SESSION_EXPIRED')) throw error
       if (error.outcome !== 'not-applied' && consumed !== undefined) this.uncertain = { guard: consumed, error }
       this.mayRunAgain = error.outcome === 'not-applied' || consumed !== undefined

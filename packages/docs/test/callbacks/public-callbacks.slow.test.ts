@@ -34,7 +34,7 @@ const unlisted = [
   /^Copycat\.onFailure/,
   /^(ForwardingCopycat|ClusterPorts|ResourceClient|ResourceEvents)\./,
   // Only our own code passes a function to these.
-  /^(new (Cluster|CopiedEntry|CopycatReplicaBuilder|LocalMap|LocalSet|SessionLease)\(|ResourceManager\.|CopySync\.afterWrite)/,
+  /^(new (Cluster|CopiedEntry|CopycatReplicaBuilder|LocalMap|LocalSet|SessionLease)\(|ResourceManager\.)/,
   // Messages of a diagnostics channel, by which tracers set the context themselves.
   /^(JobsAddEvent|JobProcessEvent)\./,
   // Tools that replace the cluster in a test, so no requests of an application run beside them.

@@ -389,6 +389,7 @@ export class Run {
         transport: (context) => this.network.transport(context, { depth: this.options.depth }),
         logger: () => this.logger(process.name),
         mayStart: () => this.mayStart && this.violation === undefined,
+        fail: (invariant, text) => this.fail(invariant, text),
         threw: (client, error) => this.fail('uncaught', `${client.process.name}: ${errorText(error)}`),
       },
     )

@@ -5,6 +5,7 @@ import { tuned } from '@copycat/utils/flow'
 import { SimContext, type SimProcess } from '../../env/index.ts'
 import type { Transport } from '@copycat/transport'
 import type { Logger, Random } from '@copycat/utils'
+import { checkPromiseOrder } from '../checks/promise-order.ts'
 
 /** Options with which the clients of a run are opened. */
 export interface SimClientSettings {
@@ -61,6 +62,7 @@ export class SimClient {
     transport(context: SimContext): Transport
     logger(client: SimClient): Logger
     mayStart(): boolean
+    fail(invariant: string, text: string): void
     /** Called when the client's program has thrown an error. */
     threw(client: SimClient, error: unknown): void
   }
@@ -103,6 +105,7 @@ export class SimClient {
         const { requestTimeout: _timeout, maxInFlight: _inFlight, maxQueueDelay: _delay, ...given } = settings
         const options = { ...given, ...tuned(settings), strategy, context, logger, transport: events.transport(context) }
         const client = await ClientCore.open(resolveRaftClientOptions(options))
+        checkPromiseOrder(client, (text) => events.fail('I105', `${process.name}: ${text}`))
         if (process.life === life) this.client = client
         return client
       },
