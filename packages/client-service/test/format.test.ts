@@ -1,5 +1,6 @@
 import { describeGolden, sample } from '@copycat-tooling/vitest-config/golden'
 import { decodeReadIndex, decodeReadIndexRequest, encodeReadIndex, encodeReadIndexRequest } from '../src/queries/read-index.ts'
+import { type ConnectionReport, decodeConnectionReport, encodeConnectionReport } from '../src/sessions/connection-report.ts'
 import * as list from '../src/sessions/session-list.ts'
 
 const session = {
@@ -23,5 +24,10 @@ describeGolden(new URL('golden/formats.json', import.meta.url), {
   'read index': sample(2 ** 40, encodeReadIndex, decodeReadIndex),
   'request for sessions': sample({ after: 300, limit: 5 }, list.encodeSessionListRequest, list.decodeSessionListRequest),
   sessions: sample([session, { ...session, connectedFrom: undefined }], list.encodeSessionList, list.decodeSessionList),
+  'connected clients': sample<ConnectionReport>(
+    { kind: 'connected', sessions: [300, 2 ** 40] },
+    encodeConnectionReport,
+    decodeConnectionReport,
+  ),
   'end of a session': sample(300, list.encodeEndSession, list.decodeEndSession),
 })

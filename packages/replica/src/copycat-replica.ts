@@ -231,10 +231,10 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
   }
 
   /**
-   * Finishes the writes that were already made, as described under {@link Copycat.close}.
-   * Then it ends the session and stops the server, which stays a member of the cluster. Aborts opening if it is still in progress, and
-   * cuts short a {@link drain}. Closing twice does nothing. If the disk does not respond, closing takes 3 seconds, and the
-   * directory stays locked until the disk responds or the process exits.
+   * Finishes the writes that were already made, as described under {@link Copycat.close}. Then it ends the session and stops the
+   * server, which stays a member of the cluster. Aborts opening if it is still in progress, and cuts short a {@link drain}.
+   * Closing twice does nothing. If the disk does not respond, closing takes 3 seconds, and the directory stays locked until the
+   * disk responds or the process exits.
    */
   close(): Promise<void> {
     return this.end()

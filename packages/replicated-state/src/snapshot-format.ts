@@ -201,6 +201,8 @@ function readLoggedConfiguration(input: HeapBuffer): LoggedConfiguration | undef
   return index === 0 ? undefined : { index, configuration: decodeConfiguration(bytes) }
 }
 
+const sessionFlags = { hasEvents: 1, isDisconnected: 2 }
+
 function writeSession(out: HeapBuffer, session: Session): void {
   const { id, client, timeout, acknowledgedSequence, lastRenewal, events, origin } = session
   const name = new Uint8Array(client.length)
@@ -210,7 +212,7 @@ function writeSession(out: HeapBuffer, session: Session): void {
     .writeDouble(origin.startedAt)
     .writeSafeInteger(acknowledgedSequence)
     .writeSafeInteger(lastRenewal)
-  out.writeUint8(events === undefined ? 0 : 1)
+  out.writeUint8((events === undefined ? 0 : sessionFlags.hasEvents) | (session.isConnected ? 0 : sessionFlags.isDisconnected))
   if (events === undefined) return
   out.writeSafeInteger(events.lastIndex).writeSafeInteger(events.acknowledged).writeSafeInteger(events.lostThrough)
 }
@@ -222,8 +224,9 @@ function readSession(input: HeapBuffer): Session {
     ...readOrigin(input),
     startedAt: input.readDouble(),
   })
-  const position = { acknowledgedSequence: input.readSafeInteger(), lastRenewal: input.readSafeInteger() }
-  const events = input.readUint8() === 0 ? undefined : new SessionEvents()
+  const [acknowledgedSequence, lastRenewal, flags] = [input.readSafeInteger(), input.readSafeInteger(), input.readUint8()]
+  const position = { acknowledgedSequence, lastRenewal, isConnected: (flags & sessionFlags.isDisconnected) === 0 }
+  const events = (flags & sessionFlags.hasEvents) === 0 ? undefined : new SessionEvents()
   if (events !== undefined) {
     events.lastIndex = input.readSafeInteger()
     events.acknowledged = input.readSafeInteger()

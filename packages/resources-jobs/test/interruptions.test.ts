@@ -1,3 +1,4 @@
+import { settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it } from 'vitest'
 import type { JobInfo } from '../src/index.ts'
 import { openShop, problemsOf, type Run, type Shop } from './shop.ts'
@@ -110,5 +111,25 @@ describe('interrupted jobs', () => {
     const [{ id, dueAt }] = (await queue.list('retrying')).jobs as [JobInfo<string, unknown>]
     await shop.pass(dueAt! - shop.cluster.timeOfDay - 1)
     expect(await queue.get(id)).toMatchObject({ state: 'retrying' })
+  })
+})
+
+describe('a disconnected worker', () => {
+  it('keeps its jobs, and gets no new ones until it is back, also after a snapshot', async () => {
+    const { shop, client, queue, hand } = await openShop()
+    const { cluster } = shop
+    const setConnected = (isConnected: boolean): void =>
+      cluster.runtime.connectionChanged!(client.sessionId, isConnected, { index: ++cluster.index, time: cluster.time })
+    const { runs, started } = await hand(5)
+    await queue.add('before')
+    setConnected(false)
+    await shop.pass(60_000)
+    await queue.add('during')
+    await settled()
+    expect([started(), runs[0]!.job.signal.aborted]).toEqual([['before'], false])
+    setConnected(true)
+    await queue.counts()
+    await settled()
+    expect(started()).toEqual(['before', 'during'])
   })
 })

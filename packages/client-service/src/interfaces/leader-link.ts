@@ -32,6 +32,8 @@ export interface LeaderLink {
     respond: Respond,
     answerOf: (response: Uint8Array) => readonly Uint8Array[],
   ): void
+  /** Sends a report of this member's clients to the leader, if that is another member and it is connected. */
+  reportConnections(report: Uint8Array): void
   /** Asks the member that leads for a read index (§6.4). @throws (rejects) if none is connected. */
   requestReadIndex(request: Uint8Array): Promise<Uint8Array>
 }

@@ -41,6 +41,8 @@ const bytesPerTurn = 4 * 1024 * 1024
  * sessions, and nowhere else: this class keeps only a cursor for each session, so a slow connection costs no memory here.
  */
 export class EventDelivery {
+  /** Called when a session gets a binding to this server, or loses it with its connection. */
+  onBindingChange: ((session: SessionId) => void) | undefined
   private readonly context: Pick<Context, 'nextTurn'>
   private readonly sessions: SessionRegistry
   private readonly maxBindings: () => number
@@ -78,6 +80,7 @@ export class EventDelivery {
     const binding = { session, number, outlet, filter, cursor: eventIndex }
     this.bindings.set(session, binding)
     outlet.bindings.set(session, binding)
+    if (before === undefined) this.onBindingChange?.(session)
     this.enqueue(binding)
     this.deliver()
   }
@@ -133,6 +136,12 @@ export class EventDelivery {
     this.outlets.delete(connection)
     this.ready.delete(outlet)
     for (const binding of outlet.bindings.values()) this.bindings.delete(binding.session)
+    for (const session of outlet.bindings.keys()) this.onBindingChange?.(session)
+  }
+
+  /** The sessions whose clients are connected to this server. */
+  get boundSessions(): Iterable<SessionId> {
+    return this.bindings.keys()
   }
 
   /** Whether the session is bound to a connection of this server, and so gets its events from here. */

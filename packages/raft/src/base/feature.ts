@@ -34,6 +34,8 @@ export interface Feature {
   configurationChanged?(configuration: Configuration): void
   /** A stream to another member has opened, for the first time or again. */
   peerConnected?(server: Incarnation): void
+  /** The last connection with another member has closed. */
+  peerDisconnected?(server: Incarnation): void
   /** Called when the consensus core has processed all queued inputs. That happens very often, so this hook must be cheap. */
   settled?(): void
   /** Called once a second on every member, whether it leads or not. */

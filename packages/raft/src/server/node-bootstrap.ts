@@ -116,6 +116,7 @@ export class NodeBootstrap {
       },
       disconnected: (server) => {
         this.node?.step({ type: 'disconnected', server })
+        this.node?.peerDisconnected(server)
         this.events.reached(server, false)
       },
       refused: (error) => this.failed(error),

@@ -143,6 +143,7 @@ it('messages keep their type numbers', () => {
     sessionList: 73,
     endSession: 74,
     diskPressure: 77,
+    connections: 78,
     membership: 79,
     removed: 80,
     stopped: 91,

@@ -30,8 +30,18 @@ export type SessionRecord =
   | { readonly kind: 'expire'; readonly session: SessionId; readonly lastRenewal: LogIndex }
   /** An operator ends the session. */
   | { readonly kind: 'end'; readonly session: SessionId }
+  /** The leader knows of no connection to the session's client, or knows of one again. The session stays open. */
+  | { readonly kind: 'disconnect' | 'reconnect'; readonly session: SessionId }
 
-const kinds: readonly SessionRecord['kind'][] = ['register', 'keepAlive', 'unregister', 'expire', 'end']
+const kinds: readonly SessionRecord['kind'][] = [
+  'register',
+  'keepAlive',
+  'unregister',
+  'expire',
+  'end',
+  'disconnect',
+  'reconnect',
+]
 
 /** The size in bytes of the fixed fields of each kind of session record. */
 const fieldBytes: Readonly<Record<SessionRecord['kind'], number>> = {
@@ -40,6 +50,8 @@ const fieldBytes: Readonly<Record<SessionRecord['kind'], number>> = {
   unregister: 8,
   expire: 16,
   end: 8,
+  disconnect: 8,
+  reconnect: 8,
 }
 
 export function encodeSessionRecord(record: SessionRecord): Uint8Array {
@@ -62,6 +74,8 @@ export function encodeSessionRecord(record: SessionRecord): Uint8Array {
       break
     case 'unregister':
     case 'end':
+    case 'disconnect':
+    case 'reconnect':
       writeSafeInteger(view, 5, record.session)
       break
     case 'expire':
@@ -76,7 +90,8 @@ export function encodeSessionRecord(record: SessionRecord): Uint8Array {
  * @throws {InvariantError} for an unknown kind. That is a bug, because only leaders write these records.
  */
 export function decodeSessionRecord(bytes: Uint8Array, view: DataView, at: number): SessionRecord {
-  switch (kinds[bytes[at + 4]!]) {
+  const kind = kinds[bytes[at + 4]!]
+  switch (kind) {
     case 'register':
       return {
         kind: 'register',
@@ -92,12 +107,13 @@ export function decodeSessionRecord(bytes: Uint8Array, view: DataView, at: numbe
         acknowledgedSequence: readSafeInteger(view, at + 13),
         eventIndex: readSafeInteger(view, at + 21),
       }
-    case 'unregister':
-      return { kind: 'unregister', session: readSafeInteger(view, at + 5) }
     case 'expire':
       return { kind: 'expire', session: readSafeInteger(view, at + 5), lastRenewal: readSafeInteger(view, at + 13) }
+    case 'unregister':
     case 'end':
-      return { kind: 'end', session: readSafeInteger(view, at + 5) }
+    case 'disconnect':
+    case 'reconnect':
+      return { kind, session: readSafeInteger(view, at + 5) }
     default:
       throw new InvariantError(`a session record has unknown kind ${bytes[at + 4]}`)
   }

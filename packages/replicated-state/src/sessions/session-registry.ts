@@ -83,6 +83,11 @@ export class SessionRegistry {
     return session
   }
 
+  /** Whether the session is open, and a state machine wants to know when its client disconnects. */
+  isConnectionWatched(id: SessionId): boolean {
+    return this.sessions.has(id) && this.runtime.watchesConnection?.(id) === true
+  }
+
   /** The error for a client whose session is not open. It says why the session ended, if that is still known. */
   endOf(id: SessionId): SessionExpiredError {
     return (
@@ -164,6 +169,9 @@ export class SessionRegistry {
         session.releaseEmptyRing()
         return { session: session.id }
       }
+      case 'disconnect':
+      case 'reconnect':
+        return this.setConnected(record.session, record.kind === 'reconnect', position)
       case 'unregister':
         return this.end(record.session, 'closed', 'was closed by its client', position)
       case 'end':
@@ -179,6 +187,16 @@ export class SessionRegistry {
         return this.end(record.session, 'expired', 'expired: no keep-alive arrived within its timeout', position)
       }
     }
+  }
+
+  private setConnected(id: SessionId, isConnected: boolean, position: Position): SessionRecordResult {
+    const session = this.forChange(id)
+    if (session === undefined) return { session: 0 }
+    if (session.isConnected !== isConnected) {
+      session.isConnected = isConnected
+      this.runtime.connectionChanged?.(id, isConnected, position)
+    }
+    return { session: id }
   }
 
   private register(record: Registration, position: Position, startedAt: number): SessionRecordResult {

@@ -38,6 +38,8 @@ describeGolden(new URL('../golden/formats.json', import.meta.url), {
   register: session({ kind: 'register', client: new Uint8Array(16).fill(9), timeout: 5_000, replaces: 300, origin }),
   'keep-alive': session({ kind: 'keepAlive', session: 300, acknowledgedSequence: 7, eventIndex: 2 ** 40 }),
   unregister: session({ kind: 'unregister', session: 300 }),
+  disconnect: session({ kind: 'disconnect', session: 300 }),
+  reconnect: session({ kind: 'reconnect', session: 300 }),
   expire: session({ kind: 'expire', session: 300, lastRenewal: 301 }),
   'end by an operator': session({ kind: 'end', session: 300 }),
   'clock change': sample({ from: -1.5, to: 2_000 }, encodeClockChange, (body) =>

@@ -166,6 +166,11 @@ export class ResourceTable {
     return executors
   }
 
+  /** The resources with an `onConnectionChange` hook that the session has used, in the order of creation. */
+  watchingConnection(session: SessionId): ManagedResource[] {
+    return this.uses.of(session).filter((resource) => this.load(resource).watchesConnection())
+  }
+
   /**
    * The state machines to notify of a clock step, in the order of creation, prepared as by {@link forChange}. A resource with a
    * timer is never passivated, so all replicas find the same ones.

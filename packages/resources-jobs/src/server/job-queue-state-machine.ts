@@ -118,6 +118,13 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
     this.proceed(at)
   }
 
+  override onConnectionChange({ id }: ClientSession, isConnected: boolean, at: DatedPosition): void {
+    const { workers } = this.state
+    if (!workers.has(id)) return
+    workers.setConnected(id, isConnected)
+    if (isConnected) this.proceed(at)
+  }
+
   override onClockStepBack(at: DatedPosition): void {
     const { jobs, counters } = this.state
     this.schedules.clockSteppedBack(at)

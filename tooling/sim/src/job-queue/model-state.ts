@@ -11,6 +11,7 @@ export interface ModelWorker {
   readonly number: number
   /** 0: it has none. */
   session: number
+  isConnected: boolean
   capacity: number
   lockDuration: number
   stage: 'running' | 'draining' | 'interrupted'

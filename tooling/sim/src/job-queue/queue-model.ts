@@ -107,6 +107,9 @@ export class QueueModel {
         return this.claim(`${operation.input.origin}/${operation.input.number}`, { ...operation.input, session })
       case 'stopWorker':
         return this.stopWorker(state.workers.get(`${operation.input.origin}/${operation.input.number}`), operation.input.stage)
+      case 'connection':
+        for (const worker of state.workers.values()) if (worker.session === session) worker.isConnected = operation.input
+        return
       case 'sessionEnd':
         for (const worker of state.workers.values())
           if (worker.session === session) Object.assign(worker, { session: 0, lockedSince: worker.lockedSince ?? state.time })
@@ -153,8 +156,8 @@ export class QueueModel {
     const { workers } = this.state
     const known = workers.get(name)
     if (known === undefined || known.attempts.size === 0)
-      workers.set(name, { ...claim, stage: 'running', lockedSince: undefined, attempts: new Set() })
-    else Object.assign(known, claim, known.stage !== 'interrupted' && { lockedSince: undefined })
+      workers.set(name, { ...claim, isConnected: true, stage: 'running', lockedSince: undefined, attempts: new Set() })
+    else Object.assign(known, claim, { isConnected: true }, known.stage !== 'interrupted' && { lockedSince: undefined })
   }
 
   private stopWorker(worker: ModelWorker | undefined, stage: 'draining' | 'interrupted' | 'closed'): void {

@@ -58,6 +58,7 @@ export type QueueOperation =
   | Applied<'work', WorkerName & { capacity: number; lockDuration: number }>
   | Applied<'stopWorker', WorkerName & { stage: 'draining' | 'interrupted' | 'closed' }>
   | Applied<'step', AttemptId & { step: { name: string } }>
+  | Applied<'connection', boolean>
   | Applied<'configure', Partial<Settings>>
   | Applied<'schedule' | 'unschedule' | 'sessionEnd' | 'timer', unknown>
 
@@ -126,6 +127,7 @@ export class QueueObserver {
       })
     runtime.command = this.reporting(runtime.command.bind(runtime))
     runtime.advance = this.reporting(runtime.advance.bind(runtime))
+    runtime.connectionChanged = this.reporting(runtime.connectionChanged!.bind(runtime))
     runtime.sessionEnded = this.reporting(runtime.sessionEnded.bind(runtime))
   }
 
@@ -153,6 +155,11 @@ export class QueueObserver {
     machine.onClose = (session, at) => {
       onClose(session, at)
       applied({ name: 'sessionEnd', input: undefined, result: undefined }, session.id, at)
+    }
+    const onConnectionChange = machine.onConnectionChange!.bind(machine)
+    machine.onConnectionChange = (session, isConnected, at) => {
+      onConnectionChange(session, isConnected, at)
+      applied({ name: 'connection', input: isConnected, result: undefined }, session.id, at)
     }
     machine.configure = (executor) => {
       wrapHandlers(executor, ({ operation: name, prototype }, handler) => {

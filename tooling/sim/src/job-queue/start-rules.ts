@@ -28,7 +28,7 @@ export class StartRules {
     const active = this.state.inState('active')
     if (settings.isPaused) this.fail('I92', `${describe(job)} starts in a paused queue`)
     if (active.length >= settings.globalConcurrency) this.fail('I92', `${describe(job)} starts beyond globalConcurrency`)
-    if (!hasRoom(worker)) this.fail('I92', `${describe(job)} goes to a worker that is full or closes`)
+    if (!hasRoom(worker)) this.fail('I92', `${describe(job)} goes to a worker that is full, disconnected or closing`)
     if (hasPredecessor(job, active)) this.fail('I100', `${describe(job)} starts while an earlier job with its key is active`)
     this.checkGroup(job)
     this.checkOrder(job, active)
@@ -102,8 +102,8 @@ export class StartRules {
   }
 }
 
-function hasRoom({ session, stage, attempts, capacity }: ModelWorker): boolean {
-  return session !== 0 && stage === 'running' && attempts.size < capacity
+function hasRoom({ session, isConnected, stage, attempts, capacity }: ModelWorker): boolean {
+  return session !== 0 && isConnected && stage === 'running' && attempts.size < capacity
 }
 
 function hasPredecessor({ options: { key } }: ModelJob, active: readonly ModelJob[]): boolean {

@@ -102,6 +102,7 @@ export class SessionChecks {
   }
 
   private recorded(view: ServerView, index: LogIndex, record: SessionRecord): void {
+    if (record.kind === 'disconnect' || record.kind === 'reconnect') return
     if (record.kind === 'register') this.registered(record, index)
     else if (record.kind === 'keepAlive') this.renew(record.session, index)
     else if (record.kind === 'expire' && (this.renewals.get(record.session) ?? 0) > record.lastRenewal)

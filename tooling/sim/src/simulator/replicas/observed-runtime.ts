@@ -139,6 +139,16 @@ export class ObservedRuntime implements StateMachineRuntime, CheckedMachine {
     this.inner.sessionRegistered(session, position)
   }
 
+  watchesConnection(session: SessionId): boolean {
+    return this.inner.watchesConnection?.(session) === true
+  }
+
+  connectionChanged(session: SessionId, isConnected: boolean, position: Position): void {
+    this.lastIndex = position.index
+    this.mix(session, position.index)
+    this.inner.connectionChanged?.(session, isConnected, position)
+  }
+
   sessionEnded(session: SessionId, end: SessionEnd, position: Position): void {
     this.lastIndex = position.index
     this.mix(session, position.index)
