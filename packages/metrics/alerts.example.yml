@@ -72,7 +72,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: A member of cluster {{ $labels.copycat_cluster_id }} cannot be reached. The next failure may stop the cluster.
-          description: Restart that member, also with an empty disk. If it is permanently gone, call cluster.remove() or cluster.replace().
+          description: Restart that member (an empty disk works only while a majority is running). If it is permanently gone, call cluster.remove() or cluster.replace().
 
       - alert: CopycatMemberBehind
         expr: copycat_replication_lag > 10000

@@ -123,7 +123,7 @@ describe('a member with corrupt files', () => {
     await expect(cluster.open(3)).rejects.toMatchObject({
       code: 'COPYCAT_STORAGE_CORRUPTION',
       message: expect.stringMatching(
-        /data\/identity is corrupt.*; if the cluster has other members, empty the directory/,
+        /data\/identity is corrupt.*; if a majority is running without this member, empty the directory/,
       ) as unknown,
     })
   })

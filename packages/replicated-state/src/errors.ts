@@ -23,7 +23,7 @@ export class DivergenceError extends CopycatError {
       'If no code was changed, restart this member. If all members stop again, the leader itself was wrong (faulty memory, or a',
       'handler that is not deterministic). To accept the state that the log now produces, restart all members with',
       'COPYCAT_IGNORE_HASHES_BEFORE=$(date -u +%FT%TZ) (or the ignoreHashesBefore option).',
-      'See "A member has diverged" in the manual.',
+      'Keep every data directory, and see "A member has diverged" in the manual.',
     ]
     super('COPYCAT_DIVERGED', sentences.join(' '), { outcome: 'unknown' })
     this.index = index

@@ -12,6 +12,6 @@ export function checkFormatVersion(path: string, version: number): void {
   if (version < oldestReadable)
     throw new StorageMismatchError(
       `${path} was written by Copycat 0.3.0 or earlier (format ${version}), and this release cannot read it. `
-        + 'Nothing was changed. Run the old release to copy the data out, or start with an empty directory',
+        + 'Nothing was changed. Run the old release to copy the data out, or start a new cluster in another directory',
     )
 }

@@ -42,7 +42,7 @@ function allOf(manager: ResourceManager): readonly ResourceStatus[] {
 function howTo(file: string): string {
   return `
 To restore it as a new cluster, copy the file to every member's machine, and
-start all of them on empty directories, with the same list of members:
+start all of them in new directories, with the same list of members:
 
   copycat server --restore ${file} --id 1 --data-dir NEW --members 1=...,2=...
 

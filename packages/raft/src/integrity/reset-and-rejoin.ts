@@ -5,10 +5,10 @@ import type { ResolvedRaftServerOptions } from '../base/options.ts'
 
 /** What an operator can do about a member that cannot rejoin automatically. */
 const advice = Object.freeze({
-  manual: 'to fetch everything from the other members, empty the directory and call cluster.join(…) on one of them',
+  manual: 'if a majority is running without this member, empty the directory and call cluster.join(…) on another member',
   /** For a corrupt identity file, without which the member does not know whether it has peers. */
-  unknown: 'if the cluster has other members, empty the directory, and the member will fetch everything from them',
-  alone: 'no other member has this data, so an operator must restore a backup (the restore option) into an empty directory',
+  unknown: 'if a majority is running without this member, empty the directory, and it will fetch everything from the others',
+  alone: 'no other member has this data, so an operator must restore a backup (the restore option) into a new directory',
 })
 
 /** Whether a storage error reports corruption of the server's own files, as opposed to the backup in the option `restore`. */

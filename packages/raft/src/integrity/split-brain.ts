@@ -103,7 +103,8 @@ export class SplitBrainWarnings {
   conflictFound({ own, theirs }: ClusterConflict): void {
     const message =
       `there are two clusters: member ${this.options.memberId} belongs to cluster ${own.clusterId}, `
-      + `but cluster ${theirs.clusterId} lists it too. Stop the members of the wrong one, and empty their directories`
+      + `but cluster ${theirs.clusterId} lists it too. Stop the members of the wrong one. `
+      + 'Once a majority of the right one is running, move their directories aside'
     this.warn('COPYCAT_SPLIT_BRAIN', message, conflictTtl)
   }
 
