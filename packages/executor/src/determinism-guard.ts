@@ -1,3 +1,4 @@
+import type { StateMachine } from '@copycat/state-machine'
 import { HaltError } from '@copycat/state-machine/internal'
 
 type Ambient = (this: unknown, ...values: unknown[]) => unknown
@@ -203,4 +204,9 @@ function objectAt(place: string): object | undefined {
   let object: unknown = globalThis
   for (const name of place === '' ? [] : place.split('.')) object = (object as Record<string, unknown> | undefined)?.[name]
   return (typeof object === 'object' || typeof object === 'function') && object !== null ? object : undefined
+}
+
+/** Whether the machine's own class declares `deterministic`. An inherited value does not count: a subclass adds handlers. */
+export function isKnownDeterministic({ constructor: type }: StateMachine): boolean {
+  return Object.hasOwn(type, 'deterministic') && (type as typeof StateMachine).deterministic
 }

@@ -1,4 +1,5 @@
 import type { Serializer } from '@copycat/serializer'
+import type { StateMachine } from '@copycat/state-machine'
 import type { SessionTable, StateMachineHost } from '@copycat/state-machine/internal'
 import type { LogIndex, OptionRules } from '@copycat/utils'
 import type { DeterminismGuard } from './determinism-guard.ts'
@@ -32,6 +33,11 @@ export interface StateMachineExecutorOptions {
   readonly wrapEvent?: (event: Uint8Array) => Uint8Array
   /** Fails handlers that use clocks, random numbers and the like. For development and tests. @default none */
   readonly determinismGuard?: DeterminismGuard
+  /**
+   * Makes another instance of the state machine. With a `determinismGuard`, some commands then also run on a copy that was
+   * restored from a snapshot, and a difference is reported to the host. @default commands run only once
+   */
+  readonly createCopy?: () => StateMachine
   /** Called before each timer fires, while state and timers are still those of the entry before. @default nothing is called */
   readonly beforeTimer?: () => void
   /** Takes the errors of timers and session hooks, which have no caller. @default they are dropped */
@@ -54,6 +60,7 @@ export const executorOptionRules: OptionRules<StateMachineExecutorOptions> = {
   host: true,
   wrapEvent: true,
   determinismGuard: true,
+  createCopy: true,
   beforeTimer: true,
   onTimerError: true,
   onReleased: true,

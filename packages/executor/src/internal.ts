@@ -2,3 +2,5 @@
 export type { TestRunner } from './conformance/suite-options.ts'
 export { TimerQueue } from './timers/timer-queue.ts'
 export { TypeRevisions } from './type-revisions.ts'
+export { isKnownDeterministic } from './determinism-guard.ts'
+export { checkInitialState } from './state/machine-state.ts'

@@ -40,6 +40,7 @@ class Orders extends StateMachine {
 /** @returns the executor, and a function that applies one command. */
 function start(machine: Orders, checksDeterminism: boolean): [StateMachineExecutor, () => unknown] {
   const executor = new StateMachineExecutor(machine, checksDeterminism ? { determinismGuard: new DeterminismGuard() } : {})
+  executor.attach({ publish: () => {}, checkFailed: (error) => expect.unreachable(error.message) })
   const bytes = operationBytes(new Run(), new Serializer())
   executor.sessionRegistered(1, { index: 1, time: 1 })
   return [executor, () => executor.command(bytes, 0, bytes.length, { index: 2, time: 1 }, 1)]

@@ -110,7 +110,9 @@ describe('the field `state`', () => {
   })
 
   it('fails a snapshot while it holds something else, and names the property', () => {
-    const tester = afterOneRun<{ n: number; owner?: unknown }>({ n: 0 }, ({ state }, { session }) => (state.owner = session))
+    const machine = new Holder<{ owner?: unknown }>({}, ({ state }, { session }) => void (state.owner = session))
+    const tester = new StateMachineTester(machine)
+    expect(() => tester.register().submit(new Run())).toThrow('Holder.state.owner cannot be written')
     expect(() => tester.snapshot()).toThrow(CaptureError)
     expect(() => tester.snapshot()).toThrow(/^Holder\.state\.owner cannot be written to a snapshot: .* a session/)
   })

@@ -10,7 +10,7 @@ const chunkBytes = 32 * 1024
  */
 export function* listChunks<T, Plain = T>(
   items: readonly T[],
-  serializer: Serializer,
+  serializer: Pick<Serializer, 'encode'>,
   plain: (item: T) => Plain = (item) => item as unknown as Plain,
   bytesOf: (value: Plain) => number = (value) => serializer.encode(value).length,
 ): Generator<Uint8Array, undefined, undefined> {

@@ -1,3 +1,5 @@
+import { containerKind } from './containers.ts'
+import { decodeExactly, encodeExactly } from './exact-values.ts'
 import { listChunks } from './list-chunks.ts'
 import { hashPlain } from './plain-hash.ts'
 import { plainSerializer } from './plain-serializer.ts'
@@ -6,6 +8,8 @@ import { type HashedChunks, mixHash } from './state-hash.ts'
 
 /** Only this many items at each end of a list are hashed. */
 const maxHashed = 256
+
+const maxSimpleDepth = 10
 
 /**
  * A small part of a state as a list of plain values: a few counters, a short history. Each hash copies the list, so use
@@ -34,7 +38,7 @@ export class SnapshotList<T> implements Snapshottable {
   snapshot(): HashedChunks {
     const { hash } = this
     const items = this.list()
-    const chunks = listChunks(items, plainSerializer)
+    const chunks = listChunks(items, { encode })
     const iterator: HashedChunks = {
       get stateHash() {
         return hash(items)
@@ -48,7 +52,7 @@ export class SnapshotList<T> implements Snapshottable {
 
   install(chunks: Iterable<Uint8Array>): void {
     const items: T[] = []
-    for (const chunk of chunks) for (const item of plainSerializer.readObject<T[]>(chunk)) items.push(item)
+    for (const chunk of chunks) for (const item of decodeExactly<T[]>(chunk)) items.push(item)
     this.replace(items)
   }
 }
@@ -56,4 +60,19 @@ export class SnapshotList<T> implements Snapshottable {
 function hashEnds(items: readonly unknown[]): number {
   const counted = items.length > 2 * maxHashed ? [...items.slice(0, maxHashed), ...items.slice(-maxHashed)] : items
   return mixHash(items.length, hashPlain(counted))
+}
+
+/** Most lists hold simple records, for which the exact encoding would only be slower. */
+function encode(value: unknown): Uint8Array {
+  return isSimple(value, 0) ? plainSerializer.encode(value) : encodeExactly(value, 'SnapshotList')
+}
+
+function isSimple(value: unknown, depth: number): boolean {
+  if (typeof value !== 'object' || value === null) return true
+  const kind = containerKind(value)
+  return (
+    depth < maxSimpleDepth
+    && (kind === 'object' || kind === 'array')
+    && Object.values(value).every((item) => isSimple(item, depth + 1))
+  )
 }

@@ -3,6 +3,7 @@ import { readOperationName } from '@copycat/protocol/internal'
 import type { SessionId } from '@copycat/utils'
 import { SeededRandom } from '@copycat/utils/testing'
 import { DeterminismGuard } from '../determinism-guard.ts'
+import { checkInitialState } from '../state/machine-state.ts'
 import { checkAmplification } from './amplification.ts'
 import { randomLog } from './model-log.ts'
 import { ModelReplica, type ModelSnapshot } from './model-replica.ts'
@@ -113,6 +114,16 @@ export const stateMachineCases: readonly StateMachineCase[] = [
         if (random.chance(0.2)) replica = new ModelReplica(setup, determinismGuard, replica.snapshot())
         reference.compareState(replica, 'a replica that restarts from snapshots')
       }
+    },
+  },
+  {
+    name: 'starts with a fixed state, and runs commands the same way on a copy that was restored from a snapshot',
+    maxLogs: 5,
+    run: ({ setup, reference, determinismGuard }) => {
+      checkInitialState(() => setup.create())
+      const replica = new ModelReplica(setup, determinismGuard, undefined, true)
+      for (const entry of reference.log.entries) replica.apply(entry)
+      if (replica.failedCheck !== undefined) assert.fail(replica.failedCheck.message)
     },
   },
   {

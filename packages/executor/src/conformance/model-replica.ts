@@ -31,18 +31,22 @@ export class ModelReplica {
   time = 0
   /** Forces the quota alarm on. Otherwise it is on for a quarter of the entries, so that all cases cover that state too. */
   isOverQuota = false
+  /** The first problem that the checks of `checkDeterminism` have found. */
+  failedCheck: Error | undefined
   private readonly setup: StateMachineSetup
   private readonly executor: StateMachineExecutor
   private clockOffset = noClockOffset
   private events: string[] = []
   private failures: string[] = []
 
-  constructor(setup: StateMachineSetup, determinismGuard: DeterminismGuard, snapshot?: ModelSnapshot) {
+  constructor(setup: StateMachineSetup, determinismGuard: DeterminismGuard, snapshot?: ModelSnapshot, runsCopies = false) {
     this.setup = setup
     this.executor = new StateMachineExecutor(setup.create(), {
       serializer: setup.serializer,
       determinismGuard,
+      ...(runsCopies && { createCopy: () => setup.create() }),
       host: {
+        checkFailed: (error) => void (this.failedCheck ??= error),
         publish: (session, event) => this.events.push(`to ${session}: ${textOf(event)}`),
         isOverQuota: () => this.isOverQuota || this.applied % 40 >= 30,
       },

@@ -2,6 +2,7 @@ import type { SnapshotInstallation, Snapshottable, StateMachine } from '@copycat
 import { CaptureError, hashSnapshot, installationOf, isSnapshottable } from '@copycat/state-machine/internal'
 import { ConfigurationError } from '@copycat/utils'
 import { OtherFields } from './other-fields.ts'
+import { withShiftedClock } from './shifted-clock.ts'
 import { isObject, StateField } from './state-field.ts'
 
 /** How the state of a machine gets into a snapshot and back. */
@@ -24,6 +25,31 @@ export function machineState(machine: StateMachine, sessions: object): MachineSt
     installInSlices: (chunks) => installationOf(machine, chunks),
     stateHash: () => hashSnapshot(machine.snapshot()),
   }
+}
+
+/** Whether installing a snapshot in one state machine would overwrite the state of the other. */
+export function sharesState(one: StateMachine, other: StateMachine): boolean {
+  const targetsOf = (machine: StateMachine & { readonly state?: unknown }): object[] => {
+    const owners = [machine, machine.state].filter(isObject)
+    const fields = owners.flatMap((owner) => Object.values(owner) as unknown[])
+    return [...owners, ...fields.filter(isObject).filter(isSnapshottable)]
+  }
+  const targets = new Set(targetsOf(one))
+  return targetsOf(other).some((target) => targets.has(target))
+}
+
+/**
+ * Checks that a class starts with the same state on every server, by comparing two instances that were made at different times.
+ * @throws {ConfigurationError} naming the property that differs.
+ */
+export function checkInitialState(create: () => StateMachine): void {
+  const [one, other] = [create(), withShiftedClock(create)]
+  if (isSnapshottable(one) || !Object.hasOwn(one, 'state')) return
+  const path = stateFieldOf(one).initialDifference(stateFieldOf(other))
+  if (path === undefined) return
+  const [option, rule] = [`${one.constructor.name}.${path}`, 'must have the same initial value on every server']
+  const advice = 'Set a time or a random value in a command instead, from commit.timeOfDay or from the input'
+  throw new ConfigurationError(option, undefined, rule, `${option} ${rule}. ${advice}`)
 }
 
 function stateFieldOf(machine: StateMachine): StateField {

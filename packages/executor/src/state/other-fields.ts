@@ -35,14 +35,14 @@ export class OtherFields {
     return outline
   }
 
-  /** Call it before a command. @returns a function to call afterwards, which throws a `TypeError` if a field has changed. */
-  watch(description: string): () => void {
+  /** Call it before a command. @returns a function to call afterwards, which describes the change of a field, if any. */
+  watch(description: string): () => string | undefined {
     const before = this.outline()
     return () => {
       const field = this.changedSince(before)
-      if (field === undefined) return
+      if (field === undefined) return undefined
       const { name } = this.machine.constructor
-      throw new TypeError(`${description} changed ${name}.${field}, but snapshots hold only the field \`state\`. ${remedy(name)}`)
+      return `${description} changed ${name}.${field}, but snapshots hold only the field \`state\`. ${remedy(name)}`
     }
   }
 

@@ -1,14 +1,16 @@
-import { Serializer } from '@copycat/serializer'
 import { hashText, type SnapshotInstallation, mixHash, type Snapshottable } from '@copycat/state-machine'
 import {
   CaptureError,
   containerKind,
+  decodeExactly,
+  encodeExactly,
   hashSnapshot,
   type Installable,
   installParts,
   isSnapshottable,
   OutdatedCodeError,
   partChunks,
+  UnstorableValueError,
 } from '@copycat/state-machine/internal'
 import { joinBytes } from '@copycat/utils'
 import { sampleHash } from './sample-hash.ts'
@@ -19,15 +21,10 @@ const chunkBytes = 256 * 1024
 /** How many values of each property are hashed. That takes about 2 ms. */
 const sampleSize = 10_000
 
-/** With references, an object that the state holds twice is one object again after an install. */
-const serializer = /* @__PURE__ */ new Serializer({ keepReferences: true, maxDepth: 250, maxSize: Infinity })
-
 type Properties = Record<string, unknown>
 
-/** The first record of a snapshot of the field `state`. The chunks of its parts (objects with their own `snapshot()`) follow. */
+/** The first record of a snapshot. The plain data follows, and then the parts (objects with their own `snapshot()`). */
 interface Header {
-  /** The properties that hold plain data. */
-  readonly plain: Properties
   /** The names of the parts, in the order of their chunks. */
   readonly parts: readonly string[]
   /**
@@ -56,6 +53,11 @@ export class StateField {
   private readonly machine: { state: unknown }
   private readonly isObject: boolean
   private readonly declared = new Map<string, Declared>()
+  /**
+   * The hashes of the initial values that came from a snapshot. They differ from this instance's own if a value is something like
+   * `Date.now()`, and still must not count as changes.
+   */
+  private readonly inherited = new Map<string, number>()
 
   /** @param machine must still be in its initial state. @throws {CaptureError} */
   constructor(machine: { state: unknown }) {
@@ -64,9 +66,38 @@ export class StateField {
     this.isObject = isObject(state) && containerKind(state) === 'object' && !isSnapshottable(state)
     for (const [name, value] of Object.entries(this.properties)) {
       const isPart = isObject(value) && isSnapshottable(value)
-      const chunks = isPart ? [...value.snapshot()] : [this.encode(value, { [name]: value })]
+      const chunks = isPart ? [...value.snapshot()] : [this.encode({ [name]: value })]
       this.declared.set(name, { isPart, chunks, hash: hashOf(value, isPart) })
     }
+    this.encodePlainData()
+  }
+
+  /** The path of a property whose initial value is different in another instance of the same class. */
+  initialDifference(other: StateField): string | undefined {
+    const [name] = [...this.declared].find(([each, { hash }]) => other.declared.get(each)?.hash !== hash) ?? []
+    return name === undefined ? undefined : this.pathOf(name)
+  }
+
+  /** Encodes everything except the contents of the parts. @throws {CaptureError} */
+  encodePlainData(): Uint8Array {
+    const { properties, machine } = this
+    if (!isObject(properties) || containerKind(properties) !== 'object')
+      throw new CaptureError(machine.constructor.name, 'state', 'it is no longer a plain object', 'Change its properties instead')
+    const descriptors = Object.getOwnPropertyDescriptors(properties)
+    const parts = new Set<unknown>()
+    for (const name of this.declared.keys()) {
+      if (!this.isPart(name)) continue
+      const part: unknown = descriptors[name]?.value
+      if (!isObject(part) || !isSnapshottable(part) || parts.has(part)) {
+        const remedy = 'Keep the object that it had at first, and change the contents of that'
+        throw new CaptureError(machine.constructor.name, this.pathOf(name), 'it no longer has a snapshot() of its own', remedy)
+      }
+      parts.add(part)
+      // The placeholder keeps the order of the properties.
+      descriptors[name]!.value = null
+    }
+    const plain = Object.defineProperties({}, descriptors)
+    return this.encode(Object.isExtensible(properties) ? plain : Object.preventExtensions(plain))
   }
 
   /** @throws {CaptureError} */
@@ -74,10 +105,10 @@ export class StateField {
     const { properties } = this
     const declared = [...this.declared.keys()]
     const parts = declared.filter((name) => this.isPart(name))
-    const plain = Object.fromEntries(Object.entries(properties).filter(([name]) => !this.isPart(name)))
+    const bytes = this.encodePlainData()
     const changed = declared.filter((name) => this.changeOf(name) !== 0)
-    const bytes = this.encode({ plain, parts, declared, changed } satisfies Header, plain)
     const snapshot = function* (): Generator<Uint8Array, void, undefined> {
+      yield encodeExactly({ parts, declared, changed } satisfies Header, 'header')
       for (let at = 0; at < bytes.length; at += chunkBytes) yield bytes.subarray(at, at + chunkBytes)
     }
     return partChunks([{ snapshot }, ...parts.map((name) => properties[name] as Snapshottable)])
@@ -86,10 +117,16 @@ export class StateField {
   /** Plain data is installed in one step, and parts in slices. @throws {OutdatedCodeError} */
   *installInSlices(chunks: Iterable<Uint8Array>): SnapshotInstallation {
     // The header comes first, and tells which parts follow it.
-    const installables: Installable[] = [
-      { install: (own) => void installables.push(...this.installHeader(serializer.readObject(joinBytes([...own])))) },
-    ]
+    let unchanged: readonly string[] = []
+    const install = ([first, ...rest]: Iterable<Uint8Array>): void => {
+      const header = decodeExactly<Header>(first!)
+      unchanged = header.declared.filter((name) => this.declared.has(name) && !header.changed.includes(name))
+      installables.push(...this.installPlainData(header, decodeExactly(joinBytes(rest))))
+    }
+    const installables: Installable[] = [{ install }]
     yield* installParts(installables, chunks)
+    this.inherited.clear()
+    for (const name of unchanged) this.inherited.set(name, hashOf(this.properties[name], this.isPart(name)))
   }
 
   /**
@@ -114,53 +151,68 @@ export class StateField {
   private changeOf(name: string): number {
     const { isPart, hash: initial } = this.declared.get(name)!
     const hash = hashOf(this.properties[name], isPart)
-    return hash === initial ? 0 : mixHash(hashText(name), hash) | 1
+    return hash === (this.inherited.get(name) ?? initial) ? 0 : mixHash(hashText(name), hash) | 1
   }
 
-  /** Installs the plain properties from a snapshot's header. @returns for each part, the object that installs its chunks. */
-  private installHeader({ plain, parts, declared, changed }: Header): Installable[] {
+  private pathOf(name: string): string {
+    return this.isObject ? `state.${name}` : 'state'
+  }
+
+  /** @returns for each part of the snapshot, the object that installs its chunks. */
+  private installPlainData({ parts, declared, changed }: Header, plain: Properties): Installable[] {
     const { machine, properties } = this
+    const descriptors = new Map<string, PropertyDescriptor>(Object.entries(Object.getOwnPropertyDescriptors(plain)))
     for (const name of declared) {
       if (this.declared.has(name) && this.isPart(name) === parts.includes(name)) continue
       if (this.declared.has(name) || changed.includes(name))
         throw new OutdatedCodeError(`'${name}' in the state of ${machine.constructor.name}`, 'a snapshot')
-      delete plain[name]
+      descriptors.delete(name)
     }
     for (const [name, { isPart, chunks }] of this.declared) {
-      if (declared.includes(name)) continue
-      if (isPart) (properties[name] as Snapshottable).install(chunks)
-      else plain[name] = serializer.readObject(chunks[0]!)
+      if (!declared.includes(name)) {
+        if (isPart) (properties[name] as Snapshottable).install(chunks)
+        const value = isPart ? null : decodeExactly<Properties>(chunks[0]!)[name]
+        descriptors.set(name, { value, writable: true, enumerable: true, configurable: true })
+      }
+      if (isPart) descriptors.get(name)!.value = properties[name]
     }
-    if (this.isObject) {
-      // Update the `state` object in place, because `configure` may have kept a reference to it.
-      for (const name of Object.keys(properties)) if (!this.isPart(name)) delete properties[name]
-      Object.defineProperties(properties, Object.getOwnPropertyDescriptors(plain))
-    } else if (!this.isPart('state')) machine.state = plain['state']
-    return parts.map((name) => (this.isPart(name) ? (properties[name] as Snapshottable) : { install: (own) => void [...own] }))
+    const state: unknown = this.isObject
+      ? refilled(properties, descriptors, Object.isExtensible(plain))
+      : descriptors.get('state')?.value
+    if (!Object.is(state, machine.state)) machine.state = state
+    return parts.map((name) =>
+      this.isPart(name) ? (this.properties[name] as Snapshottable) : { install: (own) => void [...own] },
+    )
   }
 
-  /** Serializes `value`. @param properties searched after a failure, to name the property that cannot be serialized. */
-  private encode(value: unknown, properties: Properties): Uint8Array {
+  private encode(properties: Properties): Uint8Array {
     try {
-      return serializer.encode(value)
-    } catch (cause) {
-      const name = Object.keys(properties).find((each) => !isPlain(properties[each]))
-      const path = this.isObject && name !== undefined ? `state.${name}` : 'state'
-      throw new CaptureError(this.machine.constructor.name, path, cause)
+      return encodeExactly(properties, 'state', this.properties)
+    } catch (error) {
+      if (!(error instanceof UnstorableValueError)) throw error
+      const path = this.isObject ? error.path : error.path.replace('state.state', 'state')
+      throw new CaptureError(this.machine.constructor.name, path, error.reason)
     }
   }
+}
+
+/**
+ * Gives `state` exactly these properties. That happens in place, because `configure` may have kept a reference to it.
+ * @returns `state`, or a new object if it is frozen or sealed in a way that prevents the change.
+ */
+function refilled(state: object, descriptors: ReadonlyMap<string, PropertyDescriptor>, isExtensible: boolean): object {
+  if (Object.isExtensible(state)) for (const name of Reflect.ownKeys(state)) Reflect.deleteProperty(state, name)
+  const names = Object.keys(Object.fromEntries(descriptors))
+  const fits =
+    (Object.isExtensible(state) || !isExtensible)
+    && names.every((name) => Reflect.defineProperty(state, name, descriptors.get(name)!))
+    && Reflect.ownKeys(state).every((name, at) => name === names[at])
+  const result = fits ? state : Object.defineProperties({}, Object.fromEntries(descriptors))
+  return isExtensible ? result : Object.preventExtensions(result)
 }
 
 function hashOf(value: unknown, isPart: boolean): number {
   return isPart ? hashSnapshot((value as Snapshottable).snapshot()) : sampleHash(value, sampleSize)
-}
-
-function isPlain(value: unknown): boolean {
-  try {
-    return serializer.encode(value).length > 0
-  } catch {
-    return false
-  }
 }
 
 export function isObject(value: unknown): value is object {

@@ -87,6 +87,7 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
       host: {
         publish: (session, event) => this.sessions.get(session)?.received.push(event),
         isOverQuota: () => this.isOverQuota,
+        checkFailed: (error) => this.errors.push(error),
       },
       // The handlers of a definition are never replayed, so they may read the clock.
       ...('~definition' in machine ? {} : { determinismGuard: new DeterminismGuard() }),

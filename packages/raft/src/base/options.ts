@@ -155,8 +155,8 @@ export interface RaftServerOptions extends Partial<ClusterLimits> {
   readonly permissions?: readonly Permission[]
   /**
    * Stops the server when a handler of its state machine uses a clock, random numbers, a timer or I/O, because these differ from
-   * server to server. The error names the line. For this, it replaces these functions while such a handler runs. That is
-   * meant for development.
+   * server to server. The error names the line. For this, it replaces these functions while such a handler runs. It also
+   * reports commands that leave something in the state that a snapshot would lose. That is meant for development.
    * @default true, unless `NODE_ENV` is `production` or a `context` is given
    */
   readonly checkDeterminism?: boolean

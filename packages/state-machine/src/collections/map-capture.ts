@@ -1,5 +1,6 @@
 import { HeapBuffer } from '@copycat/buffer'
 import { KeyTable } from './key-table.ts'
+import { fromStored } from './plain-values.ts'
 import { firstNotBefore, type SortedKeys } from './sorted-keys.ts'
 import type { HashedChunks } from '../state-hash.ts'
 
@@ -72,6 +73,10 @@ export class MapCapture<V> {
   }
 
   get(key: string): V | undefined {
+    return fromStored(this.stored(key))
+  }
+
+  private stored(key: string): V | undefined {
     this.checkOpen()
     const before = this.before.get(key)
     return before === undefined ? this.store.values.get(key) : before.value
@@ -85,9 +90,13 @@ export class MapCapture<V> {
 
   /** The entries from `from` on, in the order of their keys. Changes of the map do not show. */
   *entries(from: string = ''): Generator<[key: string, value: V], void, undefined> {
+    for (const key of this.keys(from)) yield [key, this.get(key)!]
+  }
+
+  private *keys(from: string): Generator<string, void, undefined> {
     this.checkOpen()
     for (const keys of (this.frozenKeys ??= this.store.keys.frozen())) {
-      for (let at = firstNotBefore(keys, from); at < keys.length; at++) yield [keys[at]!, this.get(keys[at]!)!]
+      for (let at = firstNotBefore(keys, from); at < keys.length; at++) yield keys[at]!
     }
   }
 
@@ -108,7 +117,7 @@ export class MapCapture<V> {
    */
   chunks(codec: ValueCodec<V>): HashedChunks {
     this.checkOpen()
-    const entries = this.entries()
+    const keys = this.keys('')
     let left = this.size
     const end = (): { done: true; value: undefined } => {
       this.release()
@@ -122,8 +131,8 @@ export class MapCapture<V> {
         if (left === 0) return end()
         const out = HeapBuffer.allocate(this.size < smallMapSize ? 1_024 : chunkBytes)
         for (; left > 0 && out.position < chunkBytes; left--) {
-          const [key, value] = entries.next().value!
-          const bytes = codec.encode(value)
+          const key = keys.next().value!
+          const bytes = codec.encode(this.stored(key)!)
           out.writeString(key).writeVarint(bytes.length).writeBytes(bytes)
         }
         return { done: false, value: out.flip().readBytes(out.remaining) }

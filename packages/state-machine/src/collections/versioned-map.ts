@@ -1,13 +1,15 @@
-import { checkOptions, type InstanceTest, type OptionRules, shareClass } from '@copycat/utils'
+import { isWellFormed } from '@copycat/buffer'
+import { checkOptions, formatValue, type InstanceTest, type OptionRules, shareClass } from '@copycat/utils'
+import { UnstorableValueError } from '../exact-values.ts'
 import { runToEnd } from '../installation.ts'
 import { KeyTable } from './key-table.ts'
 import { MapCapture, type MapStore, type ValueCodec } from './map-capture.ts'
 import { memoryOf, type MemoryUser } from '../memory-use.ts'
-import { hashPlain } from '../plain-hash.ts'
-import { plainSerializer } from '../plain-serializer.ts'
 import type { SnapshotInstallation, Snapshottable } from '../snapshottable.ts'
+import { decodeStored, encoded, EncodedValue, encodeStored, fromStored, hashStored, toStored } from './plain-values.ts'
 import { SortedKeys } from './sorted-keys.ts'
 import { type HashedChunks, hashBytes, hashText, mixHash } from '../state-hash.ts'
+import { afterHandler } from './write-backs.ts'
 
 /** Estimated bytes of memory of an empty map, and of one key's slots in the hash table and the sorted list. */
 const emptyBytes = 1_000
@@ -16,8 +18,9 @@ const placeBytes = 60
 /** Options of {@link VersionedMap}. */
 export interface VersionedMapOptions<V> {
   /**
-   * Encodes the values for snapshots.
-   * @default a `Serializer`, which takes plain values. The map then also freezes them, so that changing one in place throws.
+   * Encodes the values for snapshots. With a codec, always replace a value instead of changing it in place.
+   * @default the map takes plain values. One that consists only of objects, arrays and primitives is frozen. One that contains
+   * something like a `Set`, a `Date` or bytes is decoded for each handler that reads it, and stored again when the handler ends.
    */
   readonly codec?: ValueCodec<V>
 }
@@ -27,13 +30,15 @@ export interface VersionedMapOptions<V> {
  * short time regardless of the size of the map, and the map may change while a snapshot is written.
  *
  * It iterates in the order of its keys, by UTF-16 code units. So the order is the same on a server that has applied the whole log
- * and on one that started from a snapshot. Keys must be well-formed strings. Replace values; never change them in place.
+ * and on one that started from a snapshot. Keys must be well-formed strings.
  */
 export class VersionedMap<V> implements Snapshottable, MemoryUser {
   static readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'VersionedMap')
 
-  /** Whether the map uses the default codec for plain values. It then freezes the values. */
+  /** Whether the map uses the default codec for plain values. */
   private readonly isPlain: boolean
+  /** The decoded values that the running handler has read or set, and may still change. */
+  private lent: Map<string, V> | undefined
   private store: MapStore<V> = emptyStore()
   private readonly codec: ValueCodec<V>
   private readonly hashOf: (value: V) => number
@@ -58,7 +63,7 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
   }
 
   get(key: string): V | undefined {
-    return this.store.values.get(key)
+    return this.readFrom(this.store.values, key)
   }
 
   has(key: string): boolean {
@@ -77,11 +82,47 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
 
   /** Whether any value passes the test. Much faster than iterating over {@link entries}, because the order does not matter. */
   some(test: (value: V) => boolean): boolean {
-    return this.store.values.some(test)
+    if (!this.isPlain) return this.store.values.some(test)
+    if (this.lent === undefined || this.lent.size === 0) return this.store.values.some((stored) => test(fromStored(stored)))
+    for (const [, value] of this) if (test(value)) return true
+    return false
   }
 
-  /** @returns the previous value, or undefined. @throws anything when the codec cannot encode the value; nothing changes then. */
+  /**
+   * @returns the previous value, or undefined.
+   * @throws {SerializationError} or the codec's error, if a snapshot cannot hold the key or the value. Nothing changes then.
+   */
   set(key: string, value: V): V | undefined {
+    if (typeof key !== 'string' || !isWellFormed(key))
+      throw new UnstorableValueError(`the key ${formatValue(key, 100)} of a VersionedMap`, 'it is not a well-formed string')
+    if (!this.isPlain) return this.write(key, value)
+    const stored = toStored(value, key)
+    const replaced = this.write(key, stored as V)
+    const previous = this.lent?.get(key) ?? fromStored(replaced)
+    if (stored instanceof EncodedValue) this.lend(key, value)
+    else this.lent?.delete(key)
+    return previous
+  }
+
+  private readFrom(values: KeyTable<V>, key: string): V {
+    const stored = values.get(key) as V
+    if (!this.isPlain || !(stored instanceof EncodedValue)) return stored
+    // An iteration can outlive `clear()`, and must not bring its entries back.
+    if (values !== this.store.values) return fromStored(stored)
+    return this.lent?.get(key) ?? this.lend(key, fromStored(stored))
+  }
+
+  private lend(key: string, value: V): V {
+    const lent = (this.lent ??= new Map<string, V>())
+    const takeBack = (): void => {
+      const current = lent.get(key)
+      if (lent.delete(key)) this.write(key, encoded(current, key) as V)
+    }
+    if (lent.has(key) || afterHandler(takeBack)) lent.set(key, value)
+    return value
+  }
+
+  private write(key: string, value: V): V | undefined {
     const { store } = this
     const { values, captures } = store
     const previous = values.get(key)
@@ -89,7 +130,6 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
     // Hash first, because it can throw: a value that cannot be encoded must change nothing.
     const hash = this.hashOf(value)
     const keyHash = hashText(key)
-    if (this.isPlain) freeze(value)
     if (captures.size > 0) for (const capture of captures) capture.changing(key, previous, isNew)
     store.hash = (store.hash + mixHash(keyHash, hash) - (isNew ? 0 : mixHash(keyHash, this.hashOf(previous as V)))) | 0
     store.bytes += this.memoryOf(value) + (isNew ? memoryOfPlace(key) : -this.memoryOf(previous as V))
@@ -107,6 +147,7 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
     store.hash = (store.hash - mixHash(hashText(key), this.hashOf(previous as V))) | 0
     for (const capture of captures) capture.changing(key, previous, false)
     store.bytes -= memoryOfPlace(key) + this.memoryOf(previous as V)
+    this.lent?.delete(key)
     values.delete(key)
     keys.remove(key)
     return true
@@ -116,6 +157,7 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
   clear(): void {
     // Replace the store instead of clearing it: open captures keep reading the old one, which no longer changes.
     this.store = emptyStore()
+    this.lent?.clear()
   }
 
   /**
@@ -129,7 +171,7 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
   /** Like {@link keys}, with the values. */
   *entries(from: string = ''): Generator<[key: string, value: V], void, undefined> {
     const { keys, values } = this.store
-    for (const key of keys.from(from)) yield [key, values.get(key)!]
+    for (const key of keys.from(from)) yield [key, this.readFrom(values, key)]
   }
 
   /** Like {@link entries}, for the keys that begin with `prefix`, from the key `prefix + from` on. */
@@ -137,7 +179,7 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
     const { keys, values } = this.store
     for (const key of keys.from(prefix + from)) {
       if (!key.startsWith(prefix)) return
-      yield [key, values.get(key)!]
+      yield [key, this.readFrom(values, key)]
     }
   }
 
@@ -149,7 +191,7 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
   /** The entries whose keys come before `to`, the last one first. The map may change during the iteration. */
   *entriesBefore(to: string): Generator<[key: string, value: V], void, undefined> {
     const { keys, values } = this.store
-    for (let key = keys.previous(to); key !== undefined; key = keys.previous(key)) yield [key, values.get(key)!]
+    for (let key = keys.previous(to); key !== undefined; key = keys.previous(key)) yield [key, this.readFrom(values, key)]
   }
 
   [Symbol.iterator](): Generator<[key: string, value: V], void, undefined> {
@@ -177,7 +219,6 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
     const { store } = this
     for (const chunk of chunks) {
       MapCapture.read(chunk, this.codec, (key, value) => {
-        if (this.isPlain) freeze(value)
         store.values.set(key, value)
         store.keys.add(key)
         store.bytes += memoryOfPlace(key) + this.memoryOf(value)
@@ -197,16 +238,5 @@ function memoryOfPlace(key: string): number {
 }
 
 function plainValues<V>(): ValueCodec<V> {
-  return {
-    encode: (value) => plainSerializer.encode(value),
-    decode: (bytes) => plainSerializer.readObject<V>(bytes),
-    hash: (value) => hashPlain(value),
-  }
-}
-
-/** Deep-freezes a value. If it were changed in place, it would no longer match its hash or a snapshot in progress. */
-function freeze(value: unknown): void {
-  if (typeof value !== 'object' || value === null || Object.isFrozen(value) || ArrayBuffer.isView(value)) return
-  Object.freeze(value)
-  for (const part of Object.values(value)) freeze(part)
+  return { encode: encodeStored, decode: (bytes) => decodeStored(bytes) as V, hash: hashStored }
 }

@@ -1,0 +1,282 @@
+import { inspect } from 'node:util'
+import { Command, ScheduledCommand } from '@copycat/protocol'
+import { type Executor, SnapshotList, StateMachine, VersionedMap } from '@copycat/state-machine'
+import fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import { StateMachineTester } from '../src/testing/index.ts'
+
+class Run extends Command {
+  static readonly operation = 'run'
+}
+
+class Later extends ScheduledCommand {
+  static readonly operation = 'later'
+  items: number[] = []
+}
+
+class Holder extends StateMachine {
+  state = { plain: undefined as unknown, map: new VersionedMap<unknown>(), last: 0 }
+  step: (state: Holder['state'], executor: Executor) => unknown = () => {}
+
+  configure(executor: Executor): void {
+    executor.register(Run, () => void this.step(this.state, executor))
+    executor.register(Later, ({ operation }) => void operation.items.push(1))
+  }
+}
+
+type Tester = StateMachineTester<Holder>
+
+/** Runs `step` as the handler of a command. */
+function run(tester: Tester, step: Holder['step']): void {
+  const idle = tester.machine.step
+  tester.machine.step = step
+  try {
+    tester.register().submit(new Run())
+  } finally {
+    tester.machine.step = idle
+  }
+}
+
+function restored(tester: Tester, machine = new Holder()): Tester {
+  const copy = new StateMachineTester(machine, { snapshot: tester.snapshot() })
+  expect(copy.stateHash()).toBe(tester.stateHash())
+  return copy
+}
+
+/** Every object that can be reached from a value. */
+function objectsOf(root: unknown): object[] {
+  const found = new Set([root])
+  for (const value of found) {
+    if (typeof value !== 'object' || value === null) continue
+    if (value instanceof Map || value instanceof Set) for (const item of [...value.keys(), ...value.values()]) found.add(item)
+    for (const { value: item } of Object.values(Object.getOwnPropertyDescriptors(value))) found.add(item)
+  }
+  return [...found].filter((value) => typeof value === 'object' && value !== null)
+}
+
+/** Everything that a handler can find out about a value, including which of its objects are the same. */
+function observe(root: unknown): unknown {
+  const objects = objectsOf(root)
+  const name = (value: unknown): unknown => (objects.includes(value as object) ? [objects.indexOf(value as object)] : value)
+  const details = objects.map((value) => ({
+    type: (Object.getPrototypeOf(value) as object | null)?.constructor.name,
+    isExtensible: Object.isExtensible(value),
+    keys: Object.keys(value),
+    symbols: Object.getOwnPropertySymbols(value),
+    properties: Object.entries(Object.getOwnPropertyDescriptors(value))
+      .filter(([key]) => key !== 'stack')
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .map(([key, descriptor]) => [key, { ...descriptor, value: name(descriptor.value) }]),
+    entries: value instanceof Map || value instanceof Set ? [...value.keys(), ...value.values()].map(name) : undefined,
+    text: value instanceof Date ? value.getTime() : value instanceof RegExp || value instanceof URL ? String(value) : undefined,
+  }))
+  return [name(root), details]
+}
+
+/** Changes every object of a value in place, as far as it allows. */
+function change(root: unknown): void {
+  for (const value of objectsOf(root)) {
+    if (value instanceof Set) value.add(value.size)
+    else if (value instanceof Map) value.set(value.size, 1)
+    else if (value instanceof Date) value.setTime(value.getTime() + 1)
+    else if (value instanceof Uint8Array) value.reverse()
+    else Reflect.set(value, Array.isArray(value) ? value.length : 'changed', 1)
+  }
+}
+
+/** Values are generated as functions that build them, because the test freezes and changes them. */
+type Build = () => unknown
+
+const text = fc.oneof(
+  fc.string({ maxLength: 4 }),
+  fc.constantFrom('__proto__', 'constructor', 'length', '7', '\ud800', '\ufeffa'),
+)
+const bytes = fc.uint8Array({ maxLength: 4 })
+const wrappers: readonly ((item: unknown) => unknown)[] = [
+  (item) => [item, item],
+  (item) => Object.freeze({ item }),
+  (item) => Object.seal([item]),
+  (item) => Object.preventExtensions({ item }),
+  (item) => Object.defineProperty({}, 'hidden', { value: item }),
+  (item) => Object.assign(new Array<unknown>(3), { 1: item }),
+  (item) => Object.assign(new Set(), { item }),
+  (item) => new RangeError('no', { cause: item }),
+]
+
+function values(...leaves: fc.Arbitrary<Build>[]): fc.Arbitrary<Build> {
+  return fc.letrec<{ value: Build }>((tie) => {
+    const list = fc.array(tie('value'), { maxLength: 3 }).map((items) => () => items.map((build) => build()))
+    const fields = fc
+      .array(fc.tuple(text, tie('value')), { maxLength: 3 })
+      .map((pairs) => () => pairs.map(([key, build]) => [key, build()] as const))
+    const leaf = fc.oneof(
+      fc
+        .oneof(text, fc.double(), fc.maxSafeInteger(), fc.bigInt(), fc.constantFrom(null, undefined, true, -0, 1n))
+        .map((value) => () => value),
+      fc.date().map((date) => () => new Date(date)),
+      bytes.chain((items) =>
+        fc.constantFrom<Build>(
+          () => items.slice(),
+          () => Buffer.from(items),
+          () => Float64Array.from(items),
+        ),
+      ),
+      fc.constantFrom<Build>(
+        () => /(?<word>a)/.exec('ba'),
+        () => Object.assign(/a/g, { lastIndex: 1 }),
+        () => new URL('https://example.com/'),
+      ),
+      ...leaves,
+    )
+    return {
+      value: fc.oneof(
+        { maxDepth: 3 },
+        leaf,
+        list,
+        list.map((build) => () => new Set(build())),
+        fields.map((build) => () => new Map(build())),
+        fields.map((build) => () => Object.fromEntries(build())),
+        fields.map((build) => (): unknown => Object.setPrototypeOf(Object.fromEntries(build()), null)),
+        fc.tuple(tie('value'), fc.constantFrom(...wrappers)).map(
+          ([build, wrap]) =>
+            () =>
+              wrap(build()),
+        ),
+      ),
+    }
+  }).value
+}
+
+const unstorable: readonly [path: string, Build][] = [
+  ['.total', () => Object.defineProperty({}, 'total', { get: () => 1, enumerable: true })],
+  ['[0]', () => [() => 1]],
+  [".get('a')", () => new Map([['a', new Run()]])],
+  ['.keys()[0]', () => new Set([new WeakMap()])],
+  ['[Symbol(id)]', () => ({ [Symbol('id')]: 1 })],
+  ['[1]', (whole = Uint8Array.of(1, 2, 3)) => [whole, whole.subarray(1)]],
+]
+
+describe.each<[string, (state: Holder['state'], value: unknown) => unknown, (state: Holder['state']) => unknown]>([
+  ['Holder.state.plain', (state, value) => (state.plain = value), (state) => state.plain],
+  ["VersionedMap.get('key')", (state, value) => state.map.set('key', value), (state) => state.map.get('key')],
+])('a value in %s', (path, write, read) => {
+  function check(build: Build, mayBeRejected: boolean): void {
+    const [original, value] = [new StateMachineTester(new Holder()), build()]
+    try {
+      run(original, (state) => write(state, value))
+    } catch (error) {
+      if (mayBeRejected && String(error).includes(path)) return
+      throw error
+    }
+    const copy = restored(original)
+    for (const step of [read, (state) => change(read(state)), (state) => write(state, [read(state)])] as Holder['step'][]) {
+      for (const tester of [original, copy]) run(tester, step)
+      for (const other of [copy, restored(original)]) {
+        expect(observe(read(other.machine.state)), inspect(value)).toEqual(observe(read(original.machine.state)))
+        expect(other.stateHash()).toBe(original.stateHash())
+      }
+    }
+  }
+
+  it('behaves the same after a snapshot if it is data', () => {
+    fc.assert(
+      fc.property(values(), (build) => check(build, false)),
+      { numRuns: 100 },
+    )
+  })
+
+  it('behaves the same after a snapshot, or is rejected with its path when it enters the state', () => {
+    const any = values(...unstorable.map(([, build]) => fc.constant(build)))
+    fc.assert(
+      fc.property(any, (build) => check(build, true)),
+      { numRuns: 100 },
+    )
+  })
+
+  it.each(unstorable)('is rejected for what it has at %s, and later commands still work', (rest, build) => {
+    const tester = new StateMachineTester(new Holder())
+    expect(() => run(tester, (state) => write(state, [new Date(0), build()]))).toThrow(`${path}[1]${rest} cannot be written`)
+    run(tester, (state) => state.last++)
+  })
+})
+
+describe('a Set in a VersionedMap', () => {
+  type Rooms = VersionedMap<Set<string>>
+
+  it.each<[string, (rooms: Rooms, user: string) => unknown]>([
+    ['before it is set', (rooms, user) => rooms.set('lobby', (rooms.get('lobby') ?? new Set<string>()).add(user))],
+    [
+      'in place',
+      (rooms, user) => {
+        const room = rooms.get('lobby') ?? new Set()
+        if (room.size === 0) rooms.set('lobby', room)
+        room.add(user)
+      },
+    ],
+  ])('can be changed %s, without affecting a snapshot in progress', (_, join) => {
+    const tester = new StateMachineTester(new Holder())
+    run(tester, ({ map }) => join(map as Rooms, 'ada'))
+    const snapshot = tester.snapshot()
+    run(tester, ({ map }) => join(map as Rooms, 'bob'))
+    expect(restored(tester).machine.state.map.get('lobby')).toEqual(new Set(['ada', 'bob']))
+    expect(new StateMachineTester(new Holder(), { snapshot }).machine.state.map.get('lobby')).toEqual(new Set(['ada']))
+  })
+
+  it.each<[string, (map: VersionedMap<unknown>) => unknown, unknown]>([
+    ['deleted', (map) => map.delete('a'), undefined],
+    ['cleared', (map) => map.clear(), undefined],
+    ['replaced', (map) => map.set('a', 1), 1],
+  ])('does not come back after it was %s', (_, remove, expected) => {
+    const tester = new StateMachineTester(new Holder())
+    run(tester, ({ map }) => [map.set('a', new Set()), remove(map)])
+    expect(tester.machine.state.map.get('a')).toBe(expected)
+  })
+})
+
+it('a key of a VersionedMap survives a snapshot or is rejected', () => {
+  const tester = new StateMachineTester(new Holder())
+  for (const key of ['😀'.slice(0, 1), 7])
+    expect(() => run(tester, ({ map }) => map.set(key as string, 1))).toThrow('well-formed string')
+  const keys = ['😀', '\ufeffa', '\ufeff'.repeat(200)]
+  run(tester, ({ map }) => keys.map((key) => map.set(key, 1)))
+  expect([...restored(tester).machine.state.map.keys()]).toEqual(keys)
+})
+
+it('an initial value that differs between instances keeps its value and its hash after a snapshot', () => {
+  const later = new Holder()
+  later.state.last = 1_700_000_000_000
+  expect(restored(restored(new StateMachineTester(new Holder()), later)).machine.state.last).toBe(0)
+})
+
+it.each([Object, Object.seal, Object.freeze])(
+  'the state object keeps its order and its protection after a snapshot: %o',
+  (protect) => {
+    const [one, other] = [new Holder(), new Holder()]
+    for (const each of [one, other]) Reflect.apply(protect, undefined, [Object.assign(each.state, { plain: [] })])
+    const { state } = restored(new StateMachineTester(one), other).machine
+    expect([Object.keys(state), Object.isFrozen(state), Object.isSealed(state)]).toEqual([
+      ['plain', 'map', 'last'],
+      protect === Object.freeze,
+      protect !== Object,
+    ])
+  },
+)
+
+it('a timer shares no objects with the state, just as after a snapshot', () => {
+  const tester = new StateMachineTester(new Holder())
+  run(tester, (state, executor) => executor.schedule(1, Object.assign(new Later(), { items: (state.plain = []) })))
+  const copy = restored(tester)
+  for (const each of [tester, copy]) each.advance(1)
+  expect(copy.stateHash()).toBe(tester.stateHash())
+})
+
+it('a SnapshotList keeps missing prototypes and the class of bytes', () => {
+  const items: readonly unknown[] = [Object.create(null), Uint8Array.of(1), Buffer.of(1)]
+  let installed: unknown
+  const list = new SnapshotList(
+    () => items,
+    (read) => void (installed = read),
+  )
+  list.install(list.snapshot())
+  expect(observe(installed)).toEqual(observe(items))
+})

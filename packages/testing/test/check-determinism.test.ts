@@ -1,0 +1,47 @@
+import { Resource } from '@copycat/core'
+import { Command } from '@copycat/protocol'
+import { type Executor, StateMachine } from '@copycat/state-machine'
+import { expect, it } from 'vitest'
+import { TestCluster } from '../src/index.ts'
+
+class Next extends Command<number> {
+  static readonly operation = 'next'
+}
+
+function ticketsWith(initial: () => unknown) {
+  class Tickets extends StateMachine {
+    readonly state = { openedAt: initial() }
+    #last = 0
+
+    configure(executor: Executor): void {
+      executor.register(Next, () => ++this.#last)
+    }
+  }
+  return class extends Resource {
+    static readonly type = 'tickets'
+    static readonly version = 1
+    static readonly stateMachine = (): StateMachine => new Tickets()
+
+    next(): Promise<number> {
+      return this.submit(new Next())
+    }
+  }
+}
+
+it.each([
+  ['Date.now()', () => Date.now()],
+  ['new Date()', () => new Date()],
+  ['Math.random()', () => Math.random()],
+])('an initial value of %s is rejected at the start, with its path', async (_, initial) => {
+  await expect(TestCluster.open({ size: 1, resources: [ticketsWith(initial)], checkDeterminism: true })).rejects.toThrow(
+    'Tickets.state.openedAt must have the same initial value',
+  )
+})
+
+it('a command fails if a copy of its resource that was restored from a snapshot answers differently', async () => {
+  const type = ticketsWith(() => new Date(0))
+  await using cluster = await TestCluster.open({ size: 1, resources: [type], checkDeterminism: true })
+  const tickets = await (await cluster.client()).create('/tickets', type)
+  expect(await tickets.next()).toBe(1)
+  await expect(tickets.next()).rejects.toThrow('produced a different result or event on a copy of Tickets')
+})
