@@ -1,5 +1,6 @@
 import { Resource } from '@copycat/core'
-import { encodeValue } from '@copycat/core/internal'
+import { encodeState } from '@copycat/core/internal'
+import { TooLargeError } from '@copycat/protocol'
 import { checkCallback, checkInteger, checkOptions, ConfigurationError } from '@copycat/utils'
 import { type AnyDefinition, type AnyHandler, type InputSchema, tableMark } from './definition.ts'
 import { InvalidValueError, measure } from './plain-value.ts'
@@ -103,15 +104,16 @@ function operationsOf({
 }
 
 function initialValue(field: string, value: unknown): string {
+  const path = `state.${field}`
   try {
     measure(value, maxSteps * stepBytes)
-    return encodeValue(value)
+    return encodeState(value, () => path)
   } catch (error) {
-    const rule =
-      error instanceof InvalidValueError
-        ? error.rule
-        : 'is too large for an initial value: use a table() and fill it with commands'
-    throw new ConfigurationError(`state.${field}`, value, rule, `state.${field} ${rule}`)
+    const refusal = (message: string): Error => new ConfigurationError(path, value, 'must be a value that can be stored', message)
+    if (error instanceof InvalidValueError) throw refusal(`${path}${error.path} ${error.rule}`)
+    if (error instanceof TooLargeError)
+      throw refusal(`${path} is too large for an initial value: use a table() and fill it with commands`)
+    throw error instanceof TypeError ? refusal(error.message) : error
   }
 }
 

@@ -1,4 +1,5 @@
 import { TooLargeError } from '@copycat/protocol'
+import { formatValue } from '@copycat/utils'
 
 /** Deepest nesting of arrays and objects. It also stops a value that contains itself. */
 const maxDepth = 32
@@ -6,9 +7,11 @@ const maxDepth = 32
 /** Fixed overhead in bytes that `measure` counts for each nested value, in addition to the length of a string or byte array. */
 const partBytes = 16
 
-/** A value is not plain data. Callers that know where the value belongs put that name before the rule. */
+/** A value is not plain data. Callers that know where the value belongs put that name before the path and the rule. */
 export class InvalidValueError extends TypeError {
   readonly rule: string
+  /** The way from the whole value to the offending part, such as `.items[3]`. */
+  path = ''
 
   constructor(rule: string) {
     super(`a value ${rule}`)
@@ -30,13 +33,23 @@ export function measure(value: unknown, maxBytes: number, depth: number = 0): nu
   if (Array.isArray(value)) {
     // Only `Array.prototype` itself is an array, in whatever realm.
     if (!Array.isArray(Object.getPrototypeOf(value))) throw notPlainInstance(value)
-    for (const item of value as unknown[]) bytes += measure(item, maxBytes - bytes, depth + 1)
+    for (let at = 0; at < value.length; at++) bytes += measurePart(value, at, maxBytes - bytes, depth)
     if (hasNamedProperties(value))
       throw new InvalidValueError('must not contain an array with named properties: use a plain object')
   } else if (isPlainObject(value)) {
-    for (const name of Object.keys(value)) bytes += name.length + measure(value[name as never], maxBytes - bytes, depth + 1)
+    for (const name of Object.keys(value)) bytes += name.length + measurePart(value, name, maxBytes - bytes, depth)
   } else if (!isBytes(value) && !isDate(value)) throw notPlainInstance(value)
   return bytes
+}
+
+function measurePart(parent: object, key: string | number, maxBytes: number, depth: number): number {
+  try {
+    return measure(parent[key as never], maxBytes, depth + 1)
+  } catch (error) {
+    const step = /^[a-z_$][\w$]{0,99}$/i.test(String(key)) ? `.${key}` : `[${formatValue(key, 100)}]`
+    if (error instanceof InvalidValueError) error.path = step + error.path
+    throw error
+  }
 }
 
 /** A deep copy of a value that {@link measure} has accepted. */

@@ -105,9 +105,9 @@ describe('a command that makes a mistake', () => {
     [
       'a Set put in place',
       (c) => Object.assign(c.state.box, { list: new Set() }),
-      /state\.box must be plain data.*instance of Set/,
+      /state\.box\.list must be plain data.*instance of Set/,
     ],
-    ['a name as index', (c) => Object.assign(c.state.box.list, { a: 1 }), /state\.box must not contain an array with named/],
+    ['a name as index', (c) => Object.assign(c.state.box.list, { a: 1 }), /state\.box\.list must not contain an array with/],
     ['an index that no array has', (c) => (c.state.box.list[2 ** 32 - 1] = 1), /must not contain an array with named/],
     [
       'a name as index, and a hole',
@@ -121,7 +121,7 @@ describe('a command that makes a mistake', () => {
     [
       'a Map',
       (c) => c.state.rows.set('a', { m: new Map() }),
-      /a row of state\.rows must be plain data.*contains an instance of Map/,
+      /state\.rows\.get\(.a.\)\.m must be plain data.*contains an instance of Map/,
     ],
     ['NaN', (c) => (c.state.n += Number(undefined)), /NaN/],
     ['a row that is undefined', (c) => c.state.rows.set('a', undefined), /delete it instead/],

@@ -23,6 +23,7 @@ import type { Changes } from './outcome.ts'
 import { restoreCommands } from './restore.ts'
 import {
   cursorKey,
+  decodeState,
   decodeValue,
   encodeValue,
   firstFieldKey,
@@ -152,7 +153,7 @@ export class DefinedStateMachine extends StateMachine implements Snapshottable, 
       const last = rowCountKey(name)
       key = this.nextKey(`${key > last ? key : last}\0`)
       const stored = this.data.get(rowCountKey(name)) ?? this.data.get(name)
-      const value = stored !== undefined && stored.length <= maxNumberBytes ? decodeValue(stored) : undefined
+      const value = stored !== undefined && stored.length <= maxNumberBytes ? decodeState(stored) : undefined
       if (Number.isFinite(value)) counts.set(name, value as number)
     }
     if (this.timers.size > 0) counts.set('timers', this.timers.size)

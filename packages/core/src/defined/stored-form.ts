@@ -1,4 +1,5 @@
 import { Serializer } from '@copycat/serializer'
+import { decodeExactly, encodeExactly, UnstorableValueError } from '@copycat/state-machine/internal'
 import type { SessionId } from '@copycat/utils'
 import { opaqueBytes, opaqueText } from '../codecs/opaque.ts'
 
@@ -12,9 +13,29 @@ export function encodeValue(value: unknown): string {
   return opaqueText(serializer.encode(value))
 }
 
-/** Decodes a stored value. Each call returns new objects. */
+/** Decodes the result of {@link encodeValue}. Each call returns new objects. */
 export function decodeValue(stored: string): unknown {
   return serializer.readObject(opaqueBytes(stored))
+}
+
+/**
+ * Encodes a field or row. Unlike {@link encodeValue}, it keeps all that a later handler could observe, such as a null prototype.
+ * @param pathOf returns what an error message calls the value.
+ * @throws {TypeError} if the value would not behave the same after decoding.
+ */
+export function encodeState(value: unknown, pathOf: () => string): string {
+  if (typeof value !== 'object' || value === null) return encodeValue(value)
+  try {
+    return opaqueText(encodeExactly(value, ''))
+  } catch (error) {
+    if (!(error instanceof UnstorableValueError)) throw error
+    throw new TypeError(`${pathOf()}${error.path} cannot be stored: ${error.reason}`, { cause: error })
+  }
+}
+
+/** Decodes a field or row. Each call returns new objects. */
+export function decodeState(stored: string): unknown {
+  return decodeExactly(opaqueBytes(stored))
 }
 
 /** The key of the version of the definition that the state has. A resource lacks it while it is being restored. */
