@@ -17,6 +17,11 @@ function slowType(take: (millis: number) => void) {
       work: (c, millis: number) => ((c.state.done += 1), take(millis)),
       later: (c, millis: number) => c.timers.work.set(String(millis), { after: 1 }),
       validate() {},
+      slowToEncode: () => ({
+        get value() {
+          return (take(600), 1)
+        },
+      }),
       loop(c) {
         try {
           for (let round = 0; round < 100; round++) {
@@ -43,6 +48,11 @@ describe('a handler that exceeds its time limit', () => {
     const { machine, runs } = slowMachine()
     expect(thrownBy(() => machine.command('loop'))).toMatchObject(timeout)
     expect([runs.length, machine.query('done')]).toEqual([6, 0])
+  })
+
+  it('succeeds if it returned in time, and only encoding its work took longer', () => {
+    const { machine } = slowMachine()
+    for (let call = 0; call < 3; call++) expect(machine.command('slowToEncode')).toEqual({ value: 1 })
   })
 
   it('may be a schema', () => {

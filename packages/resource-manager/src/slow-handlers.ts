@@ -73,9 +73,14 @@ export class SlowHandlers {
     if (clock === undefined) return noTimeLimit
     const limit = clock.electionTimeout
     let deadline = Infinity
+    const check = (): void => {
+      if (clock.monotonic() > deadline) throw new RangeError('the handler has exceeded its time limit')
+    }
     return {
-      check() {
-        if (clock.monotonic() > deadline) throw new RangeError('the handler has exceeded its time limit')
+      check,
+      returned() {
+        check()
+        deadline = Infinity
       },
       run: (name, code, isMigration = false) => {
         const run = { request, resource, name, isMigration }
@@ -90,12 +95,11 @@ export class SlowHandlers {
           const now = clock.monotonic()
           const millis = now - start
           request[spent] += millis
-          if (now > deadline) {
-            // The last of many fast handlers in a transaction is not to blame.
-            if (millis > limit) this.countBlocking(run, millis, now)
-            this.failOverrun(run, request[spent], limit)
-          }
-          if (this.breakers.size > 0) for (const key of [handlerOf(run), callOf(run)]) this.breakers.delete(key)
+          // The last of many fast handlers in a transaction is not to blame, nor is one that was only slow to store. But any
+          // call can start a migration again, so that needs a breaker in case its outcome is lost.
+          if (millis > limit && (now > deadline || isMigration)) this.countBlocking(run, millis, now)
+          else if (this.breakers.size > 0) for (const key of [handlerOf(run), callOf(run)]) this.breakers.delete(key)
+          if (request[spent] > limit || now > deadline) this.overran(run, request[spent], limit, now > deadline)
         }
       },
     }
@@ -130,7 +134,8 @@ export class SlowHandlers {
     if (this.breakers.get(handler)?.lastCall !== call) count(handler, 1)
   }
 
-  private failOverrun(run: Run, millis: number, limit: number): never {
+  /** Remembers an overrun even if the run has succeeded, because its outcome may be lost in an election. */
+  private overran(run: Run, millis: number, limit: number, hasFailed: boolean): void {
     const { request, resource } = run
     const advice = run.isMigration ? 'convert less at a time, and call c.continueLater()' : 'do less work in each call'
     const message =
@@ -138,6 +143,7 @@ export class SlowHandlers {
       + `Unless the process was paused, ${advice}`
     const error = new HandlerTimeoutError(message, pauseAfter(millis, attemptsOf(run)), true)
     if (request.id !== undefined) remember(this.overruns, keyOf(request.id), { handler: handlerOf(run), error })
+    if (!hasFailed) return
     this.host()?.warn?.(`'${resource.path}': ${message}`)
     throw error
   }

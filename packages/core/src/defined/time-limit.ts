@@ -8,7 +8,9 @@ export interface TimeLimit {
   run<T>(name: string, code: () => T, isMigration?: boolean): T
   /** Interrupts the code that is running. @throws if its time is up. */
   check(): void
+  /** Says that the handler has returned. If that was in time, storing its changes can no longer fail it. @throws as `check`. */
+  returned(): void
 }
 
 /** For resources that run without a cluster. */
-export const noTimeLimit: TimeLimit = { run: (_name, code) => code(), check() {} }
+export const noTimeLimit: TimeLimit = { run: (_name, code) => code(), check() {}, returned() {} }
