@@ -84,7 +84,7 @@ export class PnpmProjects {
     writeJson(project, 'package.json', { private: true, type: 'module' })
     writeFileSync(path.join(project, '.npmrc'), `@copycat:registry=${this.registry}\n`)
     // Without hoisting, our packages cannot import what they forgot to declare either.
-    writeJson(project, 'pnpm-workspace.yaml', { hoist: false })
+    writeFileSync(path.join(project, 'pnpm-workspace.yaml'), 'hoist: false\n')
     execFileSync(
       'pnpm',
       [
@@ -121,7 +121,8 @@ function runExample(project: string, language: string, code: string): void {
   }
   // Node.js 20 has the `WebSocket` of browsers only with an option.
   const output = node(...('WebSocket' in globalThis ? [] : ['--experimental-websocket']), 'example.js')
-  for (const [, promised] of code.matchAll(/console\.log\(.*\) \/\/ (.+)$/gm))
+  // A remark in parentheses may follow the promised output.
+  for (const [, promised] of code.matchAll(/console\.log\(.*\) \/\/ (.+?)(?: \(.*\))?$/gm))
     if (!output.includes(promised!)) throw new Error(`the example printed ${output}, but its README promises ${promised}`)
 }
 
