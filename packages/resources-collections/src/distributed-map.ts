@@ -8,7 +8,7 @@ import { decodeFields, type IterationOptions, readPages } from './map/map-pages.
 import { allKeys, oneKey } from './map/map-selection.ts'
 import { MapStateMachine } from './map/map-state-machine.ts'
 import { type MapChange, type MapGap, type WatchOptions, watchRules } from './map/map-watch.ts'
-import { ObservableMap } from './map/observable-map.ts'
+import { MapResource } from './map/map-resource.ts'
 
 /**
  * A replicated map. Keys and values can be anything that the serializer supports, including `undefined` and `null`. Two keys or
@@ -18,7 +18,7 @@ import { ObservableMap } from './map/observable-map.ts'
  * Some methods return `undefined` if the key does not exist. A stored `undefined` looks the same. Use {@link has} to
  * distinguish them.
  */
-export class DistributedMap<K, V> extends ObservableMap<K, V> {
+export class DistributedMap<K, V> extends MapResource<K, V> {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedMap')
 
   static readonly type = 'map'

@@ -17,7 +17,7 @@ import {
 import { type LocalMap, LocalSortedMap } from './map/local-collections.ts'
 import { oneKey } from './map/map-selection.ts'
 import { type MapChange, type MapGap, type WatchOptions, watchRules } from './map/map-watch.ts'
-import { ObservableMap } from './map/observable-map.ts'
+import { MapResource } from './map/map-resource.ts'
 import { RemoveKeys, RemoveRange } from './sorted-map/sorted-map-operations.ts'
 import { SortedMapStateMachine } from './sorted-map/sorted-map-state-machine.ts'
 
@@ -25,7 +25,7 @@ import { SortedMapStateMachine } from './sorted-map/sorted-map-state-machine.ts'
  * A replicated map whose keys are strings, in the order of their code points. It has all the methods of `DistributedMap`, and can
  * also read, watch, copy and remove keys by their prefix. A key must not be empty, and must not contain a lone surrogate.
  */
-export class DistributedSortedMap<V> extends ObservableMap<string, V> {
+export class DistributedSortedMap<V> extends MapResource<string, V> {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedSortedMap')
 
   static readonly type = 'sorted-map'

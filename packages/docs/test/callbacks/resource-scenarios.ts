@@ -129,7 +129,7 @@ export const resourceScenarios: Record<string, Scenario | readonly Scenario[]> =
   'MapResource.computeIfPresent(change)': on(DistributedMap, (map, t) =>
     map.set('key', 1).then(() => map.computeIfPresent('key', t.returning(2))),
   ),
-  'ObservableMap.onChange(listener)': [
+  'MapResource.onChange(listener)': [
     on(DistributedMap, (map, t) => map.onChange(t.callback), put),
     on(
       DistributedMap,
