@@ -16,14 +16,13 @@ import {
   type Reported,
 } from '../formats/worker-commands.ts'
 import { Attempts } from './attempts.ts'
-import { pagesOf } from './backend-getters.ts'
 import type { BullMQQueues } from './bullmq-queues.ts'
 import { CloseTimeout } from './close-timeout.ts'
 import { FetchAhead } from './fetch-ahead.ts'
 import type { Refusal } from './host.ts'
 import { jobJsonOf, retentionOf, returnValueOf, shortenedStacktrace, textOf, tokenOf } from './job-json.ts'
 import type { JobSignal } from './job-signal.ts'
-import { type QueueConnection, whole } from './queue-connection.ts'
+import { pagesOf, type QueueConnection, whole } from './queue-connection.ts'
 
 /** The BullMQ options that a backend reads. Most are set only for a `Worker`, not for a `Queue`. */
 export type BackendOptions = Partial<

@@ -147,3 +147,8 @@ export function whole(value: unknown): number {
 function rank(value: number): number {
   return value < 0 ? -whole(-value) : whole(value)
 }
+
+/** Splits a list into pages that are small enough for one operation. */
+export function* pagesOf<T>(items: readonly T[]): Generator<T[], void, undefined> {
+  for (let start = 0; start < items.length; start += limits.page) yield items.slice(start, start + limits.page)
+}
