@@ -1,5 +1,13 @@
 import { buggify } from '@copycat/utils/instruments'
-/** Decides when a server campaigns. Each wait has a random length, so that servers rarely split the vote (§3.4). */
+/** How often the wait after a vote doubles. So no wait is longer than nine election timeouts. */
+const maxDoublings = 3
+
+/**
+ * Decides when a server campaigns. Each wait has a random length, so that servers rarely split the vote (§3.4).
+ *
+ * On slow disks an election takes longer than an election timeout, because the candidate and then the voters store their votes.
+ * So the timer backs off during elections. That only delays campaigns: leases and promises never depend on it (decision 0081).
+ */
 export class ElectionTimer {
   readonly #electionTimeout: number
   readonly #random: () => number
@@ -8,6 +16,8 @@ export class ElectionTimer {
   #notBefore = -Infinity
   /** Whether this wait was extended after a stall. Only one extension is allowed, or repeated stalls could prevent elections. */
   #hadGrace = false
+  /** The elections in which this server has voted since it last knew a leader, up to {@link maxDoublings}. */
+  #fruitless = 0
 
   constructor(electionTimeout: number, random: () => number) {
     this.#electionTimeout = electionTimeout
@@ -28,6 +38,26 @@ export class ElectionTimer {
       this.#electionTimeout
       * (buggify('election-timer.hasty') ? 0.1 : buggify('election-timer.shortest') ? 1 : 1 + this.#random())
     this.restart(now)
+  }
+
+  /** Starts the wait for the outcome of an election. It is longer after each one that produced no leader. */
+  voted(now: number): void {
+    this.start(now)
+    this.#deadline += this.#electionTimeout * (2 ** this.#fruitless - 1)
+    this.#fruitless = Math.min(this.#fruitless + 1, maxDoublings)
+  }
+
+  /**
+   * Storing a term or a vote has taken `millis`. Extends the wait by that time, and by two more such writes, which a voter with
+   * the same kind of disk needs for its term and its vote.
+   */
+  stored(now: number, millis: number): void {
+    if (this.isRunning)
+      this.#deadline = Math.min(this.#deadline + 3 * millis, now + this.#electionTimeout * (2 ** maxDoublings + 1))
+  }
+
+  leaderElected(): void {
+    this.#fruitless = 0
   }
 
   /** Starts the wait again with the same length. Called whenever the leader is heard. */

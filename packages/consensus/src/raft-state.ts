@@ -61,6 +61,8 @@ export class RaftState {
   isHardStateDirty: boolean = false
   /** The id of the persist effect that writes the newest term and vote, or 0 if they have not changed since the start. */
   hardStatePersist: PersistId = 0
+  /** When that effect was emitted. Undefined once it is durable, or a leader is known. */
+  storingSince: number | undefined
 
   // Volatile state. The start of the log <= lastApplied <= commitIndex <= lastIndex.
   commitIndex: LogIndex
@@ -396,6 +398,7 @@ export class RaftState {
       const hardState: HardState = { currentTerm: this.currentTerm, votedFor: this.votedFor }
       effect.hardState = hardState
       this.hardStatePersist = id
+      if (this.leader === undefined) this.storingSince = this.now
       this.isHardStateDirty = false
     }
     return effect

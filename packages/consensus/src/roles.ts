@@ -38,6 +38,8 @@ export function followLeader(state: RaftState, leader: Incarnation): void {
   assert(state.leader === undefined || state.leader === leader, 'one leader per term')
   becomeFollower(state, leader)
   state.leaderHeardAt = state.now
+  state.storingSince = undefined
+  state.timer.leaderElected()
   if (!state.mayCampaign) return
   state.timer.restart(state.now)
   promiseLeader(state)
@@ -112,7 +114,7 @@ function becomeCandidate(state: RaftState, isTransferCampaign = false): void {
   state.votedFor = state.incarnation
   state.isHardStateDirty = true
   state.candidacyPersist = state.persist()
-  state.timer.start(state.now)
+  state.timer.voted(state.now)
   state.trace?.(`${state.id}: campaigns in term ${state.currentTerm}`)
   for (const { isVoter, incarnation } of state.followers) if (isVoter) askForVote(state, incarnation)
 }
@@ -150,6 +152,7 @@ function becomeLeader(state: RaftState): void {
   state.role = 'leader'
   state.leader = state.incarnation
   state.timer.stop()
+  state.timer.leaderElected()
   for (const follower of state.followers) follower.startTerm(state.log.lastIndex, state.now)
   const noop = { kind: 'noop', firstIndex: state.log.lastIndex + 1, count: 1, term: state.currentTerm } as const
   state.noopIndex = noop.firstIndex

@@ -50,7 +50,7 @@ export function handleRequestVoteRequest(state: RaftState, from: Incarnation, me
     state.persist()
     // Only a voter restarts its election timer. A learner has none, but may be asked to vote by a server whose newer
     // configuration makes it a voter (§4.2.2).
-    if (state.mayCampaign) state.timer.start(state.now)
+    if (state.mayCampaign) state.timer.voted(state.now)
     state.trace?.(`${state.id}: votes for ${state.memberOf(from)} in term ${state.currentTerm}`)
   }
   // The answer waits until the vote is on disk (§3.8). A repeated request waits too: the first write may not have ended.

@@ -91,21 +91,27 @@ describe('§3.4 Leader election', () => {
     expect(fixture.core.nextTick).toBe(500)
     draw = 0.25
     fixture.becomeCandidate()
+    expect(fixture.core.nextTick).toBe(Infinity)
+    fixture.persisted(1)
     expect(fixture.core.nextTick).toBe(500 + 625)
     draw = 0.999
     fixture.tick()
     fixture.receive(2, { type: 'PreVoteResponse', term: 2, granted: true, round: 2 })
-    expect(fixture.core.nextTick).toBeCloseTo(1_125 + 999.5)
+    fixture.persisted(2)
+    // The first election was fruitless, which adds a back-off of one election timeout.
+    expect(fixture.core.nextTick).toBeCloseTo(1_125 + 999.5 + 500)
   })
 
   it('§3.4: granting a vote restarts the election timer, refusing one does not', () => {
     const refusing = new Fixture({ terms: [2] })
     refusing.now = 700
     refusing.receive(2, { type: 'RequestVoteRequest', term: 3, lastLogIndex: 0, lastLogTerm: 0 })
+    refusing.persisted(1)
     expect(refusing.core.nextTick).toBe(750)
     const granting = new Fixture()
     granting.now = 700
     granting.receive(2, { type: 'RequestVoteRequest', term: 3, lastLogIndex: 0, lastLogTerm: 0 })
+    granting.persisted(1)
     expect(granting.core.nextTick).toBe(1_450)
   })
 

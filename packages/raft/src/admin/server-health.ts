@@ -22,6 +22,8 @@ export interface HealthFacts {
   readonly freshAt: number
   /** For how many milliseconds the oldest unfinished write has waited for the disk. */
   readonly pendingWriteMillis: number
+  /** About how many milliseconds a sync takes, if the disk is persistently slow. */
+  readonly slowSyncMillis?: number
   /** Describes the low disk space of this server, if it is low. */
   readonly diskShortage?: string | undefined
   readonly storageLevel: StorageLevel
@@ -174,7 +176,8 @@ export class ServerHealth {
       found.push(this.problem('COPYCAT_LEADER_UNREACHABLE', `there is no connection to the leader, member ${leader}`, freshAt))
     else if (role !== 'leader' && now - freshAt > this.electionTimeout)
       found.push(this.problem('COPYCAT_LEADER_SILENT', `the leader, member ${leader}, is silent`, freshAt))
-    if (pendingWriteMillis > this.electionTimeout)
+    // On a slow disk, it is normal for a write to wait for the sync before its own.
+    if (pendingWriteMillis > this.electionTimeout + 3 * (facts.slowSyncMillis ?? 0))
       found.push(
         this.problem(
           'COPYCAT_DISK_STALLED',

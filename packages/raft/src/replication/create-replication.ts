@@ -77,6 +77,11 @@ export function createReplication(
       state.leaderWarnings.isLeader = leader === core.id
       metrics.roleChanged(leader, term)
     },
+    problems() {
+      const millis = Math.round(persister.slowSyncMillis)
+      const message = `the disk takes about ${millis} ms to sync a write, which slows down writes and elections`
+      return millis === 0 ? [] : [{ code: 'COPYCAT_DISK_SLOW', message }]
+    },
     peerConnected: (server) => driver.step({ type: 'connected', server }),
   }
 }

@@ -7,6 +7,9 @@ import type { MetricsRecorder } from '../base/metrics-recorder.ts'
 import type { Applier } from './applier.ts'
 import type { Driver } from './driver.ts'
 
+/** A disk counts as slow after this many syncs in a row that each took at least this many milliseconds. */
+const slowDisk = { syncs: 3, millis: 200 }
+
 /**
  * Writes the core's persist effects to disk. Term and vote become durable before any entry of that term is written, which costs
  * a second sync only when they change. Effects become durable in order, and one sync of the log can serve several.
@@ -20,6 +23,8 @@ export class Persister {
   private readonly applier: Applier
   /** Monotonic times at which the effects that are not durable yet were started. */
   private readonly starts: number[] = []
+  /** The durations of the latest syncs since the last quick one, and when the last of them ended. */
+  private slowSyncs: { readonly millis: readonly number[]; readonly endedAt: number } | undefined
 
   constructor(
     { storage, log }: { readonly storage: MemberStorage; readonly log: Log },
@@ -39,6 +44,17 @@ export class Persister {
   /** For how many milliseconds the oldest unfinished write has waited for the disk, or 0 if there is none. */
   get pendingWriteMillis(): number {
     return this.starts.length === 0 ? 0 : this.context.monotonic() - this.starts[0]!
+  }
+
+  /** The monotonic time at which the newest unfinished write was started. */
+  get newestWriteAt(): number | undefined {
+    return this.starts.at(-1)
+  }
+
+  /** About how many milliseconds a sync takes if the disk is persistently slow, and otherwise 0. */
+  get slowSyncMillis(): number {
+    const { millis = [] } = this.slowSyncs ?? {}
+    return millis.length < slowDisk.syncs ? 0 : Math.min(...millis)
   }
 
   /** Whether the disk is full. Pending writes then wait for free space, not for a slow device. */
@@ -80,7 +96,17 @@ export class Persister {
       cover('persister.sync-failed')
       return
     }
-    this.metrics.took('sync', this.starts.shift()!)
+    const start = this.starts.shift()!
+    this.metrics.took('sync', start)
+    this.measure(start, this.context.monotonic())
     this.driver.persisted(effect)
+  }
+
+  /** Overlapping writes count once, because one stall of the disk or the event loop delays them all. */
+  private measure(start: number, end: number): void {
+    const { slowSyncs } = this
+    if (end - start < slowDisk.millis) this.slowSyncs = undefined
+    else if (slowSyncs === undefined || start >= slowSyncs.endedAt)
+      this.slowSyncs = { millis: [...(slowSyncs?.millis ?? []), end - start].slice(-slowDisk.syncs), endedAt: end }
   }
 }

@@ -20,10 +20,19 @@ export interface WatchdogOptions {
   readonly applyingMillis: () => number
 }
 
+/** A follower must be this many times as quick for the leader to make way. Equal disks differ by two, as syncs are shared. */
+const speedFactor = 4
+
+/** After this many election timeouts, a leader resigns in any case: its hung disk may hold the entries that followers lack. */
+const maxPendingTimeouts = 20
+
+/** Milliseconds between two checks on the only voter, where they only feed a metric. */
+const soleVoterInterval = 1_000
+
 /**
  * Detects a hung disk, and a stalled event loop, which is measured by how late a timer fires. A leader with a hung disk still
  * sends heartbeats, so its followers would not replace it. If either lasts longer than an election timeout, the leader steps
- * down. The time for applying entries does not count: every member needs it, so a new leader would be just as slow.
+ * down, unless a successor would be just as slow: its disk is no quicker, or the time went into applying entries.
  */
 export class Watchdog {
   private readonly context: Pick<Context, 'monotonic' | 'timer' | 'nextTurn'>
@@ -34,6 +43,8 @@ export class Watchdog {
   private readonly persister: Persister
   private readonly metrics: MetricsRecorder
   private timer: Timer | undefined
+  /** An entry that this leader is writing, and the milliseconds within which the quickest follower has stored it. */
+  private sample: { readonly index: number; readonly startedAt: number; followerMillis: number } | undefined
 
   constructor(core: RaftCore, driver: Driver, persister: Persister, metrics: MetricsRecorder, options: WatchdogOptions) {
     this.core = core
@@ -46,7 +57,7 @@ export class Watchdog {
   }
 
   start(): void {
-    const due = this.context.monotonic() + this.options.electionTimeout / 4
+    const due = this.context.monotonic() + (this.otherVoters.length === 0 ? soleVoterInterval : this.options.electionTimeout / 4)
     const applied = this.options.applyingMillis()
     this.timer = this.context.timer(due, () => {
       this.metrics.took('eventLoopDelay', due)
@@ -63,18 +74,37 @@ export class Watchdog {
     return this.core.role === 'leader'
   }
 
+  private get otherVoters(): RaftCore['configuration']['servers'] {
+    return this.core.configuration.servers.filter(({ id, role }) => role === 'voter' && id !== this.core.id)
+  }
+
+  /** Whether a follower has stored an entry in a fraction of the time for which this server's disk has been writing it. */
+  private isOutpaced(late: number): boolean {
+    const { core } = this
+    const startedAt = this.persister.newestWriteAt
+    if (this.sample === undefined || this.sample.index <= core.durableIndex)
+      this.sample = startedAt === undefined ? undefined : { index: core.lastIndex, startedAt, followerMillis: Infinity }
+    const { sample } = this
+    if (sample === undefined) return false
+    const millis = this.context.monotonic() - sample.startedAt
+    if (this.otherVoters.some(({ incarnation }) => core.matchIndex(incarnation) >= sample.index))
+      sample.followerMillis = Math.min(sample.followerMillis, millis)
+    return millis - late >= Math.max(speedFactor * sample.followerMillis, this.options.electionTimeout)
+  }
+
   private check(late: number, applying: number): void {
     const { electionTimeout, heartbeatInterval, bootstrap } = this.options
     const maxStall = bootstrap === 'local' ? Infinity : electionTimeout
     // A stall only deserves a warning if it has a consequence. Otherwise it is left to the metric of the event loop's delay.
     if (late > heartbeatInterval) this.logger.debug(`the event loop was blocked for ${Math.round(late)} ms`)
-    if (!this.isLeading) return
+    if (!this.isLeading || this.otherVoters.length === 0) return void (this.sample = undefined)
     // Do not blame the disk for a stall of the event loop: its answer may be waiting to be processed.
     const pendingMillis = this.persister.pendingWriteMillis - Math.max(0, late)
     const problem = this.persister.isDiskFull ? 'has been too full to write to' : 'has not completed a write'
-    if (pendingMillis > electionTimeout)
+    const isUnfit = this.isOutpaced(Math.max(0, late)) || pendingMillis > maxPendingTimeouts * electionTimeout
+    if (isUnfit)
       this.logger.warn(`the disk ${problem} for ${Math.round(pendingMillis)} ms: this server is stepping down as leader`)
-    if (pendingMillis > electionTimeout || (buggify('watchdog.unfit') && buggify('watchdog.unfit'))) {
+    if (isUnfit || (buggify('watchdog.unfit') && buggify('watchdog.unfit'))) {
       this.driver.step({ type: 'unfit' })
     } else if (late - applying > maxStall) {
       // Timers run before sockets are read. Wait one turn, because a waiting message may say that another server leads.

@@ -1,14 +1,25 @@
-import type { Input } from '@copycat/consensus'
+import type { Input, RaftCore } from '@copycat/consensus'
 import type { Role } from '@copycat/consensus/internal'
 import { describe, expect, it } from 'vitest'
 import { Watchdog } from '../../src/replication/watchdog.ts'
 import { fake } from '../fake.ts'
 
+const configurationOf = (...ids: number[]): RaftCore['configuration'] =>
+  fake({ servers: ids.map((id) => fake({ id, role: 'voter' })) })
+
 /** A watchdog of a server with an election timeout of 400 whose timers fire when the test says so. */
 class Bench {
   now = 0
-  readonly core: { role: Role } = { role: 'leader' }
-  readonly disk = { pendingWriteMillis: 0 }
+  followerDoneAt = 0
+  readonly core = {
+    id: 1,
+    role: 'leader' as Role,
+    configuration: configurationOf(1, 2, 3),
+    durableIndex: 6,
+    lastIndex: 7,
+    matchIndex: (): number => (this.now >= this.followerDoneAt ? 7 : 6),
+  }
+  readonly disk = { pendingWriteMillis: 0, newestWriteAt: undefined as number | undefined }
   unfit = 0
   applyingMillis = 0
   readonly lines: string[] = []
@@ -57,21 +68,36 @@ describe('Watchdog', () => {
     expect([bench.unfit, bench.lines, bench.now]).toEqual([0, [], 10 * 105])
   })
 
-  it('D1: a leader whose disk owes an answer for longer than an election timeout is unfit', () => {
+  it.each([
+    [0, 400],
+    [300, 1_200],
+    [Infinity, 8_100],
+  ])('resigns over a hung disk if a follower needs %d ms for the write, after %d ms (D1)', (followerMillis, resignsAt) => {
     const bench = new Bench()
-    bench.disk.pendingWriteMillis = 400
-    bench.fire(0)
-    expect(bench.unfit).toBe(0)
-    bench.disk.pendingWriteMillis = 401
-    bench.fire(0)
-    expect(bench.unfit).toBe(1)
-    expect(bench.lines).toEqual(['the disk has not completed a write for 401 ms: this server is stepping down as leader'])
+    bench.disk.newestWriteAt = 0
+    bench.followerDoneAt = followerMillis
+    while (bench.unfit === 0 && bench.now < 10_000) {
+      bench.disk.pendingWriteMillis += 100
+      bench.fire(0)
+    }
+    expect(bench.lines).toEqual([
+      `the disk has not completed a write for ${resignsAt} ms: this server is stepping down as leader`,
+    ])
+  })
+
+  it('says nothing of stepping down on the only voter', () => {
+    const bench = new Bench()
+    bench.core.configuration = configurationOf(1)
+    bench.disk.pendingWriteMillis = 60_000
+    bench.fire(3_000)
+    expect([bench.lines, bench.turns]).toEqual([[], []])
   })
 
   it('does not blame the disk for the time in which nobody listened to it', () => {
     const bench = new Bench()
-    bench.disk.pendingWriteMillis = 4_564
-    bench.fire(4_500)
+    bench.disk.pendingWriteMillis = 9_100
+    bench.disk.newestWriteAt = 0
+    bench.fire(9_000)
     expect(bench.lines).toEqual([])
   })
 
