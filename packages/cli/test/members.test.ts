@@ -61,3 +61,10 @@ it('copycat status waits for a member that takes more than a second to accept a 
   const output = await run('status', '--members', `127.0.0.1:${(slow.address() as AddressInfo).port}`)
   expect(output).toContain('The cluster can accept writes')
 })
+
+it('copycat status fails if the listed addresses belong to two clusters, although each accepts writes', async () => {
+  const replicas = [await openReplica(), await openReplica()]
+  const terminal = new FakeTerminal({ COPYCAT_MEMBERS: replicas.map(({ env }) => env['COPYCAT_MEMBERS']).join() })
+  expect(await runCli(['status'], terminal)).toBe(ExitCode.failed)
+  expect(terminal.output).toContain('there are 2 clusters')
+})

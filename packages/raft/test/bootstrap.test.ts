@@ -130,6 +130,7 @@ function helloOf(identity: Identity): Hello {
     backup: '',
     wall: 0,
     listsReceiver: false,
+    processId: 7,
     initialMembers: [1, 2, 3],
   }
 }

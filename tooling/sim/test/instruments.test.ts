@@ -26,6 +26,7 @@ describe('coverage points', () => {
           'quiet',
           'quotas',
           'partial',
+          'appliance',
           'membership',
           'upgrade',
           'edits',

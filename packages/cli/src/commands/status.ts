@@ -20,7 +20,8 @@ export function addStatus(program: Command, cli: Cli): void {
   program
     .command('status')
     .description(
-      'Shows the status of every member, what is wrong, and what to do. Exits with code 1 if the cluster cannot accept writes.',
+      'Shows the status of every member, what is wrong, and what to do. Exits with code 1 if the cluster cannot accept writes, '
+        + 'or if the members belong to different clusters.',
     )
     .option('--timeout <milliseconds>', 'how long to wait for each member to respond', parseCount, defaultTimeout)
     .addHelpText('after', examples)
@@ -28,7 +29,7 @@ export function addStatus(program: Command, cli: Cli): void {
       const status = diagnose(await cli.useAdmin((admin) => cli.wait('the members', admin.reports()), timeout))
       if (status.members.every(({ state }) => state === undefined)) cli.nameCluster()
       cli.print(status, statusText(status, Date.now(), cli.terminal.columns))
-      if (!status.canWrite) cli.exitCode = ExitCode.failed
+      if (!status.canWrite || status.problems.some(({ code }) => code === 'COPYCAT_SPLIT_BRAIN')) cli.exitCode = ExitCode.failed
     })
 }
 

@@ -24,6 +24,11 @@ export class ConnectionCounts {
     return [...this.accepted.values()].includes(server!)
   }
 
+  /** Closes the connections that `server` has opened, except for `kept`. */
+  closeInbound(server: Incarnation, kept: Connection | undefined): void {
+    for (const [connection, from] of this.accepted) if (from === server && connection !== kept) connection.close()
+  }
+
   /** Called when `server` has completed the handshake on an inbound connection. */
   inboundOpened(connection: Connection, server: Incarnation): void {
     if (!this.accepted.has(connection)) this.opened(server)

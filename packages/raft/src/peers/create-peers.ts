@@ -9,5 +9,6 @@ export function createPeers(peers: Peers): Feature {
   return {
     roleChanged: ({ leader }) => peers.leaderChanged(leader),
     configurationChanged: (configuration) => peers.configured(configuration),
+    problems: () => peers.otherClusters,
   }
 }

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import type { Backup, BootstrapRecord, Identity, InitialMember } from '@copycat/storage/internal'
 import { bootstrapWith } from '@copycat/storage/internal'
-import type { LogIndex, MemberId } from '@copycat/utils'
+import { CopycatError, type LogIndex, type MemberId } from '@copycat/utils'
 import { BootstrapMismatchError, IdentityError, VersionError, WrongMemberError } from '../base/errors.ts'
 import type { ResolvedRaftServerOptions } from '../base/options.ts'
 import { type Hello, serverVersions } from '../wire/hello.ts'
@@ -84,9 +84,11 @@ export function checkParties(hello: Hello, memberId: MemberId, expected: MemberI
 export function checkCluster(hello: Hello, { memberId, bootstrap: own }: Identity): void {
   const theirs = hello.bootstrap
   if (own === undefined || theirs === undefined || isOneCluster(own, theirs)) return
-  throw new IdentityError(
-    `member ${hello.memberId} belongs to cluster ${theirs.clusterId}, but member ${memberId} belongs to cluster ${own.clusterId}`,
-  )
+  const message =
+    `member ${hello.memberId} belongs to cluster ${theirs.clusterId}, `
+    + `but member ${memberId} belongs to cluster ${own.clusterId}`
+  // A hello for another id has only reached the wrong machine, which must not count as a refusal of its sender.
+  throw hello.to === memberId ? new IdentityError(message) : new CopycatError('COPYCAT_SPLIT_BRAIN', message)
 }
 
 /**

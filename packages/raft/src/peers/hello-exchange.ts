@@ -13,6 +13,7 @@ export class HelloExchange {
   private readonly bootstrapper: Bootstrapper
   private readonly capabilities: Capabilities
   private readonly memoryBytes: number
+  private readonly processId: number
   private readonly hellos = new Map<MemberId, Hello>()
   private readonly stops = new Map<MemberId, StopNotification>()
   private servers: readonly Server[] | undefined
@@ -23,7 +24,8 @@ export class HelloExchange {
   /** The address at which others reach this server. */
   readonly own: Member
 
-  constructor(bootstrapper: Bootstrapper, own: Member, capabilities: Capabilities, memoryBytes: number) {
+  constructor(bootstrapper: Bootstrapper, own: Member, capabilities: Capabilities, memoryBytes: number, processId: number) {
+    this.processId = processId
     this.memoryBytes = memoryBytes
     this.bootstrapper = bootstrapper
     this.identity = bootstrapper.identity
@@ -69,6 +71,7 @@ export class HelloExchange {
       memberId: this.own.id,
       to,
       incarnation: this.identity.incarnation,
+      processId: this.processId,
       host: this.own.host,
       port: this.own.port,
       ...memoryField(this.memoryBytes),
@@ -86,8 +89,8 @@ export class HelloExchange {
    * @throws {WrongMemberError} {IdentityError} {VersionError}
    */
   check(hello: Hello, expected: MemberId | undefined): void {
-    checkParties(hello, this.own.id, expected)
     checkCluster(hello, this.identity)
+    checkParties(hello, this.own.id, expected)
     if (!this.isBootstrapped) this.bootstrapper.check(hello)
   }
 
@@ -107,6 +110,12 @@ export class HelloExchange {
   /** The incarnation in the member's latest hello. */
   incarnationOf(id: MemberId): Incarnation | undefined {
     return this.hellos.get(id)?.incarnation
+  }
+
+  /** Whether the member's latest hello came from the same directory as `hello`, but from another process. */
+  isOtherProcess({ memberId, incarnation, processId }: Hello): boolean {
+    const latest = this.hellos.get(memberId)
+    return latest?.incarnation === incarnation && latest.processId !== processId
   }
 
   /** Whether the current configuration lists this incarnation. */

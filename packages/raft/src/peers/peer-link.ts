@@ -49,6 +49,8 @@ export interface PeerLinkOptions {
  */
 export class PeerLink {
   readonly member: MemberId
+  /** Whether any dial has succeeded or failed yet. */
+  hasDialed = false
   /** The addresses at which this link dials the member. */
   private readonly addresses: KnownAddresses
   private readonly options: PeerLinkOptions
@@ -107,10 +109,21 @@ export class PeerLink {
     const { connection } = this
     // A dial in progress may have sent the old hello, so it must send another. A later dial sends the new one anyway.
     this.needsNewHello = connection === undefined && this.dialing
-    if (connection === undefined) return
-    this.sendHello(connection)
-      .then((answer) => this.ports.helloReceived(decodeResponse(answer)))
-      .catch(() => connection.close())
+    void this.probe()
+  }
+
+  /** Exchanges hellos over the open connection, and closes it if that fails. Resolves with whether the member has answered. */
+  async probe(): Promise<boolean> {
+    const { connection } = this
+    if (connection === undefined) return false
+    try {
+      this.ports.helloReceived(decodeResponse(await this.sendHello(connection)))
+      return true
+    } catch {
+      connection.close()
+      this.lost(connection)
+      return false
+    }
   }
 
   stop(): void {
@@ -151,6 +164,7 @@ export class PeerLink {
     this.connect(address).then(
       (connection) => {
         this.dialing = false
+        this.hasDialed = true
         this.failures = 0
         this.addresses.worked(address)
         if (this.stopped) {
@@ -168,6 +182,7 @@ export class PeerLink {
       },
       (error: unknown) => {
         this.dialing = false
+        this.hasDialed = true
         if (this.stopped) return
         if (this.wasHeard) {
           cover('peer-link.heard-while-dialing')

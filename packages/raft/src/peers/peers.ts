@@ -1,3 +1,4 @@
+import type { Alarm } from '@copycat/client-service/internal'
 import type { RaftMessage } from '@copycat/consensus/internal'
 import { type ClusterMember, type Member, NotLeaderError } from '@copycat/protocol'
 import { type ClusterView, encodeFailure, encodeOk, ProtocolError } from '@copycat/protocol/internal'
@@ -5,6 +6,7 @@ import type { BootstrapRecord, InitialMember } from '@copycat/storage/internal'
 import type { Connection, Parts, Respond } from '@copycat/transport'
 import { ClosedError, CopycatError, type MemberId } from '@copycat/utils'
 import type { Configuration, Incarnation } from '@copycat/utils/internal'
+import { cover } from '@copycat/utils/instruments'
 import { IdentityError, WrongMemberError } from '../base/errors.ts'
 import { anyAddresses, type ResolvedRaftServerOptions } from '../base/options.ts'
 import { Forwarding } from './forwarding.ts'
@@ -14,6 +16,9 @@ import { ConnectionCounts } from './connection-counts.ts'
 import { BootstrapSteps } from './bootstrap-steps.ts'
 import type { HelloExchange } from './hello-exchange.ts'
 import { PeerLink } from './peer-link.ts'
+
+/** How many different reasons for rejecting hellos are remembered, so that a server that keeps dialing is logged once. */
+const maxRejections = 32
 
 /** What a server learns from its {@link Peers}. */
 export interface PeerEvents {
@@ -50,6 +55,9 @@ export class Peers {
   private readonly failures = new Map<MemberId, string>()
   /** For each member, the monotonic time at which the connection to it was last lost. */
   private readonly lostAt = new Map<MemberId, number>()
+  /** A warning for each member whose address has last answered for another cluster. */
+  private readonly foreign = new Map<MemberId, string>()
+  private readonly rejections = new Set<string>()
   private isRunning = false
   private readonly bootstrapSteps: BootstrapSteps
   /** Client requests that this server has forwarded to the leader. */
@@ -85,7 +93,9 @@ export class Peers {
 
   /** Members whose address clients can use. */
   get reachable(): readonly Member[] {
-    return this.all.filter(isReachable)
+    return this.listed
+      .map((member) => ({ ...member, ...this.addressOf(this.optionFor(member.id) ?? member) }))
+      .filter(isReachable)
   }
 
   /** The leader, as far as this server knows. */
@@ -225,7 +235,6 @@ export class Peers {
   leaderChanged(leader: MemberId | undefined): void {
     this.currentLeader = leader
     if (leader !== undefined) this.forwarding.leaderIs(leader)
-    this.linkAll()
   }
 
   /** @throws (rejects) {NotLeaderError} when no other member is known to lead, or there is no connection to it. */
@@ -235,31 +244,31 @@ export class Peers {
     return this.request(leader, type, parts)
   }
 
-  /**
-   * Answers the hello of a server that dialed. Afterwards `connection` carries its messages.
-   * @returns the sender's incarnation, or undefined if it is refused.
-   */
-  acceptHandshake(connection: Connection, bytes: Uint8Array, respond: Respond): Incarnation | undefined {
+  /** Answers the hello of a server that dialed. If it is accepted, {@link serverOf} names the sender from then on. */
+  acceptHandshake(connection: Connection, bytes: Uint8Array, respond: Respond): void {
+    const reject = (error: unknown): void => {
+      const reason = CopycatError.is(error) ? error : new ProtocolError('a hello cannot be answered', { cause: error })
+      this.warnOfRejection(connection, reason.message)
+      respond(encodeFailure(reason))
+    }
     try {
       const hello = decodeHello(bytes)
       this.check(hello, undefined)
       this.checkIsAlone(hello)
-      if (!this.isStored(hello)) {
-        // The sender is admitted when it dials again, after its incarnation has been stored.
-        connection.close()
-        return undefined
-      }
-      respond(encodeOk(this.hellos.hello(hello.memberId)))
-      this.connections.inboundOpened(connection, hello.incarnation)
-      this.take(hello)
-      this.links.get(hello.memberId)?.dialNow()
-      return hello.incarnation
+      if (!this.hellos.isOtherProcess(hello) || !this.isReached(hello.incarnation)) return this.admit(connection, hello, respond)
+      this.checkIsNoClone(hello)
+        .then(() => this.admit(connection, hello, respond))
+        .catch(reject)
     } catch (error) {
-      const reason = CopycatError.is(error) ? error : new ProtocolError('a hello cannot be answered', { cause: error })
-      this.options.logger.warn(`the hello from ${connection.remoteAddress} was rejected: ${reason.message}`)
-      respond(encodeFailure(reason))
-      return undefined
+      reject(error)
     }
+  }
+
+  /** The listed addresses that answer for another cluster. */
+  get otherClusters(): readonly Alarm[] {
+    return [...this.foreign].flatMap(([id, message]) =>
+      this.links.has(id) ? [{ code: 'COPYCAT_SPLIT_BRAIN', message, key: `cluster of ${id}` }] : [],
+    )
   }
 
   /** The server that opened this inbound connection. Undefined if no server has sent a hello on it, as for a client. */
@@ -288,13 +297,18 @@ export class Peers {
   }
 
   /**
-   * The members to which this server keeps a stream. Without a leader it also dials those in its options, because all members of
-   * the configuration that it knows may have been replaced.
+   * The members to which this server keeps a stream. These include all in its options, which may have replaced the members that
+   * it knows, or may turn out to run another cluster. It never dials the stored address of an id that the options list, because
+   * on a cloned machine that address leads to the original's cluster.
    */
   private get wanted(): readonly Member[] {
     const { listed, options, hellos } = this
-    const members = this.currentLeader === undefined ? [...options.members, ...listed] : listed
+    const members = [...options.members, ...listed.filter(({ id }) => this.optionFor(id) === undefined)]
     return members.filter((member) => member.id !== hellos.own.id && isReachable(member))
+  }
+
+  private optionFor(id: MemberId): Member | undefined {
+    return this.options.members.find((member) => member.id === id && isReachable(member))
   }
 
   /** Creates a stream that dials the member until {@link unlink}. If there is one already, it only learns the address. */
@@ -326,6 +340,7 @@ export class Peers {
       opened: () => {
         this.failures.delete(id)
         this.refusals.delete(id)
+        this.foreign.delete(id)
         this.connections.opened(incarnation)
         this.events.connected(incarnation)
       },
@@ -382,6 +397,47 @@ export class Peers {
   }
 
   /**
+   * A hello from a member's directory but from a new process means either a restart that left a dead connection behind, or a
+   * copied directory. Only a fresh answer from the first process tells them apart.
+   * @throws (rejects) {WrongMemberError}
+   */
+  private async checkIsNoClone(hello: Hello): Promise<void> {
+    const { memberId } = hello
+    if (!(await this.linkTo.get(hello.incarnation)!.probe()) || !this.hellos.isOtherProcess(hello)) return
+    cover('peers.clone-rejected')
+    throw new WrongMemberError(
+      `member ${memberId} is already running at ${this.whereIs(memberId)}, and a second process has a copy of its data `
+        + 'directory. If its machine was cloned, stop the clone',
+    )
+  }
+
+  /** Whether the sender claims to have moved, and this server has yet to look for it at the address that it knows. */
+  private mayBeClone({ memberId, incarnation, host }: Hello): boolean {
+    const known = this.wanted.find(({ id }) => id === memberId)
+    return (
+      this.hellos.isListed(incarnation)
+      && !anyAddresses.has(host)
+      && known?.host !== host
+      && this.links.get(memberId)?.hasDialed === false
+    )
+  }
+
+  private admit(connection: Connection, hello: Hello, respond: Respond): void {
+    // In the last two cases, the sender is admitted when it dials again.
+    if (!connection.isOpen || !this.isStored(hello) || this.mayBeClone(hello)) return connection.close()
+    respond(encodeOk(this.hellos.hello(hello.memberId)))
+    this.connections.inboundOpened(connection, hello.incarnation)
+    this.take(hello, connection)
+    this.links.get(hello.memberId)?.dialNow()
+  }
+
+  private warnOfRejection({ remoteAddress }: Connection, reason: string): void {
+    const { rejections, options } = this
+    options.logger[rejections.has(reason) ? 'debug' : 'warn'](`the hello from ${remoteAddress} was rejected: ${reason}`)
+    if (rejections.add(reason).size > maxRejections) rejections.clear()
+  }
+
+  /**
    * Returns false if the sender is an initial member whose incarnation is not on disk yet. A member that was missing at bootstrap
    * is stored at its first hello, and admitted at the next. Otherwise it could return with a wiped directory after a restart of
    * this server, and vote a second time.
@@ -400,9 +456,11 @@ export class Peers {
     return !unmetMembers.some(({ id }) => id === hello.memberId)
   }
 
-  private take(hello: Hello): void {
+  private take(hello: Hello, inbound?: Connection): void {
+    // Only one process may speak for an incarnation.
+    if (this.hellos.isOtherProcess(hello)) this.connections.closeInbound(hello.incarnation, inbound)
     const bootstrap = this.hellos.take(hello)
-    const known = this.listed.find(({ id }) => id === hello.memberId) ?? {
+    const known = this.wanted.find(({ id }) => id === hello.memberId) ?? {
       id: hello.memberId,
       host: hello.host,
       port: hello.port,
@@ -424,10 +482,22 @@ export class Peers {
 
   private failed(id: MemberId, error: unknown): void {
     this.failures.set(id, error instanceof Error ? error.message : String(error))
+    this.noteOtherCluster(id, error)
     if (CopycatError.is(error, 'COPYCAT_IDENTITY') || CopycatError.is(error, 'COPYCAT_FORBIDDEN')) this.refused(id, error)
     // The options of the transport are wrong, so no retry and no other member can help.
     if (CopycatError.is(error, 'COPYCAT_CONFIGURATION')) this.events.refused(error)
     if (!this.isWanted(id)) this.unlink(id)
+  }
+
+  private noteOtherCluster(id: MemberId, error: unknown): void {
+    const isOther = CopycatError.is(error, 'COPYCAT_IDENTITY') || CopycatError.is(error, 'COPYCAT_SPLIT_BRAIN')
+    const member = this.wanted.find((each) => each.id === id)
+    if (!isOther || member === undefined || !this.hellos.isBootstrapped) return void this.foreign.delete(id)
+    const message =
+      `${member.host}:${member.port} is listed as a member, but answers for another cluster (${this.failures.get(id)}). `
+      + 'The two share no data or locks. Correct the member list, or decide which cluster to keep and stop the other'
+    if (!this.foreign.has(id)) this.options.logger.warn(message)
+    this.foreign.set(id, message)
   }
 
   private refused(id: MemberId, error: CopycatError): void {

@@ -88,7 +88,8 @@ export class NodeBootstrap {
     else if (options.restore !== undefined && wasBootstrapped !== undefined)
       await this.warnUnlessRestored(wasBootstrapped, options.restore)
     const bootstrapper = new Bootstrapper(storage.identity, options, this.backup)
-    const hellos = new HelloExchange(bootstrapper, address, capabilitiesOf(runtime), options.maxMemoryBytes)
+    const processId = options.context.random('process-id').integer(2 ** 31)
+    const hellos = new HelloExchange(bootstrapper, address, capabilitiesOf(runtime), options.maxMemoryBytes, processId)
     const members: Peers = new Peers(hellos, options, {
       bootstrapped: (bootstrap) => {
         this.recover(async () => {

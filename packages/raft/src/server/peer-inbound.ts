@@ -116,7 +116,6 @@ export class PeerInbound {
   }
 
   private serveCore(connection: Connection): void {
-    let server: Incarnation | undefined
     connection.handle(ServerMessageType.hello, (bytes, respond) => {
       if (respond === undefined) return
       const phase = this.phase()
@@ -125,13 +124,15 @@ export class PeerInbound {
         // and dials the member itself when it is ready.
         cover('inbound.hello-too-early')
         connection.close()
-      } else server = phase.peers.acceptHandshake(connection, bytes, respond)
+      } else phase.peers.acceptHandshake(connection, bytes, respond)
     })
     for (const type of [...raftTypes, ...notificationTypes]) {
       connection.handle(type, (bytes) => {
         const phase = this.phase()
-        if (server === undefined || phase.kind !== 'running') return
-        const { node } = phase
+        if (phase.kind !== 'running') return
+        const { node, peers } = phase
+        const server = peers.serverOf(connection)
+        if (server === undefined) return
         try {
           if (notificationTypes.has(type)) node.handleNotification(server, type, bytes)
           else node.receive(server, this.decode(type, bytes, node.core.currentTerm), bytes)

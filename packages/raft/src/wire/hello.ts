@@ -12,7 +12,7 @@ export const serverVersions: { readonly min: number; readonly max: number } = Ob
 /**
  * The handshake message between two servers. On the wire: u16 version min, u16 version max, u32 features, u32 member, u32 to,
  * string incarnation, string host, u16 port, u64 bytes of memory, the bootstrap ({@link writeBootstrap}); the capabilities;
- * string backup, u64 wall clock, u8 whether the receiver is listed,
+ * string backup, u64 wall clock, u8 whether the receiver is listed, u32 process id,
  * u16 count of initial members, and a u32 id for each. Strings are a varint of their length in bytes and UTF-8.
  */
 export interface Hello {
@@ -24,6 +24,8 @@ export interface Hello {
   /** The member that the sender expects at the other end. */
   readonly to: MemberId
   readonly incarnation: string
+  /** A random number for each start of the sender. It tells apart two processes that run on copies of one directory. */
+  readonly processId: number
   /** Where the sender listens. */
   readonly host: string
   readonly port: number
@@ -61,7 +63,7 @@ export function encodeHello(hello: Hello): Uint8Array {
   writeBootstrap(out, hello.bootstrap)
   writeCapabilities(out, hello.capabilities)
   out.writeString(hello.backup).writeSafeInteger(hello.wall).writeUint8(Number(hello.listsReceiver))
-  out.writeUint16(hello.initialMembers.length)
+  out.writeUint32(hello.processId).writeUint16(hello.initialMembers.length)
   for (const id of hello.initialMembers) out.writeUint32(id)
   return out.flip().readBytes(out.remaining)
 }
@@ -84,9 +86,9 @@ export function decodeHello(bytes: Uint8Array): Hello {
     }
     const capabilities = readCapabilities(input)
     const backup = input.readString()
-    const [wall, listsReceiver] = [input.readSafeInteger(), input.readUint8() === 1]
+    const [wall, listsReceiver, processId] = [input.readSafeInteger(), input.readUint8() === 1, input.readUint32()]
     const initialMembers = Array.from({ length: input.readUint16() }, () => input.readUint32())
-    return { ...head, capabilities, backup, wall, listsReceiver, initialMembers }
+    return { ...head, capabilities, backup, wall, listsReceiver, processId, initialMembers }
   } catch (error) {
     throw new ProtocolError('a hello is malformed', { cause: error })
   }

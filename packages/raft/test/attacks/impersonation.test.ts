@@ -192,6 +192,7 @@ async function acceptHandshake(connection: Connection): Promise<unknown> {
     backup: '',
     wall: 0,
     listsReceiver: false,
+    processId: 7,
     initialMembers: [1, 2, 3],
   })
   return decodeHello(decodeResponse(await connection.request(ServerMessageType.hello, [hello], { timeout: 10_000 })))

@@ -124,6 +124,7 @@ async function acceptHandshake(connection: Connection): Promise<void> {
     backup: '',
     wall: 0,
     listsReceiver: false,
+    processId: 7,
     initialMembers: [1, 2, 3],
   })
   decodeResponse(await connection.request(ServerMessageType.hello, [hello], { timeout: 10_000 }))

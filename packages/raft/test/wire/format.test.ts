@@ -58,6 +58,7 @@ const hello: Hello = {
   backup: '',
   wall,
   listsReceiver: false,
+  processId: 7,
   initialMembers: [3, 4, 5],
 }
 

@@ -258,6 +258,7 @@ function serverMessages(context: SystemContext): readonly MessageSamples[] {
     backup: '',
     wall: 0,
     listsReceiver: false,
+    processId: 7,
     initialMembers: [1, 2, 3],
     bootstrap: {
       clusterId: 'cluster',

@@ -24,6 +24,7 @@ import { Supervisor } from './cluster/supervisor.ts'
 import type { PlannedFault } from './faults/fault-classes.ts'
 import { Healing } from './faults/healing.ts'
 import { Nemesis } from './faults/nemesis.ts'
+import { type ApplianceWorld, runClone, slowDownAllDisks } from './faults/appliance.ts'
 import { OldCopy } from './faults/old-copy.ts'
 import { chooseBackup, handOut, type Restore } from './faults/restores.ts'
 import type { RunOptions } from './faults/run-options.ts'
@@ -192,6 +193,9 @@ export class Run {
     if (healing === 'oldCopy') {
       healedAt += this.options.partlyHealedMillis
       await this.bringBack(healedAt)
+    } else if (healing === 'appliance') {
+      healedAt += this.options.partlyHealedMillis
+      await this.runAppliance()
     } else if (healing !== 'all') {
       await this.until(faultMillis + 10 * this.options.electionTimeout + 1_000)
       this.checkLeader('V1')
@@ -238,6 +242,29 @@ export class Run {
     oldCopy.turn()
     await this.until(end)
     this.healing.rest()
+  }
+
+  private async runAppliance(): Promise<void> {
+    const { servers, supervisor, scheduler, workload } = this
+    const random = SeededRandom.of(this.options.seed, 'appliance')
+    const world: ApplianceWorld = {
+      servers,
+      supervisor,
+      random,
+      pass: (millis) => this.until(scheduler.now / 1_000 + millis),
+      acknowledged: () => workload.counts.acknowledged,
+      highestTerm: () => this.highestTerm(),
+      cloneOf: (server) =>
+        server.clone(this.makeProcess('clone', 99, false), new SimDisk('clone', scheduler, random), () =>
+          workload.machine('the clone'),
+        ),
+      fail: (invariant, text) => this.fail(invariant, text),
+    }
+    await world.pass(graceMillis)
+    await slowDownAllDisks(world)
+    this.healing.rest()
+    await world.pass(graceMillis)
+    if (this.violation === undefined) await runClone(world)
   }
 
   private hasLostWrites({ id }: SimServer): void {
@@ -408,12 +435,12 @@ export class Run {
     return client?.process.name
   }
 
-  private makeProcess(name: string, number: number): SimProcess {
+  private makeProcess(name: string, number: number, isWatched = true): SimProcess {
     return new SimProcess(this.scheduler, this.options.seed, name, number, {
       uncaught: (process, error) => this.fail('uncaught', `${process.name}: ${errorText(error)}`),
       ended: (process) => this.processEnded(process),
       published: (_, channel, message) => {
-        if (channel === raftChannel) this.checks.told(message as RaftEvent)
+        if (isWatched && channel === raftChannel) this.checks.told(message as RaftEvent)
       },
       hasSubscribers: (channel) => channel === raftChannel,
     })

@@ -125,6 +125,12 @@ export class SimServer {
     )
   }
 
+  /** A server on another machine, with a copy of this one's disk. The run is not told when it stops. */
+  clone(process: SimProcess, disk: SimDisk, machine: SimServerEvents['machine']): SimServer {
+    disk.restore(this.disk.snapshot())
+    return new SimServer(this.id, process, disk, this.settings, { ...this.events, machine, stopped() {} })
+  }
+
   /** Kills the process, like SIGKILL. Unsynced writes survive in the cache of the system. */
   kill(): void {
     // An ordinary kill must not be counted as a pending `killInside` fault.
@@ -164,7 +170,7 @@ export class SimServer {
     const { memberIds, initialIds } = this.settings
     const clusterId = initialIds.length < memberIds.length ? this.events.clusterId() : undefined
     const ids = clusterId === undefined && initialIds.includes(this.id) ? initialIds : memberIds
-    const members = ids.map((id) => ({ id, host: hostOf(id), port: serverPort }))
+    const members = ids.map((id) => ({ id, host: id === this.id ? this.process.name : hostOf(id), port: serverPort }))
     return clusterId !== undefined && this.id % 2 === 1 ? { members, clusterId } : { members }
   }
 

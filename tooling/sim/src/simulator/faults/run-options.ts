@@ -19,6 +19,7 @@ import type { FaultClass } from './fault-classes.ts'
  * - `disk`: disks that fill up, fail, or lose and corrupt data.
  * - `membership`: members join, lose and get votes, are removed and come back, also all initial members.
  * - `partial`: for half a minute, a part of the cluster is broken, and a majority is connected.
+ * - `appliance`: all disks become slow and the leader dies, and then a clone of a member runs beside the original.
  * - `upgrade`: members with two releases, rollbacks, and the upgrade to a new revision; restores, and clocks that jump.
  * - `edits`: a class is edited without a new revision, and deployed to a minority, a majority or all members.
  * - `long`: ten minutes with faults.
@@ -42,6 +43,7 @@ export const profileNames = [
   'snapshots',
   'disk',
   'partial',
+  'appliance',
   'membership',
   'upgrade',
   'edits',
@@ -98,8 +100,9 @@ export interface RunOptions {
    * What happens after the phase with faults. `all`: everything is healed at once. `core`: a majority is healed at first, the
    * rest later. `partial`: something stays broken for a while, but a majority is still connected.
    * `oldCopy`: everything is healed, and then a member comes back with an old copy of its disk.
+   * `appliance`: everything is healed, and then come slow disks and a clone.
    */
-  readonly healing: 'all' | 'core' | 'partial' | 'oldCopy'
+  readonly healing: 'all' | 'core' | 'partial' | 'oldCopy' | 'appliance'
   /** Milliseconds between the two healing steps, if `healing` is not `all`. */
   readonly partlyHealedMillis: number
   readonly faults: readonly FaultClass[]

@@ -59,12 +59,32 @@ export function drawOptions(seed: number, profile: ProfileName): RunOptions {
   if (profile === 'snapshots') return snapshotOptions(drawn, SeededRandom.of(seed, 'swarm-snapshots'))
   if (profile === 'disk') return withOldCopy(diskOptions(drawn, SeededRandom.of(seed, 'swarm-disk')))
   if (profile === 'membership') return membershipOptions(drawn, SeededRandom.of(seed, 'swarm-membership'))
+  if (profile === 'appliance') return applianceOptions(drawn, SeededRandom.of(seed, 'swarm-appliance'))
   if (profile === 'partial') return partialOptions(drawn, SeededRandom.of(seed, 'swarm-partial'))
   if (profile === 'sessions' || profile === 'events') return withRareThings(withEndedSessions(drawn))
   if (profile === 'reads' || profile === 'overload' || profile === 'resources') return withRareThings(drawn)
   // Without this, only one in some hundred runs has a leader that cannot read the entries which a follower needs.
   const isUnreadable = profile === 'default' && seed % 16 === 9 && drawn.servers >= 3
   return isUnreadable ? withUnreadableLog(drawn, SeededRandom.of(seed, 'swarm-unreadable')) : drawn
+}
+
+/** Default timeouts and a short phase with faults, followed by the scenarios of `faults/appliance.ts`. */
+function applianceOptions(options: RunOptions, random: SeededRandom): RunOptions {
+  return {
+    ...options,
+    servers: random.pick([3, 3, 3, 5]),
+    electionTimeout: 500,
+    heartbeatInterval: 150,
+    sessionTimeout: 5_000,
+    requestTimeout: 5_000,
+    // A new segment costs several syncs, so tiny ones would stand for a much slower disk.
+    maxSegmentSize: 1_048_576,
+    faults: options.faults.filter((fault) => !lastingFaultClasses.has(fault)),
+    faultMillis: 10_000,
+    healing: 'appliance',
+    partlyHealedMillis: 85_000,
+    healedMillis: 103_000,
+  }
 }
 
 /** In a third of the runs, a member comes back with an old copy of its disk when all faults are over. */
