@@ -135,7 +135,7 @@ describe('the commands for directories', () => {
     expect(await (await restored.get('/config', DistributedMap<string, string>))!.get('color')).toBe('blue')
   })
 
-  it('say where files are corrupt, and recover nothing from them', async () => {
+  it('say where files are corrupt, and what a recovery drops', async () => {
     const folder = await newFolder()
     const directory = join(folder, 'data')
     await (await openMember(directory)).close()
@@ -146,9 +146,9 @@ describe('the commands for directories', () => {
     const damaged = await run(['log', directory])
     expect(damaged.code).toBe(ExitCode.failed)
     expect(damaged.output.replace(/\s+/g, ' ')).toMatch(/data is corrupt\..+\.seg is corrupt at offset \d+, entry \d+: /)
-    const refused = await run(['recover', directory, join(folder, 'backup'), '--yes'])
-    expect(refused.code).toBe(ExitCode.failed)
-    expect(refused.errors).toContain("Recover from another member's directory, or restore a backup.")
+    const recovered = await run(['recover', directory, join(folder, 'backup'), '--yes'])
+    expect(recovered.code).toBe(ExitCode.done)
+    expect(recovered.errors).toMatch(/The log is dropped from entry \d+ on[^]+this member once had the entries up to \d+/)
     expect((await run(['restore', join(directory, 'log', segment!)])).errors).toContain('the file is not a backup')
     expect((await run(['log', folder])).code).toBe(ExitCode.usage)
   })

@@ -61,6 +61,8 @@ export interface DirectoryReport {
 /** Options of `inspectDirectory`. */
 export interface InspectionOptions {
   readonly context: Pick<Context, 'checksum'>
+  /** The files to read, such as those of `salvageDirectory`. @default the files as they are */
+  readonly fileSystem?: ReadOnlyFileSystem
   /**
    * Called before the first block. A second call means that the log is read again from its start: discard the blocks received so
    * far.
@@ -99,13 +101,14 @@ export function inspectDirectory(directory: string, options: InspectionOptions):
 class Inspection {
   private readonly directory: string
   private readonly options: InspectionOptions
-  private readonly files = new ReadOnlyFileSystem()
+  private readonly files: ReadOnlyFileSystem
   private readonly checksum: Checksum
   private readonly corruption: StorageCorruptionError[] = []
 
   constructor(directory: string, options: InspectionOptions) {
     this.directory = directory
     this.options = options
+    this.files = options.fileSystem ?? new ReadOnlyFileSystem()
     this.checksum = (bytes, seed) => options.context.checksum(bytes, seed)
   }
 

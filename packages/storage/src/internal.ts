@@ -20,6 +20,7 @@ export { lockOwner } from './node/lock-file.ts'
 export type { LockOwner } from './node/lock-file.ts'
 export { NodeFileSystem } from './node/node-file-system.ts'
 export { ReadOnlyFileSystem } from './node/read-only-file-system.ts'
+export { salvageDirectory } from './salvage-directory.ts'
 export type { Backup } from './snapshot/backup.ts'
 export { SnapshotCheck } from './snapshot/snapshot-check.ts'
 export {

@@ -18,7 +18,7 @@ export interface DatedReport extends DirectoryReport {
 export async function readDirectory(
   cli: Cli,
   directory: string,
-  options: Pick<InspectionOptions, 'onStart' | 'onBlock' | 'readSnapshot'> = {},
+  options: Pick<InspectionOptions, 'fileSystem' | 'onStart' | 'onBlock' | 'readSnapshot'> = {},
 ): Promise<DatedReport> {
   let dates = new LogDates()
   let snapshot: Uint8Array | undefined

@@ -1,17 +1,19 @@
 import { readSettings } from '@copycat/all/internal'
 import { recoverBackup } from '@copycat/raft/recovery'
 import { ResourceManager } from '@copycat/resource-manager'
-import type { DirectoryReport } from '@copycat/storage/internal'
-import { CopycatError, silentLogger } from '@copycat/utils'
+import { type DirectoryReport, salvageDirectory } from '@copycat/storage/internal'
+import { CopycatError, silentLogger, SystemContext } from '@copycat/utils'
 import type { Cli } from '../cli.ts'
 import { CommandFailure } from '../failure.ts'
 import { bytesText } from '../quantities.ts'
 import { type DatedReport, lastEntryText, readDirectory } from './read-directory.ts'
 import { serverResources } from '../server-resources.ts'
 
-/** Makes a backup from the directory of a member whose cluster has lost its majority permanently. */
+/** Makes a backup from the directory of a member whose cluster has lost its majority permanently, even if it is damaged. */
 export async function recover(cli: Cli, directory: string, file: string, isConfirmed: boolean | undefined): Promise<void> {
-  const report = await readDirectory(cli, directory)
+  const { fileSystem, repairs } = await cli.wait('the end of the log', salvageDirectory(directory, new SystemContext()))
+  const report = withNewestEntry(await readDirectory(cli, directory, { fileSystem }))
+  if (report.pid === undefined) for (const repair of repairs) cli.notify(repair)
   const memberId = usableMember(directory, report)
   for (const paragraph of warnings(report)) cli.notify(paragraph)
   await cli.confirm(`This writes ${file} and changes nothing else.`, isConfirmed)
@@ -30,18 +32,23 @@ export async function recover(cli: Cli, directory: string, file: string, isConfi
   )
 }
 
+/** A damaged log may end before the newest snapshot, which is then what gets recovered. */
+function withNewestEntry(report: DatedReport): DatedReport {
+  const {
+    log,
+    snapshots: [last],
+  } = report
+  return last === undefined || last.index <= log.last.index ? report : { ...report, log: { ...log, last, lastTime: 0 } }
+}
+
 /** @throws {CommandFailure} if the directory cannot be recovered from. */
-function usableMember(directory: string, { pid, identity, log, corruption }: DirectoryReport): number {
+function usableMember(directory: string, { pid, identity, log }: DirectoryReport): number {
   if (pid !== undefined)
     throw new CommandFailure(
       `Process ${pid} is using ${directory}. Stop it first: it may still accept writes, which would be lost.`,
     )
-  const ofLog = corruption.find(({ index }) => index > 0)
-  if (ofLog !== undefined || identity === undefined) {
-    const problem = (ofLog ?? corruption[0])!.message
-    throw new CommandFailure(`${problem}. Recover from another member's directory, or restore a backup.`)
-  }
-  if (log.last.index === 0) throw new CommandFailure(`${directory} has no entries, so there is nothing to recover.`)
+  if (identity === undefined || log.last.index === 0)
+    throw new CommandFailure(`${directory} has no entries, so there is nothing to recover.`)
   return identity.memberId
 }
 
@@ -57,8 +64,10 @@ function warnings(report: DatedReport): readonly string[] {
     ...(missing === undefined
       ? []
       : [
-          `Some data will be lost: another member had entry ${missing.index} of term ${missing.term}. `
-            + 'Use its directory if you can.',
+          missing.server === identity!.incarnation
+            ? `Some data will be lost: this member once had the entries up to ${missing.index}.`
+            : `Some data will be lost: another member had entry ${missing.index} of term ${missing.term}. `
+              + 'Use its directory if you can.',
         ]),
     'A write that was never acknowledged may still take effect. All locks and sessions will end.',
     'Continue only if a majority of the members can never be started again, and stop any that are still running.',

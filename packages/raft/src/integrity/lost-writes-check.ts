@@ -27,6 +27,17 @@ export class LostWritesCheck {
     )
   }
 
+  /** Whether this server knows of no other voter, so that no leader can ever give it back what it has lost. */
+  get isAlone(): boolean {
+    const { configuration, acknowledged, id } = this.core
+    // The lost entries may include those that added a member.
+    const isListed = (server: string): boolean => configuration.servers.some(({ incarnation }) => incarnation === server)
+    return (
+      acknowledged.every(({ server }) => isListed(server))
+      && configuration.servers.every((server) => server.id === id || server.role !== 'voter')
+    )
+  }
+
   /** Stores the known acknowledgements on disk. Called every second, and when the server stops. */
   keep(): void {
     this.storage.storeAcknowledged(this.core.acknowledged)

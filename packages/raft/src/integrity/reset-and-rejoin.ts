@@ -8,7 +8,9 @@ const advice = Object.freeze({
   manual: 'if a majority is running without this member, empty the directory and call cluster.join(…) on another member',
   /** For a corrupt identity file, without which the member does not know whether it has peers. */
   unknown: 'if a majority is running without this member, empty the directory, and it will fetch everything from the others',
-  alone: 'no other member has this data, so an operator must restore a backup (the restore option) into a new directory',
+  alone:
+    'no other member has this data, so save what is intact with `copycat recover`, '
+    + 'and restore that or another backup into a new directory',
 })
 
 /** Whether a storage error reports corruption of the server's own files, as opposed to the backup in the option `restore`. */
@@ -34,9 +36,15 @@ export async function quarantineAndOpen(
   try {
     return await storage.resetAndRejoin({ memberId, context, logger }, reason, bootstrap)
   } catch (error) {
-    if (error instanceof StorageCorruptionError && error.file.endsWith('/identity')) throw withAdvice(error, advice.unknown)
-    throw error === reason ? withAdvice(reason, advice.alone) : error
+    if (error instanceof StorageCorruptionError && error.file.endsWith('/identity'))
+      throw withAdvice(error, `${advice.unknown}. Otherwise, save its data with \`copycat recover\``)
+    throw error === reason ? withRecoveryAdvice(reason) : error
   }
+}
+
+/** Adds what the operator of a sole voter can do about its damaged files. */
+export function withRecoveryAdvice(reason: Error): Error {
+  return withAdvice(reason, advice.alone)
 }
 
 function withAdvice(reason: Error, text: string): Error {

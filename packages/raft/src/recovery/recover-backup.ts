@@ -3,7 +3,7 @@ import { ReplicatedState } from '@copycat/replicated-state'
 import { StateMachine } from '@copycat/state-machine'
 import type { StateMachineRuntime } from '@copycat/state-machine/internal'
 import { Storage } from '@copycat/storage'
-import { type Log, ReadOnlyFileSystem } from '@copycat/storage/internal'
+import { type Log, salvageDirectory } from '@copycat/storage/internal'
 import {
   checkOptions,
   ConfigurationError,
@@ -58,10 +58,12 @@ const optionRules: OptionRules<RecoverOptions> = {
  * - Acknowledged writes are missing if only other members had them.
  * - Writes whose outcome was reported as unknown may take effect.
  *
+ * If files are damaged, it saves everything up to the first bad block of the log, and logs a warning that says what it drops.
+ *
  * Choose the member whose last entry has the highest term or, if several do, the highest index. `inspectDirectory` shows both.
  * Recovery needs twice as much memory as the state.
  * @throws (rejects) {ConfigurationError} when there are no entries. {StorageLockedError} when the member is running.
- * {StorageCorruptionError} when its files are corrupt. {StorageFailedError}. An error with the code
+ * {StorageCorruptionError} when no file is readable. {StorageFailedError}. An error with the code
  * `COPYCAT_DIVERGED` when the state machine does not reproduce the hashes in the log.
  */
 export async function recoverBackup(options: RecoverOptions): Promise<BackupStatus> {
@@ -69,8 +71,9 @@ export async function recoverBackup(options: RecoverOptions): Promise<BackupStat
   const { directory, memberId, file, context = new SystemContext(), ignoreHashesBefore } = options
   if (ignoreHashesBefore !== undefined) checkDate('ignoreHashesBefore', ignoreHashesBefore)
   const logger = loggerOf(options.logger ?? warningLogger(), `member ${memberId}`)
-  const storage = new Storage({ directory, fileSystem: new ReadOnlyFileSystem() })
-  const member = await storage.open({ memberId, context, logger })
+  const { fileSystem, repairs } = await salvageDirectory(directory, context)
+  const member = await new Storage({ directory, fileSystem }).open({ memberId, context, logger })
+  for (const repair of repairs) logger.warn(repair)
   try {
     if (member.identity.bootstrap === undefined)
       throw new ConfigurationError('directory', directory, 'must be the directory of a member that has taken part in a cluster')

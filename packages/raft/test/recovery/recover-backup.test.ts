@@ -1,4 +1,4 @@
-import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { RaftClient } from '@copycat/client'
@@ -75,6 +75,33 @@ describe('recoverBackup', () => {
     const edited = (): Diary => Object.assign(new Diary(), { onClose: () => undefined })
     await expect(recoverBackup({ ...salvaged, stateMachine: edited() })).rejects.toMatchObject({ code: 'COPYCAT_DIVERGED' })
     await recoverBackup({ ...salvaged, stateMachine: edited(), ignoreHashesBefore: new Date(Date.now() + 60_000) })
+  })
+
+  const zeroed = (length: number) => (bytes: Buffer) =>
+    bytes.fill(0, bytes.indexOf('third'), Math.min(bytes.length, bytes.indexOf('third') + length))
+
+  it.each<[string, string, (bytes: Buffer) => Buffer, string]>([
+    ['the end of the log is zeros', '.seg', zeroed(Infinity), 'second'],
+    ['one block is damaged', '.seg', zeroed(1), 'second'],
+    ['the log is cut short after its last entry', '.seg', (bytes) => bytes.subarray(0, 8_192), 'last'],
+    ['the term and vote are lost', 'meta', () => Buffer.alloc(0), 'last'],
+    ['the identity is lost', 'identity', () => Buffer.alloc(0), 'last'],
+  ])('is advised by a sole voter when %s, and saves what is intact', async (_, suffix, damage, saved) => {
+    const folder = await mkdtemp(join(tmpdir(), 'copycat-salvage-'))
+    onTestFinished(() => rm(folder, { recursive: true, force: true }))
+    const [directory, file] = [join(folder, 'old'), join(folder, 'backup')]
+    {
+      await using old = await open(directory)
+      for (const text of ['first', 'second', 'third', 'last']) await old.client.submit(new Write('page', text))
+    }
+    const [path] = (await contentsOf(directory)).find(([name]) => name.endsWith(suffix))!
+    await writeFile(path, damage(await readFile(path)))
+    for (let start = 0; start < 2; start++) await expect(open(directory)).rejects.toThrow('copycat recover')
+    const before = await contentsOf(directory)
+    await recoverBackup({ directory, memberId: 1, file, stateMachine: new Diary(), logger: silentLogger })
+    expect(await contentsOf(directory)).toEqual(before)
+    await using restored = await open(join(folder, 'new'), file)
+    expect(await restored.client.submit(new Write('page', 'new'))).toContain(`${saved} at`)
   })
 
   it('refuses a directory without entries', async () => {

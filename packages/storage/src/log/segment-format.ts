@@ -82,6 +82,15 @@ export function decodeSegmentHeader(
   return expected.every((byte, at) => byte === bytes[at]) ? header : undefined
 }
 
+/** The member that a segment's header names, or undefined if the header is corrupt. */
+export function decodeSegmentOwner(bytes: Uint8Array, checksum: Checksum): LogOwner | undefined {
+  if (bytes.length < segmentHeaderBytes) return undefined
+  const textAt = (start: number, end: number): string => String.fromCharCode(...bytes.subarray(start, end).filter(Boolean))
+  const memberId = new DataView(bytes.buffer, bytes.byteOffset).getUint32(32, true)
+  const owner = { memberId, clusterId: textAt(40, 72), incarnation: textAt(72, 88) }
+  return decodeSegmentHeader(bytes, owner, checksum) && owner
+}
+
 /** Name of a segment's file. */
 export function segmentFileName(firstIndex: LogIndex, generation: number): string {
   return `${String(firstIndex).padStart(20, '0')}-${generation}.seg`
