@@ -9,6 +9,7 @@ const log =
 const advice: Readonly<Record<string, string>> = Object.freeze({
   COPYCAT_CERTIFICATE: 'Renew its certificate. `copycat server` reloads the files automatically.',
   COPYCAT_CLOSED: 'Restart it.',
+  COPYCAT_CLOCK: "Set this machine's clock, or check that it can reach its time server.",
   COPYCAT_DISK_SLOW: 'Move the data directory to a faster disk, or to one that other programs use less.',
   COPYCAT_DISK_STALLED: "Check this member's disk.",
   COPYCAT_DIVERGED: 'Its error says which release to run. See "A member has diverged" in the manual.',

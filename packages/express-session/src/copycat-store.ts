@@ -1,6 +1,6 @@
 import { callbackify } from 'node:util'
 import type { DistributedMap } from '@copycat/resources-collections'
-import { checkInteger, checkOptions } from '@copycat/utils'
+import { checkInteger, checkOptions, SystemContext } from '@copycat/utils'
 import { type SessionData, Store } from 'express-session'
 
 /** Options of a {@link CopycatStore}. */
@@ -18,6 +18,7 @@ type Callback<T = void> = (error: unknown, result?: T) => void
 export class CopycatStore extends Store {
   private readonly map: DistributedMap<string, string>
   private readonly ttl: number
+  private readonly clock = new SystemContext()
 
   /**
    * @param map holds nothing but the sessions of one application.
@@ -33,7 +34,7 @@ export class CopycatStore extends Store {
   override get(sid: string, callback: Callback<SessionData | undefined>): void {
     answer(async () => {
       const text = await this.map.get(sid)
-      return text === undefined ? undefined : decode(text)
+      return text === undefined ? undefined : this.decode(text)
     }, callback)
   }
 
@@ -41,7 +42,7 @@ export class CopycatStore extends Store {
     answer(async () => {
       const ttl = this.ttlOf(session)
       // Use `setAll`: unlike `set`, it does not send back the previous value.
-      if (ttl > 0) await this.map.setAll([[sid, encode(session)]], { ttl })
+      if (ttl > 0) await this.map.setAll([[sid, this.encode(session)]], { ttl })
       else await this.map.delete(sid)
     }, callback)
   }
@@ -56,27 +57,55 @@ export class CopycatStore extends Store {
   override touch(sid: string, session: SessionData, callback?: Callback): void {
     answer(async () => {
       const ttl = this.ttlOf(session)
-      const text = encode(session)
+      const text = this.encode(session)
       if (ttl <= 0 || (await this.map.replaceIf(sid, text, text, { ttl }))) return
       // The stored session differs or is gone. Update only its cookie, so that changes by a concurrent request are kept.
-      await this.map.computeIfPresent(sid, (current) => encode({ ...decode(current), cookie: session.cookie }), { ttl })
+      const renew = (stored: string): string | undefined => {
+        const current = this.decode(stored)
+        return current && this.encode({ ...current, cookie: session.cookie })
+      }
+      await this.map.computeIfPresent(sid, renew, { ttl })
     }, callback)
   }
 
   override all(callback: Callback<Record<string, SessionData>>): void {
-    answer(async () => {
-      const sessions: [string, SessionData][] = []
-      for await (const [sid, text] of this.map.entries()) sessions.push([sid, decode(text)])
-      return Object.fromEntries(sessions)
-    }, callback)
+    answer(async () => Object.fromEntries(await this.unexpired()), callback)
   }
 
   override length(callback: Callback<number>): void {
-    answer(() => this.map.size(), callback)
+    answer(async () => (await this.unexpired()).length, callback)
   }
 
   override clear(callback?: Callback): void {
     answer(() => this.map.clear(), callback)
+  }
+
+  private async unexpired(): Promise<[string, SessionData][]> {
+    const sessions: [string, SessionData][] = []
+    for await (const [sid, text] of this.map.entries()) {
+      const session = this.decode(text)
+      if (session !== undefined) sessions.push([sid, session])
+    }
+    return sessions
+  }
+
+  /**
+   * Encodes a session with a deadline, because a time to live stands still while the cluster is switched off. `touch` is cheapest
+   * if the encoding of an unchanged session stays the same. So the deadline is rounded up to a tenth of the lifetime, and
+   * `expires` is left out, which Express derives from `maxAge`.
+   */
+  private encode(session: SessionData): string {
+    const ttl = this.ttlOf(session)
+    const step = Math.ceil(ttl / 10)
+    const deadline = Math.ceil((this.clock.wall() + ttl) / step) * step
+    const cookie = JSON.parse(JSON.stringify(session.cookie)) as SessionData['cookie']
+    return JSON.stringify([deadline, { ...session, cookie: { ...cookie, expires: undefined, maxAge: cookie.originalMaxAge } }])
+  }
+
+  /** @returns undefined if the session's deadline has passed. */
+  private decode(text: string): SessionData | undefined {
+    const [deadline, session] = JSON.parse(text) as [number, SessionData]
+    return this.clock.wall() < deadline ? session : undefined
   }
 
   private ttlOf({ cookie }: SessionData): number {
@@ -87,17 +116,4 @@ export class CopycatStore extends Store {
 /** Runs `call` and passes its result or error to a Node.js-style callback. Errors that the callback throws are not caught. */
 function answer<T>(call: () => Promise<T>, callback: Callback<T> = () => undefined): void {
   callbackify(call)(callback)
-}
-
-/**
- * Encodes a session with its `maxAge` but without `expires`, so that the encoding of an unchanged session stays the same; see
- * `touch`. Express derives `expires` from `maxAge`.
- */
-function encode(session: SessionData): string {
-  const cookie = JSON.parse(JSON.stringify(session.cookie)) as SessionData['cookie']
-  return JSON.stringify({ ...session, cookie: { ...cookie, expires: undefined, maxAge: cookie.originalMaxAge } })
-}
-
-function decode(text: string): SessionData {
-  return JSON.parse(text) as SessionData
 }

@@ -4,9 +4,10 @@ import type { AddressInfo } from 'node:net'
 import { promisify } from 'node:util'
 import { DistributedMap } from '@copycat/resources-collections'
 import { TestCluster } from '@copycat/testing'
+import { SystemContext } from '@copycat/utils'
 import express from 'express'
 import session, { type SessionData } from 'express-session'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { CopycatStore } from '../src/index.ts'
 
 declare module 'express-session' {
@@ -93,6 +94,16 @@ describe('the methods of a store', () => {
     await cluster.advance(2_000)
     expect(await store.all()).toMatchObject({ touched: { visits: 1 }, changed: { visits: 2 } })
     expect(await store.length()).toBe(2)
+  })
+
+  it('neither return nor revive a session whose time ran out while the cluster was switched off', async () => {
+    const store = promised(new CopycatStore(map))
+    await store.set('a', sessionOf(900_000))
+    const clock = vi.spyOn(SystemContext.prototype, 'wall').mockReturnValue(Date.now() + 1_000_000)
+    onTestFinished(() => clock.mockRestore())
+    expect([await store.get('a'), await store.all(), await store.length()]).toEqual([undefined, {}, 0])
+    await store.touch('a', sessionOf(900_000))
+    expect(await store.get('a')).toBeUndefined()
   })
 
   it('pass the errors of the map on', async () => {

@@ -1,5 +1,5 @@
 import type { DistributedMap } from '@copycat/resources-collections'
-import { checkBoolean, checkOptions, ConfigurationError } from '@copycat/utils'
+import { checkBoolean, checkOptions, ConfigurationError, SystemContext } from '@copycat/utils'
 
 /** What `setMany` takes. */
 export interface KeyvCopycatEntry {
@@ -18,6 +18,9 @@ export interface KeyvCopycatOptions {
   readonly noNamespaceAffectsAll?: boolean | undefined
 }
 
+/** A time to live stands still while the cluster is switched off, so a value that has one is stored with its deadline. */
+type Stored = readonly [value: unknown, deadline?: number]
+
 /** Calls for many keys are sent in batches of this size. Each batch is one message. */
 const batchSize = 1_000
 
@@ -35,8 +38,9 @@ export class KeyvCopycat {
    * instances that share a store would overwrite each other's values.
    */
   declare namespace?: string | undefined
-  private readonly map: DistributedMap<string, unknown>
+  private readonly map: DistributedMap<string, Stored>
   private readonly noNamespaceAffectsAll: boolean
+  private readonly clock = new SystemContext()
 
   /**
    * @param map holds nothing but values of Keyv.
@@ -45,31 +49,32 @@ export class KeyvCopycat {
   constructor(map: DistributedMap<unknown, unknown>, options: KeyvCopycatOptions = {}) {
     checkOptions(options, { noNamespaceAffectsAll: checkBoolean })
     this.noNamespaceAffectsAll = options.noNamespaceAffectsAll ?? false
-    this.map = map as DistributedMap<string, unknown>
+    this.map = map as DistributedMap<string, Stored>
   }
 
   // These methods must be declared `async`, because Keyv 6 recognizes a storage adapter by that.
 
   async get(key: string): Promise<unknown> {
-    return this.map.get(key)
+    return this.unexpired(await this.map.get(key))?.[0]
   }
 
   async getMany(keys: readonly string[]): Promise<unknown[]> {
-    return inBatches(keys, (key) => this.map.get(key))
+    return inBatches(keys, (key) => this.get(key))
   }
 
   async has(key: string): Promise<boolean> {
-    return this.map.has(key)
+    return this.unexpired(await this.map.get(key)) !== undefined
   }
 
   async hasMany(keys: readonly string[]): Promise<boolean[]> {
-    return inBatches(keys, (key) => this.map.has(key))
+    return inBatches(keys, (key) => this.has(key))
   }
 
   /** @param ttl milliseconds. The cluster removes the value afterwards. */
   async set(key: string, value: unknown, ttl?: number): Promise<boolean> {
+    const stored: Stored = ttl === undefined ? [value] : [value, this.clock.wall() + ttl]
     // Use `setAll`: unlike `set`, it does not send back the previous value, which may be large.
-    await this.map.setAll([[key, value]], { ttl: ttl === undefined ? undefined : Math.max(1, Math.ceil(ttl)) })
+    await this.map.setAll([[key, stored]], { ttl: ttl === undefined ? undefined : Math.max(1, Math.ceil(ttl)) })
     return true
   }
 
@@ -79,7 +84,7 @@ export class KeyvCopycat {
 
   /** Returns whether the key had a value. */
   async delete(key: string): Promise<boolean> {
-    return (await this.map.delete(key)) !== undefined
+    return this.unexpired(await this.map.delete(key)) !== undefined
   }
 
   /** Returns whether all keys had values. */
@@ -100,7 +105,12 @@ export class KeyvCopycat {
   }
 
   async *iterator(namespace?: string): AsyncGenerator<[string, unknown], void> {
-    for await (const entry of this.map.entries()) if (isOf(namespace, entry[0])) yield entry
+    for await (const [key, stored] of this.map.entries())
+      if (isOf(namespace, key) && this.unexpired(stored) !== undefined) yield [key, stored[0]]
+  }
+
+  private unexpired(stored: Stored | undefined): Stored | undefined {
+    return this.clock.wall() < (stored?.[1] ?? Infinity) ? stored : undefined
   }
 
   private async clearAll(): Promise<void> {

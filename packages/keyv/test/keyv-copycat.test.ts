@@ -1,11 +1,12 @@
 import { DistributedMap } from '@copycat/resources-collections'
 import { TestCluster } from '@copycat/testing'
+import { SystemContext } from '@copycat/utils'
 import keyvTestSuite, { keyvIteratorTests } from '@keyv/test-suite'
 import { createCache } from 'cache-manager'
 import { Keyv as Keyv5 } from 'keyv'
 import { Keyv as Keyv6 } from 'keyv-6'
 import * as vitest from 'vitest'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { KeyvCopycat } from '../src/index.ts'
 
 let cluster: TestCluster
@@ -43,6 +44,14 @@ describe.each([
     await cluster.advance(1_000)
     expect(await map.size()).toBe(1)
     expect(await keyv.get(['short', 'long'])).toEqual([undefined, 2])
+  })
+
+  it('does not find what has expired while the cluster was switched off', async () => {
+    const keyv = new Keyv({ store: store() })
+    await keyv.set('link', 1, 900_000)
+    const clock = vi.spyOn(SystemContext.prototype, 'wall').mockReturnValue(Date.now() + 901_000)
+    onTestFinished(() => clock.mockRestore())
+    expect([await keyv.has('link'), await keyv.get('link')]).toEqual([false, undefined])
   })
 
   it('reads, writes and deletes more keys than one batch has', async () => {

@@ -2,6 +2,7 @@ import type { ReplicatedState } from '@copycat/replicated-state'
 import { encodeClockChange } from '@copycat/replicated-state/internal'
 import type { Context, Timer } from '@copycat/utils'
 import type { Incarnation } from '@copycat/utils/internal'
+import { isUnsetClock } from '../base/unset-clock.ts'
 import type { Driver } from '../replication/driver.ts'
 
 /** Milliseconds for which the leader collects the voters' clock readings before it compares them with the time of day. */
@@ -16,15 +17,20 @@ const tolerance = 1_000
 /** The smaller tolerance, in milliseconds, of a new leader's first clock check. A difference below it may be network latency. */
 const precision = 100
 
+/** Milliseconds from which a step is reported. A new leader also makes up for idle time and downtime, which is normal. */
+const largeStep = 60_000
+const largeFirstStep = 30 * 86_400_000
+
 /**
  * Keeps the cluster's time of day at the median of the voters' wall clocks, so that a minority of wrong clocks cannot move it,
  * not even if the leader's clock is among them. Followers send their wall clock in each AppendEntries response. The leader logs
- * the offset of the median from logged time.
+ * the offset of the median from logged time. A clock that has not been set counts as unknown.
  */
 export class ClockSync {
   private readonly context: Context
   private readonly driver: Driver
   private readonly state: ReplicatedState
+  private readonly warn: (message: string) => void
   /**
    * For each follower, the milliseconds by which its wall clock is ahead of logged time, measured in this round. Network delay
    * can only lower a reading, so the highest one is kept.
@@ -35,7 +41,8 @@ export class ClockSync {
   private isFirstRound = false
   private timer: Timer | undefined
 
-  constructor(context: Context, driver: Driver, state: ReplicatedState) {
+  constructor(context: Context, driver: Driver, state: ReplicatedState, warn: (message: string) => void) {
+    this.warn = warn
     this.context = context
     this.driver = driver
     this.state = state
@@ -66,7 +73,7 @@ export class ClockSync {
 
   /** Records the wall clock reading `wall` that came with a follower's AppendEntries response. */
   heard(follower: Incarnation, wall: number): void {
-    if (this.driver.core.role !== 'leader') return
+    if (this.driver.core.role !== 'leader' || isUnsetClock(wall)) return
     const best = this.readings.get(follower)
     const reading = wall - this.driver.clock.now()
     if (best === undefined || reading > best) this.readings.set(follower, reading)
@@ -86,14 +93,26 @@ export class ClockSync {
   /** Logs a clock correction if the voters' median clock is more than `margin` milliseconds from the cluster's time of day. */
   private adjust(margin: number): void {
     const { core, clock, openBlock } = this.driver
-    const own = Math.floor(this.context.wall()) - clock.now()
+    const wall = Math.floor(this.context.wall())
+    const own = isUnsetClock(wall) ? undefined : wall - clock.now()
     const voters = core.configuration.servers.filter(({ role }) => role === 'voter')
     const clocks = voters.map(({ incarnation }) => (incarnation === core.incarnation ? own : this.readings.get(incarnation)))
     const change = { from: this.offset, to: medianClock(clocks, this.offset) }
     if (Math.abs(change.to - change.from) <= margin) return
+    this.reportStep(change.to - change.from)
     this.offset = change.to
     // No retry is needed: the entry is lost only if leadership is, and the next leader compares the clocks again.
     openBlock.add('tick', encodeClockChange(change), 1, () => undefined)
+  }
+
+  private reportStep(millis: number): void {
+    if (millis > -largeStep && millis < (this.isFirstRound ? largeFirstStep : largeStep)) return
+    const [from, to] = [this.timeOfDay, this.timeOfDay + millis].map((time) => new Date(time).toJSON())
+    const effect = millis > 0 ? 'Jobs and schedules with a date in between are due now' : 'Jobs and schedules may have run early'
+    this.warn(
+      `the cluster's time of day has jumped from ${from} to ${to}, following the members' clocks. ${effect}. `
+        + 'If this is unexpected, check that the machines set their clocks before the application starts',
+    )
   }
 }
 

@@ -1,4 +1,5 @@
 import type { Feature } from '../base/feature.ts'
+import { describeUnsetClock, isUnsetClock } from '../base/unset-clock.ts'
 import type { FeatureDependencies } from '../replication/create-replication.ts'
 import { ClockSync } from './clock-sync.ts'
 import { IdleTicks } from './idle-ticks.ts'
@@ -13,12 +14,26 @@ export interface ClockFeature extends Feature {
 }
 
 /** @param mayTick returns false if timers must wait until the state's memory has been measured again. */
-export function createClock({ driver, state, options: { context } }: FeatureDependencies, mayTick: () => boolean): ClockFeature {
-  const clockSync = new ClockSync(context, driver, state)
+export function createClock({ driver, state, options }: FeatureDependencies, mayTick: () => boolean): ClockFeature {
+  const { context, logger } = options
+  // A developer's clock jumps whenever the laptop wakes up.
+  const clockSync = new ClockSync(context, driver, state, (message) =>
+    logger[options.bootstrap === 'local' ? 'info' : 'warn'](message),
+  )
+  const problems: NonNullable<Feature['problems']> = () => {
+    const wall = context.wall()
+    if (!isUnsetClock(wall)) return []
+    const effect = 'Until a majority of the clocks is set, the time of day continues from the last entry in the log'
+    return [{ code: 'COPYCAT_CLOCK', message: `${describeUnsetClock(wall)}. ${effect}` }]
+  }
   const ticks = new IdleTicks(context, driver, state, mayTick)
   return {
     clockSync,
     ticks,
+    problems,
+    start() {
+      for (const { message } of problems()) logger.warn(message)
+    },
     leadershipStarted() {
       ticks.start()
       clockSync.start()

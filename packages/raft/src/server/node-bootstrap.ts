@@ -9,6 +9,7 @@ import { ConfigurationError, type LogIndex } from '@copycat/utils'
 import type { Configuration, Incarnation } from '@copycat/utils/internal'
 import { IdentityError, SplitBrainError } from '../base/errors.ts'
 import type { ResolvedRaftServerOptions } from '../base/options.ts'
+import { describeUnsetClock, isUnsetClock } from '../base/unset-clock.ts'
 import { resolveConflict, SplitBrainWarnings } from '../integrity/split-brain.ts'
 import { beganWith, Bootstrapper, uniqueIdOf } from '../peers/handshake.ts'
 import { HelloExchange } from '../peers/hello-exchange.ts'
@@ -83,8 +84,7 @@ export class NodeBootstrap {
     this.checkClusterId()
     if (older !== undefined) throw new SplitBrainError(options.memberId, { own: wasBootstrapped!.clusterId, older })
     // A stored term shows that this member has its initial state already, so it ignores the option `restore`.
-    if (options.restore !== undefined && storage.hardState.currentTerm === 0)
-      this.backup = await options.storage.openBackup(options.restore, options.context)
+    if (options.restore !== undefined && storage.hardState.currentTerm === 0) this.backup = await this.openBackup(options.restore)
     else if (options.restore !== undefined && wasBootstrapped !== undefined)
       await this.warnUnlessRestored(wasBootstrapped, options.restore)
     const bootstrapper = new Bootstrapper(storage.identity, options, this.backup)
@@ -158,6 +158,16 @@ export class NodeBootstrap {
       own === undefined ? 'must not be set until this member has met all initial members' : `must be ${own} for ${location}`
     const message = `option clusterId ${rule}, but is ${clusterId}. If the id is right, the directory belongs to another cluster`
     throw new ConfigurationError('clusterId', clusterId, rule, message)
+  }
+
+  /** @throws {ConfigurationError} if the clock is not set, because a restored log starts at an index that comes from it. */
+  private openBackup(file: string): Promise<Backup> {
+    const { storage, context } = this.setup.options
+    if (!isUnsetClock(context.wall())) return storage.openBackup(file, context)
+    const message =
+      `${describeUnsetClock(context.wall())}. Restoring ${file} now could repeat fencing tokens and ids, `
+      + 'so set the clock and start again'
+    throw new ConfigurationError('restore', file, 'needs a clock that is set', message)
   }
 
   private recover(work: () => Promise<void>): Promise<void> {
