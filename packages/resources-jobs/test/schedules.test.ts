@@ -174,7 +174,7 @@ describe('a schedule', () => {
     for (let n = 0; n < 500; n++) await queue.schedule(`customer ${n}`, { every: minute }, 'data')
     cluster.setTimeOfDay(rightTime)
     await shop.pass(minute)
-    expect([(await queue.counts()).waiting, cluster.runtime.hasPendingDelays]).toEqual([500, false])
+    expect([(await queue.counts()).waiting, cluster.runtime.nextDelayDue]).toEqual([500, Infinity])
   })
 
   it('works out each time zone once for all queues', async () => {

@@ -70,7 +70,7 @@ describe('a quiet cluster', () => {
     },
   )
 
-  it('writes one entry a second while a delay waits, and none when only a date does', async () => {
+  it('writes an entry after each hundredth of the nearest delay, and none when only a date does', async () => {
     await using cluster = await open()
     const { server } = cluster.replica(await cluster.leader())
     const entriesIn = async (millis: number): Promise<number> => {
@@ -86,8 +86,10 @@ describe('a quiet cluster', () => {
     await cluster.advance(120_000)
     expect(await entriesIn(30_000)).toBe(0)
     await codes.set('code', 4711, { ttl: 86_400_000 })
+    expect(await entriesIn(30_000)).toBe(0)
+    await codes.set('soon', 1, { ttl: 90_000 })
     expect(await entriesIn(30_500)).toBe(30)
-    await codes.delete('code')
+    await codes.clear()
     expect(await entriesIn(30_000)).toBe(0)
   })
 

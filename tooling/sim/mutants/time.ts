@@ -10,7 +10,7 @@ export const time: readonly Mutant[] = [
     bug: 'A quiet cluster logs no time, so the crash of its leader sets all delays back to the last write.',
     caughtBy: ['V8'],
     profile: ['quiet'],
-    edits: [{ file: 'raft/src/clock/idle-ticks.ts', replace: 'else if (state.hasPendingDelays) this.tick()', by: '' }],
+    edits: [{ file: 'raft/src/clock/idle-ticks.ts', replace: 'else this.logTime()', by: '' }],
   },
   {
     name: 'L20-age',

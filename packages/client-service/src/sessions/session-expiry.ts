@@ -5,7 +5,7 @@ import { cover } from '@copycat/utils/instruments'
 import type { ReplicatedLog } from '../interfaces/replicated-log.ts'
 import type { SessionLeases } from './session-leases.ts'
 
-/** Milliseconds between two checks of the session leases. */
+/** The fewest milliseconds between two checks of the session leases. */
 const checkInterval = 100
 
 /** Ends sessions whose clients are silent for too long. The decision is logged, so that every server agrees on it. */
@@ -18,6 +18,7 @@ export class SessionExpiry {
   /** Sessions whose expiry is in the log and not applied, with the renewals that wait for the outcome. */
   private readonly expiring = new Map<SessionId, (() => void)[]>()
   private timer: Timer | undefined
+  private checkAt = Infinity
 
   /** @param placed called with the index of each logged expiry, and with a function to call when that entry is applied. */
   constructor(
@@ -39,15 +40,14 @@ export class SessionExpiry {
    * paused, renewals may be waiting in its sockets, and the round gives it time to read them.
    */
   start(): void {
-    this.timer = this.context.timer(this.context.monotonic() + checkInterval, () => {
-      this.start()
-      const overdue = this.leases.overdue()
-      if (overdue.length > 0) this.replicatedLog.reads.add({ ready: () => this.expire(overdue), failed: noop })
-    })
+    this.leases.onAdded = (at) => this.checkBy(at)
+    this.checkBy(this.leases.nextCheck)
   }
 
   stop(): void {
     this.timer?.cancel()
+    this.checkAt = Infinity
+    this.leases.onAdded = undefined
     // This server will not learn the outcome of these expiries as leader. Release the renewals that wait, so that they fail.
     const waiting = [...this.expiring.values()].flat()
     this.expiring.clear()
@@ -63,6 +63,19 @@ export class SessionExpiry {
     if (!this.leases.isExpiring(id)) return false
     this.expiring.get(id)?.push(goOn)
     return true
+  }
+
+  private checkBy(due: number): void {
+    const at = Math.max(due, this.context.monotonic() + checkInterval)
+    if (at >= this.checkAt) return
+    this.timer?.cancel()
+    this.checkAt = at
+    this.timer = this.context.timer(at, () => {
+      const overdue = this.leases.overdue()
+      this.checkAt = Infinity
+      this.checkBy(this.leases.nextCheck)
+      if (overdue.length > 0) this.replicatedLog.reads.add({ ready: () => this.expire(overdue), failed: noop })
+    })
   }
 
   private expire(candidates: readonly SessionId[]): void {

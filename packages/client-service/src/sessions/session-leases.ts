@@ -27,6 +27,8 @@ const sliceMillis = 50
  * filed again when its slice comes due. So the leader checks each lease about once per timeout, however often it is renewed.
  */
 export class SessionLeases {
+  /** Called for each new lease, with the monotonic time at which it needs its first check. */
+  onAdded: ((checkAt: number) => void) | undefined
   private readonly context: Context
   private readonly leases = new Map<SessionId, Lease>()
   private readonly slices = new Map<number, Lease[]>()
@@ -60,7 +62,17 @@ export class SessionLeases {
       idleSince: renewedAt,
     }
     this.leases.set(session.id, lease)
+    // Without leases there were no checks, and the next one need not walk through all that time.
+    if (this.slices.size === 0) this.nextSlice = this.sliceAt(this.context.monotonic())
     this.file(lease)
+    this.onAdded?.(renewedAt + lease.timeout + sliceMillis)
+  }
+
+  /** The monotonic time before which {@link overdue} finds nothing, or Infinity. */
+  get nextCheck(): number {
+    let first = Infinity
+    for (const slice of this.slices.keys()) first = Math.min(first, slice)
+    return (first + 1) * sliceMillis
   }
 
   remove(session: SessionId): void {

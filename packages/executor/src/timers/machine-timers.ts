@@ -60,8 +60,8 @@ export class MachineTimers {
     return this.queue.nextDue
   }
 
-  get hasPendingDelays(): boolean {
-    return this.queue.hasPendingDelays
+  get nextDelayDue(): number {
+    return this.queue.nextDelayDue
   }
 
   get lateness(): number {

@@ -103,9 +103,9 @@ export class TimerQueue {
     return this.count === 0 ? Infinity : this.dueOf(this.first(true))
   }
 
-  /** Whether any pending timer was set with a delay, rather than for a date. */
-  get hasPendingDelays(): boolean {
-    return (this.punctual.byDelay.first ?? this.deferrable.byDelay.first) !== undefined
+  /** Like {@link nextDue}, but only of the timers that were set with a delay rather than for a date. */
+  get nextDelayDue(): number {
+    return Math.min(this.dueOf(this.punctual.byDelay.first), this.dueOf(this.deferrable.byDelay.first))
   }
 
   /** @param due a time of day if the lane is by date, and else a logged time. */

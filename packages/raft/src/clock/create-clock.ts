@@ -6,7 +6,7 @@ import { IdleTicks } from './idle-ticks.ts'
 
 /**
  * On the leader, keeps the cluster's time of day in line with the voters' wall clocks, and appends ticks (empty entries) when a
- * timer of the state machine is due, and once a second while a timer waits for a delay.
+ * timer of the state machine is due, and at intervals while a timer waits for a delay.
  */
 export interface ClockFeature extends Feature {
   readonly clockSync: ClockSync

@@ -26,15 +26,15 @@ const pausePart = 5
 const maxPause = 250
 
 /**
- * While a timer of the state machine waits for a relative delay, an entry is appended at least this often, in milliseconds. A new
- * leader resumes logged time from the last entry. So a leader's crash extends a delay by at most this much, plus the time without
- * a leader.
+ * While a timer waits for a relative delay, an entry is appended after each hundredth of the time that is left, within these
+ * bounds in milliseconds. A new leader resumes logged time from the last entry. So a leader's crash extends a delay by at most
+ * one interval, plus the time without a leader. Each tick is a sync, which wears out flash storage.
  */
-const tickInterval = 1_000
+const tickInterval = { min: 1_000, max: 60_000 }
 
 /**
  * Keeps time going on an idle cluster. Logged time advances only with entries, so the leader appends an empty entry, a tick, when
- * the earliest timer is due, and once a second while timers wait for a delay. Timers that are set for an absolute date need no
+ * the earliest timer is due, and at intervals while timers wait for a delay. Timers that are set for an absolute date need no
  * periodic ticks, because a new leader reads the time of day from the clocks.
  */
 export class IdleTicks {
@@ -50,6 +50,8 @@ export class IdleTicks {
   private timer: Timer | undefined
   /** Fires the periodic tick, once per `tickInterval`. */
   private intervalTimer: Timer | undefined
+  /** The logged time at which {@link intervalTimer} fires. */
+  private intervalAt = Infinity
   /** The logged time for which the next tick is scheduled, or Infinity if none is. */
   private tickAt = Infinity
   /** The index of the tick that is logged but not applied yet, or Infinity. */
@@ -80,8 +82,7 @@ export class IdleTicks {
     this.isStarted = this.awaitsCount = false
     this.timer?.cancel()
     this.intervalTimer?.cancel()
-    this.intervalTimer = undefined
-    this.tickAt = this.tickIndex = Infinity
+    this.intervalAt = this.tickAt = this.tickIndex = Infinity
   }
 
   /** Entries up to `index` were applied here. */
@@ -98,6 +99,11 @@ export class IdleTicks {
     this.armInterval()
   }
 
+  /** Appends a tick if a timer waits for a delay. A leader calls it before it stops, so that the delay loses no time. */
+  logTime(): void {
+    if (this.state.nextDelayDue < Infinity) this.tick()
+  }
+
   /** Called after the state's memory was measured. Appends the tick that was waiting for the measurement, if any. */
   memoryCounted(): void {
     if (this.awaitsCount) this.tick()
@@ -109,13 +115,16 @@ export class IdleTicks {
    */
   private armInterval(): void {
     const { context, driver, state } = this
-    if (this.intervalTimer !== undefined || !state.hasPendingDelays) return
-    const { lastTime } = state
-    this.intervalTimer = context.timer(context.monotonic() + lastTime + tickInterval - driver.clock.now(), () => {
-      this.intervalTimer = undefined
+    const { lastTime, nextDelayDue } = state
+    const at = lastTime + Math.min(Math.max((nextDelayDue - lastTime) / 100, tickInterval.min), tickInterval.max)
+    if (nextDelayDue === Infinity || at >= this.intervalAt) return
+    this.intervalTimer?.cancel()
+    this.intervalAt = at
+    this.intervalTimer = context.timer(context.monotonic() + at - driver.clock.now(), () => {
+      this.intervalAt = Infinity
       if (state.lastTime > lastTime) this.armInterval()
       // Only an applied entry sets the timer again, so ticks do not pile up while nothing is committed.
-      else if (state.hasPendingDelays) this.tick()
+      else this.logTime()
     })
   }
 

@@ -16,7 +16,7 @@ import type { StateMachine } from '@copycat/state-machine'
 import { type Actor, Calls, deadline } from '../resources/calls.ts'
 
 /** Milliseconds that each outage may cost a delay, beside its own length. The manual promises this. */
-const lossPerOutage = 2_000
+const lossPerOutage = (delay: number): number => 1_000 + Math.min(Math.max(delay / 100, 1_000), 60_000)
 
 /** Milliseconds by which any timer may be late. */
 const timerSlack = 250
@@ -36,6 +36,7 @@ const limits = { timeout: deadline }
 /** Something that must be over after a duration. */
 interface Delay {
   readonly what: string
+  readonly lasts: number
   /** The real time at which it ends if there is no outage, and the outages before it began. */
   readonly dueAt: number
   readonly before: Outages
@@ -45,8 +46,8 @@ interface Delay {
 /**
  * A client that starts long delays, sets a schedule in half of the runs, and then only reads.
  *
- * - V8: a delay, a time to live and a rate window are late by at most the outages, and two seconds for each. Ages count up to
- *   now.
+ * - V8: a delay, a time to live and a rate window are late by at most the outages, and a second plus one tick interval for each.
+ *   Ages count up to now.
  * - V9: when the clocks are right, a schedule runs within one period, whatever they showed before.
  */
 export class QuietWorkload implements Workload {
@@ -116,7 +117,7 @@ export class QuietWorkload implements Workload {
     const millis = this.random.between(10_000, this.options.faultMillis)
     const before = this.ports.outages()
     const add = (what: string, lasts: number, isOver: Delay['isOver']): void =>
-      void this.delays.add({ what: `${what} of ${millis} ms`, dueAt: world.now() + lasts, before, isOver })
+      void this.delays.add({ what: `${what} of ${millis} ms`, lasts, dueAt: world.now() + lasts, before, isOver })
     if (this.random.chance(2, 3)) {
       const map = await resources.create('/codes', DistributedMap<string, true>)
       await map.set(name, true, { ttl: millis })
@@ -141,7 +142,7 @@ export class QuietWorkload implements Workload {
   private async checkDelays(actor: Actor): Promise<void> {
     for (const delay of this.delays) {
       const { count, millis } = this.ports.outages()
-      const allowed = millis - delay.before.millis + lossPerOutage * (count - delay.before.count) + timerSlack
+      const allowed = millis - delay.before.millis + lossPerOutage(delay.lasts) * (count - delay.before.count) + timerSlack
       const late = actor.world.now() - delay.dueAt
       if (late <= allowed) continue
       const isOver = await this.calls.attempt(delay.what, actor, () => delay.isOver())

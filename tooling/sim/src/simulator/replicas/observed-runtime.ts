@@ -63,8 +63,8 @@ export class ObservedRuntime implements StateMachineRuntime, CheckedMachine {
     return this.inner.nextDue
   }
 
-  get hasPendingDelays(): boolean {
-    return this.inner.hasPendingDelays ?? this.nextDue < Infinity
+  get nextDelayDue(): number {
+    return this.inner.nextDelayDue ?? this.nextDue
   }
 
   /** Includes events in the hash: their session, order and bytes. */
