@@ -31,3 +31,4 @@ export { queuedBytesHigh, maxQueuedBytesOf, resolveStreamLimits } from './stream
 export type { StreamLimits } from './stream-options.ts'
 export { StreamTransport } from './stream-transport.ts'
 export type { AcceptStream, StreamListener, StreamTransportOptions } from './stream-transport.ts'
+export { DnsCache } from './dns-cache.ts'

@@ -3,7 +3,7 @@ import type { Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import { TransportError } from '@copycat/transport'
 import type { Address, ConnectOptions } from '@copycat/transport'
-import { dialErrors, type DialEvents } from '@copycat/transport-stream'
+import { dialErrors, type DialEvents, type DnsCache } from '@copycat/transport-stream'
 import { framedConnection } from './framed-connection.ts'
 import type { ResolvedTcpOptions } from './options.ts'
 
@@ -16,6 +16,7 @@ export function dial(
   { memberId }: ConnectOptions,
   options: ResolvedTcpOptions,
   { connected, failed, gone }: DialEvents,
+  { lookup }: DnsCache,
 ): () => void {
   const { tls } = options
   const authentication = options.access.dialing
@@ -23,8 +24,14 @@ export function dial(
   let stage: 'connecting' | 'encrypting' | 'handshake' = 'connecting'
   const socket: Socket =
     tls === undefined
-      ? connect({ host, port, noDelay: true })
-      : connectTls({ host, port, secureContext: tls.secureContext, servername: tls.servername ?? (isIP(host) === 0 ? host : '') })
+      ? connect({ host, port, lookup, noDelay: true })
+      : connectTls({
+          host,
+          port,
+          lookup,
+          secureContext: tls.secureContext,
+          servername: tls.servername ?? (isIP(host) === 0 ? host : ''),
+        })
   const startHandshake = (): void => {
     if (socket.destroyed) return
     // A member must not present a client's certificate. Otherwise a client could listen in place of a stopped member and get the

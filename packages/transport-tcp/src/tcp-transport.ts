@@ -1,4 +1,6 @@
-import { Dialer, type Secrets, transportClosedError } from '@copycat/transport-stream'
+import dns from 'node:dns'
+import { promisify } from 'node:util'
+import { Dialer, DnsCache, type Secrets, transportClosedError } from '@copycat/transport-stream'
 import { ConfigurationError, type InstanceTest, shareClass } from '@copycat/utils'
 import type { Address, ConnectOptions, Connection, TransportServerOptions, Transport, TransportServer } from '@copycat/transport'
 import { dial } from './dial.ts'
@@ -22,12 +24,14 @@ export class TcpTransport implements Transport {
   private readonly options: ResolvedTcpOptions
   private readonly servers = new Set<TcpServer>()
   private readonly dialer: Dialer
+  private readonly names: DnsCache
 
   /** @throws {ConfigurationError} */
   constructor(options: TcpTransportOptions = {}) {
     this.options = resolveTcpOptions(options)
     const { logger: _logger, context, ...plain } = options
     this.#plainOptions = new.target === TcpTransport && context === undefined ? plain : undefined
+    this.names = new DnsCache((host) => promisify(dns.lookup)(host, { all: true }), this.options)
     this.dialer = new Dialer(this.options.context, this.options.connectTimeout)
   }
 
@@ -42,9 +46,9 @@ export class TcpTransport implements Transport {
    * not determine which identity to use. All are `not-applied`.
    */
   async connect(address: Address, options: ConnectOptions = {}): Promise<Connection> {
-    return this.dialer.connect(`${address.host}:${address.port}`, options, (events) =>
-      dial(address, options, this.options, events),
-    )
+    return this.dialer
+      .connect(`${address.host}:${address.port}`, options, (events) => dial(address, options, this.options, events, this.names))
+      .catch((error: unknown) => this.names.rethrow(address.host, error))
   }
 
   async listen(
@@ -82,6 +86,7 @@ export class TcpTransport implements Transport {
   }
 
   async close(): Promise<void> {
+    this.names.close()
     await Promise.all([this.dialer.close(), ...[...this.servers].map((server) => server.close())])
   }
 }

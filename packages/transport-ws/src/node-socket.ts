@@ -1,4 +1,4 @@
-import type { Socket } from 'node:net'
+import type { LookupFunction, Socket } from 'node:net'
 import { TransportError } from '@copycat/transport'
 import type { CloseReason, Parts } from '@copycat/transport'
 import { type ByteStream, dialErrors } from '@copycat/transport-stream'
@@ -97,9 +97,10 @@ export class NodeClientSocket implements ClientSocket {
   private socket: Socket | undefined
   private isGone = false
 
-  constructor(url: string, remoteAddress: string, tls: WebSocketTlsOptions | undefined) {
+  constructor(url: string, remoteAddress: string, tls: WebSocketTlsOptions | undefined, lookup: LookupFunction) {
     this.remoteAddress = remoteAddress
     this.webSocket = new WebSocket(url, {
+      lookup,
       perMessageDeflate: false,
       maxPayload: maxMessageBytes,
       ...(tls?.ca === undefined ? {} : { ca: pemList(tls.ca) }),

@@ -1,5 +1,7 @@
+import dns from 'node:dns'
+import { promisify } from 'node:util'
 import type { Address, ConnectOptions, Connection, TransportServerOptions, Transport, TransportServer } from '@copycat/transport'
-import { transportClosedError } from '@copycat/transport-stream'
+import { DnsCache, transportClosedError } from '@copycat/transport-stream'
 import { WebSocketDialer } from './client/dialer.ts'
 import { wsTransportName } from './client/transport-name.ts'
 import { NodeClientSocket } from './node-socket.ts'
@@ -18,6 +20,7 @@ export class WebSocketTransport implements Transport {
   readonly #plainOptions: object | undefined
   private readonly options: ResolvedWebSocketOptions
   private readonly dialer: WebSocketDialer
+  private readonly names: DnsCache
   private readonly servers = new Set<WebSocketListener>()
 
   /** @throws {ConfigurationError} */
@@ -26,10 +29,11 @@ export class WebSocketTransport implements Transport {
     const { logger: _logger, context, ...plain } = options
     this.#plainOptions = new.target === WebSocketTransport && context === undefined ? plain : undefined
     const { tls } = this.options
+    this.names = new DnsCache((host) => promisify(dns.lookup)(host, { all: true }), this.options)
     this.dialer = new WebSocketDialer(
       this.options,
       tls === undefined ? 'ws' : 'wss',
-      (url, place) => new NodeClientSocket(url, place, tls),
+      (url, place) => new NodeClientSocket(url, place, tls, this.names.lookup),
     )
   }
 
@@ -44,7 +48,7 @@ export class WebSocketTransport implements Transport {
    * `ClosedError` if the transport is closed before or meanwhile. All are `not-applied`.
    */
   connect(address: Address, options: ConnectOptions = {}): Promise<Connection> {
-    return this.dialer.dial(address, options)
+    return this.dialer.dial(address, options).catch((error: unknown) => this.names.rethrow(address.host, error))
   }
 
   async listen(
@@ -57,6 +61,7 @@ export class WebSocketTransport implements Transport {
   }
 
   async close(): Promise<void> {
+    this.names.close()
     await Promise.all([this.dialer.close(), ...[...this.servers].map((server) => server.close())])
   }
 }
