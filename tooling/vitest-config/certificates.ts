@@ -29,7 +29,8 @@ export class TestAuthority {
   private readonly name: string
   private readonly privateKey: KeyObject
 
-  constructor(name: string = 'Test authority') {
+  /** @param lifetime milliseconds from now. */
+  constructor(name: string = 'Test authority', lifetime: number = 365 * 24 * hour) {
     const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
     this.name = name
     this.privateKey = privateKey
@@ -39,7 +40,7 @@ export class TestAuthority {
       publicKey,
       issuerKey: privateKey,
       extension: extensionOf(x509.id_ce_basicConstraints, true, new x509.BasicConstraints({ cA: true })),
-      notAfter: new Date(Date.now() + 24 * hour),
+      notAfter: new Date(Date.now() + lifetime),
     })
   }
 

@@ -67,8 +67,9 @@ export interface FileSystem {
   /**
    * Takes the lock file at `path` for this process. The lock ends with the process at the latest: a lock file that a dead process
    * has left is taken over, which can take seconds if that process ran on another machine.
+   * @param onWait called if there is such a wait, so that the caller can explain it.
    * @throws (rejects) {StorageLockedError} with the pid of the owner, also when the disk is full. Any other error means that at
    * some moment of this call, nobody held the lock.
    */
-  lock(path: string): Promise<FileLock>
+  lock(path: string, onWait?: () => void): Promise<FileLock>
 }

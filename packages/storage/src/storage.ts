@@ -48,6 +48,8 @@ export interface StorageMember {
   readonly memberId: MemberId
   readonly context: Context
   readonly logger: Logger
+  /** Called if the directory has a lock whose owner may still be alive, so that opening has to wait. */
+  readonly onLockWait?: () => void
 }
 
 /** The defaults of {@link StorageOptions}. */

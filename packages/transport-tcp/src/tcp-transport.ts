@@ -72,7 +72,7 @@ export class TcpTransport implements Transport {
     for (const server of this.servers) server.reloadCertificates()
   }
 
-  /** When this side's certificate, or an intermediate one, expires, in milliseconds since 1970; undefined: it has none. */
+  /** When this side's certificate or one of its issuers expires, in milliseconds since 1970; undefined: it has none. */
   get certificateEnd(): number | undefined {
     return this.options.tls?.end
   }

@@ -102,10 +102,25 @@ export class TlsSettings {
   }
 }
 
-/** The earliest expiry of the certificate and its intermediate certificates. */
-function endOf({ cert = '' }: TlsCredentials): number | undefined {
-  const chain = String(pem(cert)).match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g)
-  return chain === null ? undefined : Math.min(...chain.map((text) => Date.parse(new X509Certificate(text).validTo)))
+/**
+ * The earliest expiry of the certificate, its intermediate certificates and its authority. Other authorities in `ca` do not
+ * count, and a renewed authority counts with its latest certificate.
+ */
+function endOf({ cert = '', ca = [] }: TlsCredentials): number | undefined {
+  const chain = certificatesIn(cert)
+  const last = chain.at(-1)
+  if (last === undefined) return undefined
+  const expiryOf = ({ validTo }: X509Certificate): number => Date.parse(validTo)
+  const issuers = [ca]
+    .flat()
+    .flatMap(certificatesIn)
+    .filter(({ subject }) => subject === last.issuer)
+  return Math.min(...chain.map(expiryOf), issuers.length === 0 ? Infinity : Math.max(...issuers.map(expiryOf)))
+}
+
+function certificatesIn(text: string | Uint8Array): X509Certificate[] {
+  const blocks = String(pem(text)).match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []
+  return blocks.map((block) => new X509Certificate(block))
 }
 
 /** The DNS names in the peer's certificate. If there are none, the common name of its subject is used instead. */

@@ -217,3 +217,10 @@ async function outcome(transport: TcpTransport, server: TransportServer): Promis
     return 'refused'
   }
 }
+
+it('a certificate ends with its own authority, but not with another one that is also trusted', () => {
+  const hour = 3_600_000
+  const [own, other] = [new TestAuthority('own', 5 * hour), new TestAuthority('other', hour)]
+  const { certificateEnd } = new TcpTransport({ tls: { ...own.issue('member'), ca: [other.ca, own.ca] } })
+  expect(Math.round((certificateEnd! - Date.now()) / hour)).toBe(5)
+})

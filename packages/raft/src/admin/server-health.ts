@@ -52,6 +52,18 @@ const limitCodes: ReadonlySet<string> = new Set(['COPYCAT_OVERLOADED', 'COPYCAT_
 /** A member that lags by up to this many entries is not reported: under load, every follower lags a little. */
 const maxBehind = 10_000
 
+/** Milliseconds before a certificate expires from which that is reported. */
+const certificateNotice = 14 * 86_400_000
+
+/** Reports a certificate that expires soon, or has expired. Both times are in milliseconds since 1970. */
+export function certificateProblems(end: number | undefined, now: number): HealthProblem[] {
+  if (end === undefined || now < end - certificateNotice) return []
+  const [code, subject, date] = ['COPYCAT_CERTIFICATE', "this server's certificate or its authority", new Date(end).toISOString()]
+  if (now >= end) return [{ code, message: `${subject} expired at ${date}, so new connections fail. Renew it`, since: end }]
+  const message = `${subject} expires at ${date}. Renew it before then, or new connections will fail`
+  return [{ code, message, since: end - certificateNotice }]
+}
+
 /** Makes the health report of a server, and remembers when each problem began. */
 export class ServerHealth {
   private readonly context: Pick<Context, 'monotonic' | 'wall'>
@@ -101,11 +113,8 @@ export class ServerHealth {
     for (const missing of facts.missingMembers) notes.push(...this.absence(missing))
     notes.push(...(facts.warnings ?? []))
     notes.push(...alarms.filter(({ code }) => !limitCodes.has(code)))
-    const { snapshotFailure, certificateEnd = Infinity } = facts
-    if (certificateEnd <= this.context.wall()) {
-      const message = "this server's certificate has expired, so new connections to it fail"
-      notes.push({ code: 'COPYCAT_CERTIFICATE', message, since: certificateEnd })
-    }
+    const { snapshotFailure, certificateEnd } = facts
+    notes.push(...certificateProblems(certificateEnd, this.context.wall()))
     if (snapshotFailure !== undefined) {
       const { error, since } = snapshotFailure
       const reason = error instanceof Error ? error.message : String(error)

@@ -92,8 +92,10 @@ describe('ServerHealth', () => {
     })
   })
 
-  it('reports an expired certificate, and stays ready for the connections that it has', () => {
-    expect(expiryApplied(9_000, { leader: 1, certificateEnd: 1_009_000 }).problems).toEqual([])
+  it('reports a certificate from 14 days before it expires, and stays ready for the connections that it has', () => {
+    const notice = 14 * 86_400_000
+    expect(expiryApplied(9_000, { leader: 1, certificateEnd: 1_009_000 + notice }).problems).toEqual([])
+    expect(expiryApplied(9_000, { leader: 1, certificateEnd: 1_007_000 + notice }).problems[0]!.message).toContain('expires at')
     expect(expiryApplied(9_000, { leader: 1, certificateEnd: 1_007_000 })).toMatchObject({
       isReady: true,
       problems: [{ code: 'COPYCAT_CERTIFICATE', since: 1_007_000 }],

@@ -25,8 +25,8 @@ const leastBytes = 64
  * lack of space, the lock was free at some moment after the listing. So the listed names belong to holders that have ended.
  * @throws (rejects) as `FileSystem.lock`.
  */
-export function lockDirectory(fileSystem: FileSystem, directory: string): Promise<FileLock> {
-  return withFormerReserve(fileSystem, directory, () => fileSystem.lock(`${directory}/lock`))
+export function lockDirectory(fileSystem: FileSystem, directory: string, onWait?: () => void): Promise<FileLock> {
+  return withFormerReserve(fileSystem, directory, () => fileSystem.lock(`${directory}/lock`, onWait))
 }
 
 /**

@@ -35,6 +35,7 @@ export interface MemberDirectoryOptions extends SegmentSizes {
   readonly memberId: MemberId
   readonly context: Context
   readonly logger: Logger
+  readonly onLockWait?: () => void
   readonly cacheBytes: number
   /** Whether to keep a disk reserve: ballast files that are deleted when the disk is full. */
   readonly hasReserve: boolean
@@ -91,7 +92,7 @@ export class MemberDirectory implements MemberStorage {
   private static async openLocked(given: MemberDirectoryOptions, cause: QuarantineCause | undefined): Promise<MemberDirectory> {
     const { directory } = given
     await makeDirectoryDurably(given.fileSystem, directory)
-    const lock = await lockDirectory(given.fileSystem, directory)
+    const lock = await lockDirectory(given.fileSystem, directory, given.onLockWait)
     const fileSystem = lock.lease === undefined ? given.fileSystem : fenced(given.fileSystem, lock.lease)
     const options = { ...given, fileSystem }
     try {

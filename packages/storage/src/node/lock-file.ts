@@ -43,8 +43,12 @@ type Verdict = 'alive' | 'gone' | 'silent' | 'replaced'
  * over from a dead owner is immediate if that owner used the same kernel and mount, and takes 13 seconds otherwise.
  * @throws (rejects) {StorageLockedError} {StorageCorruptionError} as of `FileSystem.lock`.
  */
-export async function lockFile(path: string, system: LockSystem = nodeLockSystem): Promise<Required<FileLock>> {
-  const contest = new LockContest(path, system)
+export async function lockFile(
+  path: string,
+  system: LockSystem = nodeLockSystem,
+  onWait?: () => void,
+): Promise<Required<FileLock>> {
+  const contest = new LockContest(path, system, onWait)
   // Check for a running owner before creating anything, so that a full disk does not hide that the directory is locked.
   await contest.refuseLiveOwner(path)
   const socket = await LivenessSocket.listen(path)
@@ -95,10 +99,12 @@ class LockContest {
   /** The main lock file. The owners' sockets are named after it. */
   private readonly path: string
   private readonly system: LockSystem
+  private readonly onWait: (() => void) | undefined
   /** The file whose owner was found silent, so that the wait is not repeated. */
   private silent: Sighting | undefined
 
-  constructor(path: string, system: LockSystem) {
+  constructor(path: string, system: LockSystem, onWait?: () => void) {
+    this.onWait = onWait
     this.path = path
     this.system = system
   }
@@ -158,6 +164,7 @@ class LockContest {
       if (verdict !== 'unknown') return verdict
       if (looks === missedTouches * looksPerTouch) this.silent = seen
       if (isSame(this.silent, seen)) return 'silent'
+      if (looks === 0) this.onWait?.()
       await this.system.sleep(touchInterval / looksPerTouch)
       const now = readLock(path)
       if (now?.text !== seen.text) return 'replaced'

@@ -75,8 +75,8 @@ export class NodeFileSystem implements FileSystem {
     return blocks === 0 ? Infinity : bavail * bsize
   }
 
-  lock(path: string): Promise<FileLock> {
-    return lockFile(path)
+  lock(path: string, onWait?: () => void): Promise<FileLock> {
+    return lockFile(path, undefined, onWait)
   }
 }
 
