@@ -15,7 +15,7 @@ import {
   ResourceManager,
 } from '../src/index.ts'
 
-it('X16: what an asynchronous listener of any resource rejects with goes to the logger, and ends no process', async () => {
+it('what an asynchronous listener of any resource rejects with goes to the logger, and ends no process (X16)', async () => {
   const told: string[] = []
   const logger = {
     ...silentLogger,

@@ -52,7 +52,7 @@ async function startUp(copycat: Copycat) {
 
 describe('a new type in a rolling update', () => {
   it(
-    'P10: lets the application of each member finish its start-up before the next member is updated',
+    'lets the application of each member finish its start-up before the next member is updated (P10)',
     { tags: 'heavy' },
     async () => {
       const { cluster, update } = await open([])

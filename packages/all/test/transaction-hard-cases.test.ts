@@ -168,7 +168,7 @@ describe('Machines that compact by live entries', () => {
 })
 
 describe('Exactly once', () => {
-  it('Z14: the function of a transaction does not run again after an unknown outcome', async () => {
+  it('the function of a transaction does not run again after an unknown outcome (Z14)', async () => {
     const [{ client, copycat, revenue }] = await openShops()
     client.failNext(new IndeterminateError('the answer was lost'))
     await expect(copycat.transaction((t) => t.on(revenue).add(1))).rejects.toMatchObject({ outcome: 'unknown' })
@@ -295,7 +295,7 @@ describe('Quotas, limits', () => {
 })
 
 describe('Order of watches', () => {
-  it('Z15: watchers get the parts in order, with one version, before the answer, and nothing of a refused run', async () => {
+  it('watchers get the parts in order, with one version, before the answer, and nothing of a refused run (Z15)', async () => {
     const [{ cluster, copycat, stock, orders, revenue }, other] = await openShops()
     const told: unknown[] = []
     await stock.onChange(({ key, value, version }) => void told.push([key, value, version]))

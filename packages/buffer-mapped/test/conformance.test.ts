@@ -30,7 +30,7 @@ testBytes({
 })
 
 describe('MappedBuffer', () => {
-  it.each(bufferFields)('R17: returns any $name', (field) => {
+  it.each(bufferFields)('returns any $name (R17)', (field) => {
     const opened: Buffer[] = []
     fc.assert(
       fc

@@ -47,7 +47,7 @@ describe('MappedBuffer', () => {
     await expect(buffer.sync()).rejects.toThrow(ReleasedBufferError)
   })
 
-  it('D9: reserves all blocks of a short or sparse file before it maps the file', () => {
+  it('reserves all blocks of a short or sparse file before it maps the file (D9)', () => {
     const path = newFile()
     writeFileSync(path, 'ab')
     truncateSync(path, 1024 * 1024)
@@ -74,7 +74,7 @@ describe('MappedBuffer', () => {
     expect(() => MappedBuffer.allocate('/dev/null')).toThrow(BufferFileError)
   })
 
-  it('D22: leaves no descriptor and no mapping open', () => {
+  it('leaves no descriptor and no mapping open (D22)', () => {
     const path = newFile()
     writeFileSync(path, 'too long')
     const mapped = (): string[] =>
@@ -91,7 +91,7 @@ describe('MappedBuffer', () => {
     expect([newFile.descriptors(), mapped()]).toEqual(before)
   })
 
-  it('D18: flush and growth notice a file that another program has shortened, and close the buffer', async () => {
+  it('flush and growth notice a file that another program has shortened, and close the buffer (D18)', async () => {
     const path = newFile()
     const output = await inProcess(`
       for (const notice of [b => b.flush(), b => b.writeUint8(1, 500_000), b => b.sync()]) {

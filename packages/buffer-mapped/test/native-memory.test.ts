@@ -90,7 +90,7 @@ describe('mappedMemory', () => {
     throw new Error('posix_fallocate: ENOSPC')
   }
 
-  it('D9: maps nothing on a full disk, and leaves no descriptor open', () => {
+  it('maps nothing on a full disk, and leaves no descriptor open (D9)', () => {
     const before = newFile.descriptors()
     const allocate = (): unknown => mappedMemory(newFile(), 100, 100, broken({ reserve: full }))
     expect(allocate).toThrow(
@@ -99,7 +99,7 @@ describe('mappedMemory', () => {
     expect(newFile.descriptors()).toEqual(before)
   })
 
-  it('D9: does not change the buffer if it cannot grow on a full disk', () => {
+  it('does not change the buffer if it cannot grow on a full disk (D9)', () => {
     let isFull = false
     const native = broken({
       reserve: (...args) => {

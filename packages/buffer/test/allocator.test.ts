@@ -15,7 +15,7 @@ const pools = [
 ] as const
 
 describe.each(pools)('%s', (_name, create) => {
-  it('P11: reuses released memory, filled with zeros', () => {
+  it('reuses released memory, filled with zeros (P11)', () => {
     const pool = create()
     const first = pool.allocate(1000, 1000).writeBytes(new Uint8Array(1000).fill(7))
     const memory = first.readView(1, 0).buffer
@@ -27,7 +27,7 @@ describe.each(pools)('%s', (_name, create) => {
     expect(second.readBytes(100, 900)).toEqual(Uint8Array.of(...new Uint8Array(99), 1))
   })
 
-  it('C9: a released buffer never changes the memory of the next one', () => {
+  it('a released buffer never changes the memory of the next one (C9)', () => {
     const pool = create()
     const first = pool.allocate(64, 64)
     const view = first.slice()
@@ -44,7 +44,7 @@ describe.each(pools)('%s', (_name, create) => {
     expect(second.readUint8(0)).toBe(0)
   })
 
-  it('C9: counts used and unused memory, and keeps no more than allowed', () => {
+  it('counts used and unused memory, and keeps no more than allowed (C9)', () => {
     const pool = create()
     const buffers = Array.from({ length: 20 }, () => pool.allocate(mebibyte))
     expect([pool.leased, pool.idleBytes]).toEqual([20, 0])

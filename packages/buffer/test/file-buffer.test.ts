@@ -80,7 +80,7 @@ describe('FileBuffer', () => {
     expect(buffer.capacity).toBe(102_400)
   })
 
-  it('R17: works beyond 2^32 bytes', () => {
+  it('works beyond 2^32 bytes (R17)', () => {
     const path = newFile()
     const at = 2 ** 32 + 5
     const buffer = FileBuffer.allocate(path, 0).writeString('far away', at).flush()
@@ -91,7 +91,7 @@ describe('FileBuffer', () => {
     rmSync(path)
   })
 
-  it('D18: a file that was shortened meanwhile causes an error with its name, not zeros', () => {
+  it('a file that was shortened meanwhile causes an error with its name, not zeros (D18)', () => {
     const path = newFile()
     const buffer = FileBuffer.allocate(path, 100_000)
     truncateSync(path, 50_000)
@@ -105,7 +105,7 @@ describe('FileBuffer', () => {
     expect(buffer.readUint8(10)).toBe(0)
   })
 
-  it('D9: keeps the bytes for which a full disk had no space, and flush can be repeated', () => {
+  it('keeps the bytes for which a full disk had no space, and flush can be repeated (D9)', () => {
     const { file, buffer } = fragileBuffer()
     buffer.writeString('not lost')
     file.broken = true
@@ -119,7 +119,7 @@ describe('FileBuffer', () => {
     expect(readFileSync(file.path).subarray(1, 9).toString()).toBe('not lost')
   })
 
-  it('D22: closes the file even if the last bytes cannot be written', () => {
+  it('closes the file even if the last bytes cannot be written (D22)', () => {
     const { file, buffer } = fragileBuffer()
     buffer.writeUint8(1)
     file.broken = true
@@ -129,7 +129,7 @@ describe('FileBuffer', () => {
     buffer.close()
   })
 
-  it('D22: leaves no descriptor open, also if opening fails', { tags: 'linux' }, () => {
+  it('leaves no descriptor open, also if opening fails (D22)', { tags: 'linux' }, () => {
     const path = newFile()
     writeFileSync(path, 'too long')
     const before = newFile.descriptors()

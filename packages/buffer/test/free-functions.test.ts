@@ -20,7 +20,7 @@ const brokenText = fc.array(fc.constantFrom('a', 'é', '€', '\ud800', '\udc00'
 const anyBytes = fc.uint8Array({ maxLength: 80 })
 
 describe('readSafeInteger and writeSafeInteger', () => {
-  it('R17: keep every index from 2^15 to 2^53 - 1, one below, at and above each power', () => {
+  it('keep every index from 2^15 to 2^53 - 1, one below, at and above each power (R17)', () => {
     const view = new DataView(new ArrayBuffer(24))
     for (let power = 15; power <= 53; power++) {
       for (const value of [2 ** power - 1, 2 ** power, 2 ** power + 1].filter(Number.isSafeInteger)) {
@@ -31,7 +31,7 @@ describe('readSafeInteger and writeSafeInteger', () => {
     }
   })
 
-  it('R17: refuse other values and an offset without enough space, and change no bytes', () => {
+  it('refuse other values and an offset without enough space, and change no bytes (R17)', () => {
     const view = new DataView(new ArrayBuffer(8))
     for (const value of [-1, 0.5, NaN, Infinity, 2 ** 53]) expect(() => writeSafeInteger(view, 0, value)).toThrow(RangeError)
     expect(() => writeSafeInteger(view, 4, 2 ** 40)).toThrow(RangeError)
@@ -42,7 +42,7 @@ describe('readSafeInteger and writeSafeInteger', () => {
 })
 
 describe('readVarint and writeVarint', () => {
-  it('R17: agree on the value and the length at every power of two', () => {
+  it('agree on the value and the length at every power of two (R17)', () => {
     const bytes = new Uint8Array(16)
     for (let power = 0; power <= 53; power++) {
       for (const value of [2 ** power - 1, 2 ** power, 2 ** power + 1].filter(Number.isSafeInteger)) {

@@ -11,7 +11,7 @@ const newFile = temporaryFiles()
 const size = 100_000
 
 describe.each(bufferKinds(newFile))('%s', (_name, create) => {
-  it.each(bufferFields)('R17: returns any $name', (field) => {
+  it.each(bufferFields)('returns any $name (R17)', (field) => {
     const opened: Buffer[] = []
     fc.assert(
       fc

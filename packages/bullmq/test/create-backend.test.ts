@@ -262,7 +262,7 @@ it('a listener gets all events of a flow whose job names are megabytes long in a
   expect(app.errors).toEqual([])
 })
 
-it('Z53: a listener goes on after its last event, from the stored ones into the live ones', async () => {
+it('a listener goes on after its last event, from the stored ones into the live ones (Z53)', async () => {
   const app = await Application.open()
   const queue = app.queue()
   const first = next(app.events(), 'added')
@@ -303,7 +303,7 @@ describe('completeInTransaction', () => {
     ])
   })
 
-  it('Z51: writes nothing for an attempt that has lost its job', async () => {
+  it('writes nothing for an attempt that has lost its job (Z51)', async () => {
     const { app, book, points } = await shop()
     await app.queue().add('points', {})
     const worker = app.worker(null)

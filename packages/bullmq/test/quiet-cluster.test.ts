@@ -11,7 +11,7 @@ const throttled = newJob({ deduplicationId: 'd' }, { deduplication: rule({ ttl: 
 it.each([
   ['a time to live', new Add({ ...at, jobs: [throttled] })],
   ['the window of a rate limit', new SetRateLimit({ ...at, duration: minute })],
-])('Z54: %s does not begin again when a quiet cluster loses its leader', async (_, command) => {
+])('%s does not begin again when a quiet cluster loses its leader (Z54)', async (_, command) => {
   await using cluster = await TestCluster.open({ resources: [BullMQQueues] })
   const port = (await (await cluster.client()).create('/bullmq', BullMQQueues))['~port']
   const lasts = async (): Promise<boolean> => {

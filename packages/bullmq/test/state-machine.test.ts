@@ -12,7 +12,7 @@ function restore(source: Queues, target: Queues): void {
 }
 
 describe("the cluster's clock", () => {
-  it('Z50: ends a lock, whatever date the workers send, and only the next token counts then', () => {
+  it('ends a lock, whatever date the workers send, and only the next token counts then (Z50)', () => {
     const queues = new Queues()
     queues.add(newJob())
     queues.take({ token: 'old' })
@@ -149,7 +149,7 @@ describe('long work', () => {
 })
 
 describe('flows', () => {
-  it('Z52: a parent goes on when its last child is done, also if an earlier one had completed before', () => {
+  it('a parent goes on when its last child is done, also if an earlier one had completed before (Z52)', () => {
     const queues = new Queues()
     queues.add(newJob({ id: 'early' }))
     queues.send(work.MoveFromActive, report(queues.take()!))

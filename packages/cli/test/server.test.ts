@@ -73,7 +73,7 @@ describe('serverSettings', () => {
 })
 
 describe('copycat backup', () => {
-  it('D6: reports no success unless the folder of the file is synced', async () => {
+  it('reports no success unless the folder of the file is synced (D6)', async () => {
     const folder = await newFolder()
     const { run } = await openReplica()
     const failure = Object.assign(new Error('EIO: i/o error, fdatasync'), { code: 'EIO', syscall: 'fdatasync' })

@@ -183,7 +183,7 @@ describe('RaftClient.close', () => {
     expect([closed?.text, cluster.received.at(-1)]).toEqual(['ok', MessageType.unregister])
   })
 
-  it('Z4: ends the lease before the cluster can give what the session held to others', async () => {
+  it('ends the lease before the cluster can give what the session held to others (Z4)', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
     const { signal } = client.lease

@@ -124,7 +124,7 @@ describe('EventReceiver', () => {
     expect(bench.receiver.eventIndex).toBe(9)
   })
 
-  it('X13: an answer waits for the events before it, and for no later ones', async () => {
+  it('an answer waits for the events before it, and for no later ones (X13)', async () => {
     const bench = new Bench()
     bench.hold(3, 'answer 3')
     bench.receive([0, 3, 1], [3, 5, 2])
@@ -148,7 +148,7 @@ describe('EventReceiver', () => {
     expect(await bench.settle()).toEqual(['event 1', 'after 1', 'event 2', 'after 2'])
   })
 
-  it('X9: delivers no event twice', async () => {
+  it('delivers no event twice (X9)', async () => {
     const bench = new Bench()
     bench.receive([0, 3, 1], [3, 5, 2])
     bench.receive([3, 5, 2], [5, 6, 3])
@@ -157,7 +157,7 @@ describe('EventReceiver', () => {
     expect(await bench.settle()).toEqual(['event 1', 'event 2', 'event 3', 'event 4'])
   })
 
-  it('X10: asks again for a missing event, and delivers no later one before it', async () => {
+  it('asks again for a missing event, and delivers no later one before it (X10)', async () => {
     const bench = new Bench()
     bench.receive([0, 3, 1])
     bench.receive([5, 6, 3])
@@ -167,7 +167,7 @@ describe('EventReceiver', () => {
     expect((await bench.settle()).slice(2)).toEqual(['event 2', 'event 3'])
   })
 
-  it('K5: reports lost events as a gap at their place, also if no message says so', async () => {
+  it('reports lost events as a gap at their place, also if no message says so (K5)', async () => {
     const bench = new Bench()
     bench.hold(5, 'answer')
     bench.receive([0, 3, 1], [3, 5], [5, 6, 2])
@@ -184,7 +184,7 @@ describe('EventReceiver', () => {
     expect(await bench.settle()).toEqual([])
   })
 
-  it('K5: leaves a server that does not bring the events for which an answer waits', async () => {
+  it('leaves a server that does not bring the events for which an answer waits (K5)', async () => {
     const bench = new Bench()
     bench.hold(3, 'answer')
     bench.pass(999)
@@ -198,7 +198,7 @@ describe('EventReceiver', () => {
     expect(bench.heard).toHaveLength(4)
   })
 
-  it('K5: leaves a server that brings no events when the cluster says that there are some', async () => {
+  it('leaves a server that brings no events when the cluster says that there are some (K5)', async () => {
     const bench = new Bench()
     bench.receive([0, 3, 1])
     bench.receiver.expect(3)

@@ -38,7 +38,7 @@ describe('Program order', () => {
   it.each([
     ['SERIALIZABLE', weak],
     ['LINEARIZABLE', {}],
-  ])('L10: a %s query that is overtaken by a newer answer is asked again', async (_, options) => {
+  ])('a %s query that is overtaken by a newer answer is asked again (L10)', async (_, options) => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
     cluster.delay = 100
@@ -58,7 +58,7 @@ describe('Program order', () => {
     await end(cluster, client)
   })
 
-  it('L10: queries demand what events have shown, also of another server', async () => {
+  it('queries demand what events have shown, also of another server (L10)', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
     const batches = [{ index: 120, previousIndex: 0, events: [new Uint8Array(1)] }]

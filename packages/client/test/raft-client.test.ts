@@ -303,7 +303,7 @@ describe('RaftClient under overload', () => {
   })
 
   it.each(['dead', 'leaderless'] as const)(
-    'K4: asks a cluster that is %s only a few times a second after a while',
+    'asks a cluster that is %s only a few times a second after a while (K4)',
     async (mood) => {
       const cluster = new ScriptedCluster()
       const client = await cluster.client()

@@ -35,7 +35,7 @@ describe('RaftSession', () => {
     expect(context.timerCount).toBe(0)
   })
 
-  it('P1: is no longer certain right after a stall, before any callback has run', () => {
+  it('is no longer certain right after a stall, before any callback has run (P1)', () => {
     const context = new VirtualContext()
     const it = session(context)
     const { lease } = it
@@ -44,7 +44,7 @@ describe('RaftSession', () => {
     expect(() => lease.assertValid()).toThrow(expect.objectContaining({ code: 'COPYCAT_SESSION_SUSPENDED' }) as Error)
   })
 
-  it('P13: survives a step of the wall clock where the platform distinguishes it from a suspended machine', () => {
+  it('survives a step of the wall clock where the platform distinguishes it from a suspended machine (P13)', () => {
     const context = Object.assign(new VirtualContext(), { suspended: (): number | undefined => suspended })
     let suspended: number | undefined = 40
     const stepped = session(context)
@@ -71,7 +71,7 @@ describe('RaftSession', () => {
     expect(doubted.reason).toMatchObject({ message: expect.stringMatching(/the wall clock jumped by 300 ms/) as unknown })
   })
 
-  it('P13: is not certain after the wall clock ran ahead, as on a suspended machine', () => {
+  it('is not certain after the wall clock ran ahead, as on a suspended machine (P13)', () => {
     const context = new VirtualContext()
     const it = session(context)
     context.wallAhead = 50
@@ -82,7 +82,7 @@ describe('RaftSession', () => {
     expect(it.isValid).toBe(true)
   })
 
-  it('X16: emits each change to all listeners before the next one, even if a listener causes it', () => {
+  it('emits each change to all listeners before the next one, even if a listener causes it (X16)', () => {
     const context = new VirtualContext()
     const it = session(context)
     const told: string[] = []
@@ -96,7 +96,7 @@ describe('RaftSession', () => {
     expect(told).toEqual(['first SUSPENDED', 'second SUSPENDED', 'first EXPIRED', 'second EXPIRED'])
   })
 
-  it('L6: lapses a margin before any server can end it, for all clock rates within the bound', () => {
+  it('lapses a margin before any server can end it, for all clock rates within the bound (L6)', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 100, max: 60_000 }),

@@ -25,7 +25,7 @@ describe('RaftClient without its session', () => {
     await end(cluster, client)
   })
 
-  it('X7: registers another session if it recovers, reports the gap and repeats no command', async () => {
+  it('registers another session if it recovers, reports the gap and repeats no command (X7)', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client({ recovery: 'recover' })
     const told: SessionRecovery[] = []

@@ -24,7 +24,7 @@ function recordsOf(cluster: ScriptedCluster): boolean[][] {
 }
 
 describe('Calls that get no answer', () => {
-  it('K2: end after callTimeout, each counted from its beginning, with one timer for all', async () => {
+  it('end after callTimeout, each counted from its beginning, with one timer for all (K2)', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client({ ...tuned({ requestTimeout: 100_000 }), sessionTimeout: 0 })
     cluster.unanswered.add(MessageType.commands).add(MessageType.queries)
@@ -47,7 +47,7 @@ describe('Calls that get no answer', () => {
     await end(cluster, client)
   })
 
-  it('K1: are never sent again: a refusal takes their number, so that they cannot be applied minutes later', async () => {
+  it('are never sent again: a refusal takes their number, so that they cannot be applied minutes later (K1)', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
     const frames = recordsOf(cluster)

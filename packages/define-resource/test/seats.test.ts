@@ -13,7 +13,7 @@ async function twoClients() {
 }
 
 describe('the seats in a cluster', () => {
-  it('Z60: drops the writes and timers of a command that fails, and returns its code and data', async () => {
+  it('drops the writes and timers of a command that fails, and returns its code and data (Z60)', async () => {
     const { cluster, ada, bob, freed } = await twoClients()
     await ada.hold({ seats: ['7B'], ms: 1_000 })
     const error: unknown = await bob.hold({ seats: ['7A', '7B'], ms: 500 }).catch((thrown: unknown) => thrown)
@@ -49,7 +49,7 @@ describe('the seats in a cluster', () => {
     expect(await bob.held()).toEqual([])
   })
 
-  it('Z61: lets no client fire a timer', async () => {
+  it('lets no client fire a timer (Z61)', async () => {
     const { ada, bob } = await twoClients()
     await ada.hold({ seats: ['7A'], ms: 60_000 })
     const timer = forged('defined.timer', { name: 'expire', key: '7A', owner: 0, attempts: 0, failedSince: 0 })

@@ -33,7 +33,7 @@ const uses: readonly (readonly [name: string, use: () => unknown, advice: string
 ]
 
 describe('DeterminismGuard', () => {
-  it.each(uses)('R19: halts where a handler uses %s, and names the line', (name, use, advice) => {
+  it.each(uses)('halts where a handler uses %s, and names the line (R19)', (name, use, advice) => {
     const { machine, submit } = puppet(undefined, { determinismGuard })
     machine.work = use
     let error: Error | undefined

@@ -185,7 +185,7 @@ describe('sessions of a state machine', () => {
 })
 
 describe('commits', () => {
-  it('C9: clean their entry once; a second time is counted', () => {
+  it('clean their entry once; a second time is counted (C9)', () => {
     const { submit, machine, released, executor } = puppet()
     const kept: Commit<Do>[] = []
     machine.work = (commit) => void kept.push(commit)
@@ -247,7 +247,7 @@ describe('the command of a timer', () => {
     static readonly operation = 'ring'
   }
 
-  it('Z61: is refused from a client, and no other command can be scheduled', () => {
+  it('is refused from a client, and no other command can be scheduled (Z61)', () => {
     const { submit, advance, machine } = puppet((executor) => {
       executor.register(Ring, () => void machine.state.calls.push('ring'))
       executor.register(Other, () => undefined)

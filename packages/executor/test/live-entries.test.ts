@@ -99,7 +99,7 @@ function bytesOf(tester: StateMachineTester<List>): number {
 }
 
 describe('a state machine that is compacted by entries', () => {
-  it('C1: a value that was removed stays away on a server that starts from live entries', () => {
+  it('a value that was removed stays away on a server that starts from live entries (C1)', () => {
     const tester = new StateMachineTester(new List())
     const ada = tester.register()
     for (const name of ['a', 'b', 'a']) ada.submit(new Add(name))
@@ -109,7 +109,7 @@ describe('a state machine that is compacted by entries', () => {
     expect(namesOf(restart(tester), ada)).toEqual([])
   })
 
-  it('C2: later commands find the same state as on a server that has applied the whole log', () => {
+  it('later commands find the same state as on a server that has applied the whole log (C2)', () => {
     const tester = new StateMachineTester(new List())
     const ada = tester.register()
     ada.submit(new Add('a'))
@@ -126,7 +126,7 @@ describe('a state machine that is compacted by entries', () => {
     expect(copy.stateHash()).toBe(tester.stateHash())
   })
 
-  it('C8: the entries of a session see it as it was, also after it has ended', () => {
+  it('the entries of a session see it as it was, also after it has ended (C8)', () => {
     const tester = new StateMachineTester(new List())
     const [ada, bob] = [tester.register(), tester.register()]
     ada.submit(new Add('a'))
@@ -144,7 +144,7 @@ describe('a state machine that is compacted by entries', () => {
     expect(restart(tester).machine.state.log).toEqual(['2 starts', 'b of 2, open'])
   })
 
-  it('C10: applying live entries again sends no events, and keeps the entries of commands that failed', () => {
+  it('applying live entries again sends no events, and keeps the entries of commands that failed (C10)', () => {
     const tester = new StateMachineTester(new List())
     const ada = tester.register()
     ada.submit(new Add('a'))

@@ -88,7 +88,7 @@ describe('the revision of a state machine', () => {
   })
 })
 
-it('Z62: validates by the revision that the leader has logged, although it has not applied it yet', () => {
+it('validates by the revision that the leader has logged, although it has not applied it yet (Z62)', () => {
   class Checked extends Command {
     static readonly operation = 'checked'
     static validate(_operation: Checked, revision: number): void {

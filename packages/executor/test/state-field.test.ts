@@ -90,7 +90,7 @@ describe('the field `state`', () => {
     expect([...executor.installInSlices(tester.snapshot().chunks)].length).toBeGreaterThan(10)
   })
 
-  it('S4: a snapshot shows nothing of the commands that are applied while it is written', () => {
+  it('a snapshot shows nothing of the commands that are applied while it is written (S4)', () => {
     const create = () => ({ list: [] as number[], map: new VersionedMap<number>() })
     const tester = afterOneRun(create(), ({ state }) => state.map.set('n', state.list.push(1)))
     const snapshot = tester.snapshot()
@@ -99,7 +99,7 @@ describe('the field `state`', () => {
     expect([list, map.get('n')]).toEqual([[1], 1])
   })
 
-  it('S11: a snapshot has the timers that will still fire', () => {
+  it('a snapshot has the timers that will still fire (S11)', () => {
     const tester = afterOneRun(0, (_machine, _commit, executor) => {
       executor.schedule(10, new Tick())
       executor.schedule(20, new Tick()).cancel()

@@ -48,7 +48,7 @@ describe('messages of events', () => {
     )
   })
 
-  it('T6: are decoded or refused, wherever they are cut', () => {
+  it('are decoded or refused, wherever they are cut (T6)', () => {
     fc.assert(
       fc.property(message, fc.nat(), (said, cut) => {
         const bytes = encodeEvents(said)

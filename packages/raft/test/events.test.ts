@@ -56,7 +56,7 @@ describe('events', () => {
     },
   )
 
-  it('X13: of others come before the answer to a query that sees their changes', async () => {
+  it('of others come before the answer to a query that sees their changes (X13)', async () => {
     await fresh(3)
     const [watcher, other] = await Promise.all([cluster.clientAt('follower'), cluster.client()])
     const notes = heard(watcher)
@@ -85,7 +85,7 @@ describe('events', () => {
     expect(order).toHaveLength(40)
   })
 
-  it('X10: come once each and in order when the server that sends them goes away', async () => {
+  it('come once each and in order when the server that sends them goes away (X10)', async () => {
     await fresh(3)
     const { memberId } = await cluster.leader()
     const first = cluster.members.find(({ id }) => id === memberId)!
@@ -119,7 +119,7 @@ describe('events', () => {
     expect(notes).toEqual([1, -id])
   })
 
-  it('K5: that are too many to be kept are lost as a gap, not in silence', async () => {
+  it('that are too many to be kept are lost as a gap, not in silence (K5)', async () => {
     await fresh(1, { maxEventsPerSession: 10 })
     const client = await cluster.client()
     const notes = heard(client)
@@ -165,7 +165,7 @@ describe('events', () => {
     expect(notes).toEqual([2])
   })
 
-  it('X16: reach every listener, whatever another one throws, and none that is closed', async () => {
+  it('reach every listener, whatever another one throws, and none that is closed (X16)', async () => {
     await fresh(1)
     const client = await cluster.client()
     client.session.onReceive(() => {

@@ -76,7 +76,7 @@ async function repeated(connection: Connection, frame: Uint8Array): Promise<stri
   }
 }
 
-it('X1, X2: after a restart of all servers, a repeated command returns its stored result or says that it is gone', async () => {
+it('after a restart of all servers, a repeated command returns its stored result or says that it is gone (X1, X2)', async () => {
   cluster = new Cluster(Array.from({ length: 3 }, () => new MemoryFileSystem()))
   await cluster.openAll()
   const recordedClient = (sent: Sent[]): Promise<RaftClient> =>

@@ -10,7 +10,7 @@ let cluster: Cluster
 
 afterEach(() => cluster.close())
 
-it('D9: a server votes while its log waits for a full disk, and catches up when there is space', async () => {
+it('a server votes while its log waits for a full disk, and catches up when there is space (D9)', async () => {
   const faults: MemoryFileSystemFaults[] = [{}, {}, {}]
   const disks = faults.map((each) => new MemoryFileSystem(each))
   cluster = new Cluster(disks)
@@ -41,7 +41,7 @@ it('D9: a server votes while its log waits for a full disk, and catches up when 
 it.each([
   ['nearly full', 100_000],
   ['full', 0],
-])('D9: callers notice nothing when only the disk of the leader is %s', { tags: 'heavy' }, async (_, freeBytes) => {
+])('callers notice nothing when only the disk of the leader is %s (D9)', { tags: 'heavy' }, async (_, freeBytes) => {
   const faults: MemoryFileSystemFaults[] = [{}, {}, {}]
   const disks = faults.map((each) => new MemoryFileSystem(each))
   cluster = new Cluster(disks)
@@ -59,7 +59,7 @@ it.each([
   expect((await cluster.leader()).memberId).not.toBe(memberId)
 })
 
-it('D9: a leader hears of a full disk before it accepts what the disk cannot store', async () => {
+it('a leader hears of a full disk before it accepts what the disk cannot store (D9)', async () => {
   const faults: MemoryFileSystemFaults[] = [1, 2, 3, 4, 5].map(() => ({}))
   const disks = faults.map((each) => new MemoryFileSystem(each))
   cluster = new Cluster(disks)

@@ -75,7 +75,7 @@ function hanging<T extends object>(target: T, disk: { isHung: boolean; owed: num
   })
 }
 
-it('D13: a disk that hangs for long keeps at most two of the four threads busy that Node.js has for files', async () => {
+it('a disk that hangs for long keeps at most two of the four threads busy that Node.js has for files (D13)', async () => {
   const disk = { isHung: false, owed: 0 }
   cluster = new Cluster([hanging(new MemoryFileSystem(), disk)])
   await cluster.open(1)

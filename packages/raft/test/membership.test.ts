@@ -73,7 +73,7 @@ describe('members', () => {
     },
   )
 
-  it('M6: stop and say why when they are removed, and stay out when they are started again', async () => {
+  it('stop and say why when they are removed, and stay out when they are started again (M6)', async () => {
     await fresh(3)
     const removed = cluster.servers.get(3)!
     const failed = new Promise<void>((resolve) => {
@@ -172,7 +172,7 @@ describe('members', () => {
     expect(again.cluster.members).toMatchObject([{ type: 'voter' }, { type: 'learner' }])
   })
 
-  it('M15: are not taken in while they do not answer, and the error says so', async () => {
+  it('are not taken in while they do not answer, and the error says so (M15)', async () => {
     await fresh(1)
     await expect(
       cluster.servers.get(1)!.cluster.join({ id: 2, host: 'nowhere', port: 5001 }, { timeout: 200 }),
@@ -222,7 +222,7 @@ describe('members with empty directories', () => {
     await Promise.all([1, 2, 3].map((id) => cluster.open(id, 10_000, { ...inMemory(), ...options })))
   }
 
-  it('M8: are admitted anew, one after the other, and nothing is lost', { tags: 'heavy' }, async () => {
+  it('are admitted anew, one after the other, and nothing is lost (M8)', { tags: 'heavy' }, async () => {
     await openInMemory()
     const writer = new Writer(await cluster.client())
     for (const id of [1, 2, 3, 1]) {
@@ -232,7 +232,7 @@ describe('members with empty directories', () => {
     await writer.stop()
   })
 
-  it('M8: do not bootstrap a second cluster, not even the member that bootstrapped the first one alone', async () => {
+  it('do not bootstrap a second cluster, not even the member that bootstrapped the first one alone (M8)', async () => {
     cluster = new Cluster([new MemoryFileSystem()])
     const [one, two, three] = [1, 2, 3].map((id) => ({ id, host: `10.0.0.${id}`, port: 5001 }))
     await cluster.open(1, 10_000, { members: [one!], bootstrap: 'single' })
@@ -263,7 +263,7 @@ describe('members with empty directories', () => {
     expect(idsAt(4)).toEqual([1, 2, 3, 4])
   })
 
-  it('M7: do not take the place of a member that runs: the error names both addresses', async () => {
+  it('do not take the place of a member that runs: the error names both addresses (M7)', async () => {
     await openInMemory()
     const members = cluster.members.map((member) => (member.id === 3 ? { ...member, host: 'elsewhere' } : member))
     const running = cluster.servers.get(3)!

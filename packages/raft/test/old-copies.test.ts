@@ -80,7 +80,7 @@ async function expectNothingLost(three: RaftServer, lines: readonly string[]): P
   expect(three.status.failure).toBeUndefined()
 }
 
-describe('D15: a member that was restored from an old copy of its directory', () => {
+describe('a member that was restored from an old copy of its directory (D15)', () => {
   it('while a follower is down that lacks what was acknowledged', async () => {
     const copy = await storeWithout2()
     await restore(disks[2]!, copy)

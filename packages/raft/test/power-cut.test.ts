@@ -42,13 +42,13 @@ async function cutPowerOfAll(fileSystems: readonly MemoryFileSystem[]): Promise<
 }
 
 describe('a power cut of all members at once', () => {
-  it('D4: loses nothing that was acknowledged', async () => {
+  it('loses nothing that was acknowledged (D4)', async () => {
     const { acknowledged, found } = await cutPowerOfAll([new MemoryFileSystem(), new MemoryFileSystem(), new MemoryFileSystem()])
     expect(acknowledged).toBeGreaterThan(0)
     expect(found).toBeGreaterThanOrEqual(acknowledged)
   })
 
-  it('D4: loses what was acknowledged where syncs do nothing, so that the test above can fail', async () => {
+  it('loses what was acknowledged where syncs do nothing, so that the test above can fail (D4)', async () => {
     const faults = { syncIsNoOp: true }
     const outcome = await cutPowerOfAll([
       new MemoryFileSystem(faults),

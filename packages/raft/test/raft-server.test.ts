@@ -61,7 +61,7 @@ describe('RaftServer', () => {
     expect(await client.submit(new Add(1))).toBe(201)
   })
 
-  it('R18: a handler that throws fails its command alike everywhere, and keeps what it changed', async () => {
+  it('a handler that throws fails its command alike everywhere, and keeps what it changed (R18)', async () => {
     await fresh().openAll()
     const client = await cluster.client()
     await expect(client.submit(new Fail())).rejects.toMatchObject({
@@ -98,7 +98,7 @@ describe('RaftServer', () => {
     expect(leader.status.lastIndex - before).toBeLessThan(10)
   })
 
-  it('X4: ends a session whose client is silent for longer than its time-out, and no other', async () => {
+  it('ends a session whose client is silent for longer than its time-out, and no other (X4)', async () => {
     await fresh().openAll()
     const transport = new FallingSilent({ network: cluster.network, context: cluster.time.context, logger: silentLogger })
     const silent = await cluster.client({ sessionTimeout: 300, transport, recovery: 'close' })
@@ -113,7 +113,7 @@ describe('RaftServer', () => {
     expect(await other.submit(new Add(1))).toBe(1)
   })
 
-  it('M8: keeps what it has when both others come back with wiped directories, because those have no vote', async () => {
+  it('keeps what it has when both others come back with wiped directories, because those have no vote (M8)', async () => {
     await fresh().openAll()
     const own = cluster.servers.get(1)!
     await Promise.all([2, 3].map((id) => cluster.servers.get(id)!.close()))

@@ -84,7 +84,7 @@ describe('reads: SERIALIZABLE', () => {
     })
   })
 
-  it('L11: without a leader, only reads that accept any age are answered; others time out as not applied', async () => {
+  it('without a leader, only reads that accept any age are answered; others time out as not applied (L11)', async () => {
     const { client, id } = await clientOfFollower()
     expect(await client.submit(new Get())).toBe(1)
     for (const [other, server] of cluster.servers) if (other !== id) await server.close()
@@ -135,7 +135,7 @@ describe('reads: LINEARIZABLE_LEASE', () => {
     expect(answered).toHaveLength(1)
   })
 
-  it('L8: a leader that was asked to hand over and did not uses none any more', async () => {
+  it('a leader that was asked to hand over and did not uses none any more (L8)', async () => {
     const leader = await withLeases()
     const client = await cluster.client({ strategy: leaderFirst })
     const successor = cluster.members.find(({ id }) => id !== leader.memberId)!.id

@@ -96,7 +96,7 @@ describe('transfer of leadership', () => {
     await expect(leader.cluster.transferLeadership()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
   })
 
-  it('E15: to a member that is gone is aborted, and commands that waited are served', async () => {
+  it('to a member that is gone is aborted, and commands that waited are served (E15)', async () => {
     await fresh(3)
     const client = await cluster.client()
     await client.submit(new Add(1))

@@ -25,7 +25,7 @@ describe('events of resources', () => {
     }
   })
 
-  it('X16: errors of their listeners go to a diagnostics channel and disturb nothing else', async () => {
+  it('errors of their listeners go to a diagnostics channel and disturb nothing else (X16)', async () => {
     const {
       replicas: [one],
     } = await openCluster(1)

@@ -255,7 +255,7 @@ describe('ReplicatedState', () => {
     expect([hashes.covers(2), hashes.isDue]).toEqual([true, true])
   })
 
-  it('R19: checks a hash that a busy leader reports only in its next hash entry', () => {
+  it('checks a hash that a busy leader reports only in its next hash entry (R19)', () => {
     const { blocks } = new History([[{ type: 'register', session: 0 }]])
     const reportLater = (difference: number): Server => {
       const server = start()

@@ -66,7 +66,7 @@ class Run {
 }
 
 describe('a snapshot of the resource manager', () => {
-  it('S11: leads to the same results, events, timers and snapshots as the whole log', { tags: 'heavy' }, () => {
+  it('leads to the same results, events, timers and snapshots as the whole log (S11)', { tags: 'heavy' }, () => {
     fc.assert(
       fc.property(steps, (history) => {
         const run = new Run()

@@ -221,7 +221,7 @@ describe('ResourceManager', () => {
     expect(() => manager.command(bytes, 0, bytes.length, { index: 7, time: 0 }, 1)).toThrow(/entry 7 .*strange\/3/)
   })
 
-  it('Z12: a handler that throws disturbs no other resource, and its own only by what it had changed', async () => {
+  it('a handler that throws disturbs no other resource, and its own only by what it had changed (Z12)', async () => {
     const { copycat } = cluster()
     const [bad, good] = [await copycat.create('/bad', Counter), await copycat.create('/good', Counter)]
     await good.add(1)
@@ -236,7 +236,7 @@ describe('ResourceManager', () => {
     expect(await bad.add(1)).toBe(1001)
   })
 
-  it('Z12: a timer or hook that throws is reported and holds up no other', async () => {
+  it('a timer or hook that throws is reported and holds up no other (Z12)', async () => {
     const errors: unknown[] = []
     const { copycat, machines } = cluster(undefined, { ...silentLogger, error: (_message, details) => errors.push(details) })
     const [bad, good] = [await copycat.create('/bad', Counter), await copycat.create('/good', Counter)]

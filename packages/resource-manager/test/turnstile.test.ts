@@ -14,7 +14,7 @@ describe('the example of a custom resource', () => {
     expect(source).not.toMatch(/\bas\s|\bany\b|<unknown>|@ts-/)
   })
 
-  it('S11: survives restarts from snapshots without any code for them', async () => {
+  it('survives restarts from snapshots without any code for them (S11)', async () => {
     const cluster = new StateMachineCluster(new ResourceManager([Turnstile]))
     const [here, there] = await Promise.all(
       [1, 2].map(() => new ResourceClient(new StateMachineClient(cluster), new Serializer()).create('/gate', Turnstile)),

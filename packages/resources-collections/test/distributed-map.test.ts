@@ -135,7 +135,7 @@ describe('DistributedMap', () => {
     )
   })
 
-  it('Z10: an iteration yields each key that exists throughout exactly once, and no key twice', async () => {
+  it('an iteration yields each key that exists throughout exactly once, and no key twice (Z10)', async () => {
     const write = fc.record({
       key: fc.integer({ min: 0, max: 30 }),
       kind: fc.constantFrom('put', 'remove', 'again'),

@@ -133,7 +133,7 @@ describe('the state machine of a group', () => {
 })
 
 describe('a request that is repeated', () => {
-  it('Z3: is the same request: its holder gets the same grant, and waits for nothing', () => {
+  it('is the same request: its holder gets the same grant, and waits for nothing (Z3)', () => {
     const session = new StateMachineTester(new PermitStateMachine(2)).register()
     const first = session.submit(new Acquire({ request: 1, permits: 1, wait: -1, data: '' }))
     expect(session.submit(new Acquire({ request: 1, permits: 1, wait: -1, data: '' }))).toBe(first)

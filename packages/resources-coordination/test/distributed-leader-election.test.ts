@@ -18,7 +18,7 @@ async function withLog(
 }
 
 describe('DistributedLeaderElection', () => {
-  it('Z5: elects candidates in the order in which they came, each with a higher epoch', async () => {
+  it('elects candidates in the order in which they came, each with a higher epoch (Z5)', async () => {
     const { parties } = await createFixture(DistributedLeaderElection, 3)
     const won: (readonly [party: number, epoch: number])[] = []
     for (const [at, { resource }] of parties.entries()) await resource.onElection((epoch) => won.push([at, epoch]))

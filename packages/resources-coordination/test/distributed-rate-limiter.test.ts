@@ -27,7 +27,7 @@ async function allowedOf(limit: RateLimit, calls: number): Promise<number> {
 }
 
 describe('DistributedRateLimiter', () => {
-  it('Z30: lets no window see more than max, through stalls, late answers and lost sessions', () => staysWithinLimit())
+  it('lets no window see more than max, through stalls, late answers and lost sessions (Z30)', () => staysWithinLimit())
 
   it('counts each key of each limit over all instances, and says when to try again', async () => {
     const { one, other, resource, pass } = await open({ max: 3 })
@@ -164,15 +164,19 @@ describe('DistributedRateLimiter', () => {
     [101, 1],
     [1_000, 1],
     [1_000, 10],
-  ])('Z31: never refuses an even pace just below the limit (max %d, %d instances)', { tags: 'heavy' }, async (max, instances) => {
-    const { cluster, parties } = await createFixture(DistributedRateLimiter, instances)
-    const limits = parties.map(({ resource }) => resource.of('api', { max, duration: 60_000 }))
-    const start = cluster.time
-    for (let call = 0; call < 3 * max; call++) {
-      cluster.advance(start + Math.ceil((call * 60_000) / (0.97 * max)) - cluster.time)
-      expect(await limits[call % instances]!.take('ada'), `call ${call}`).toMatchObject({ allowed: true })
-    }
-  })
+  ])(
+    'never refuses an even pace just below the limit (max %d, %d instances) (Z31)',
+    { tags: 'heavy' },
+    async (max, instances) => {
+      const { cluster, parties } = await createFixture(DistributedRateLimiter, instances)
+      const limits = parties.map(({ resource }) => resource.of('api', { max, duration: 60_000 }))
+      const start = cluster.time
+      for (let call = 0; call < 3 * max; call++) {
+        cluster.advance(start + Math.ceil((call * 60_000) / (0.97 * max)) - cluster.time)
+        expect(await limits[call % instances]!.take('ada'), `call ${call}`).toMatchObject({ allowed: true })
+      }
+    },
+  )
 
   it('lets "once a day" mean 24 hours and a second', async () => {
     const { one, pass } = await open({ max: 1, duration: 86_400_000 })

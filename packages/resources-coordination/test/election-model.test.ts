@@ -2,6 +2,6 @@ import { describe, it } from 'vitest'
 import { electsAsAListDoes } from './election-model.ts'
 
 describe('an election', () => {
-  it('Z5: is won by the first candidate, in ascending epochs, with random resignations and lost sessions', () =>
+  it('is won by the first candidate, in ascending epochs, with random resignations and lost sessions (Z5)', () =>
     electsAsAListDoes())
 })

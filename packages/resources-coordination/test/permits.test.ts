@@ -44,7 +44,7 @@ describe('DistributedLock', () => {
     expect((await second).token).toBeGreaterThan(handle.signal.aborted ? 0 : Infinity)
   })
 
-  it('Z3: is not granted twice if two resource clients use one session', async () => {
+  it('is not granted twice if two resource clients use one session (Z3)', async () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedLock)
@@ -83,7 +83,7 @@ describe('DistributedLock', () => {
     expect(await other!.resource.tryLock()).toBeDefined()
   })
 
-  it('Z4: ends a lock before the cluster can grant the lock again, and releases it if the session is alive', async () => {
+  it('ends a lock before the cluster can grant the lock again, and releases it if the session is alive (Z4)', async () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedLock)

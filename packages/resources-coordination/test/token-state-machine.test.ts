@@ -84,7 +84,7 @@ describe('a rate limiter that is over quota', () => {
     ['long keys', (call) => ({ key: `${call}`.padEnd(1_000) })],
     ['keys with wide characters', (call) => ({ key: `${call}`.padEnd(500, '€') })],
     ['further slots', (call) => ({ key: `slots ${call % 10}`, life: 10 * call })],
-  ])('Z32: does not grow by %s, and evicts no more than it must', (_, changes) => {
+  ])('does not grow by %s, and evicts no more than it must (Z32)', (_, changes) => {
     const { machine, tester, take, fill } = open()
     const bytes = (): number => memoryOf(Reflect.get(machine, 'table'))
     fill(3_000, 'key ')
@@ -95,7 +95,7 @@ describe('a rate limiter that is over quota', () => {
     expect(bytes()).toBeGreaterThan(before - 1_000)
   })
 
-  it('Z32: forgets a key only after the whole table was filled anew since its last grant', () => {
+  it('forgets a key only after the whole table was filled anew since its last grant (Z32)', () => {
     const { tester, take, fill, knows } = open()
     take({ key: 'ada' })
     fill(1_500, 'old ', { max: 1 })
@@ -107,7 +107,7 @@ describe('a rate limiter that is over quota', () => {
     expect(knows('ada')).toBe(false)
   })
 
-  it('Z32: evicts from the limit with most keys, and leaves each limit 1,000', () => {
+  it('evicts from the limit with most keys, and leaves each limit 1,000 (Z32)', () => {
     const { tester, fill, knows, keys } = open()
     fill(1_100, 'key ', { name: 'sms' })
     fill(1_500, 'key ')

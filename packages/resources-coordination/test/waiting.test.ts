@@ -88,7 +88,7 @@ describe('a wait with a timeout', () => {
   })
 })
 
-it('X2: a wait that ends with its session has an unknown outcome, because the lock may have been granted', async () => {
+it('a wait that ends with its session has an unknown outcome, because the lock may have been granted (X2)', async () => {
   const {
     parties: [one, two],
   } = await createFixture(DistributedLock)

@@ -30,7 +30,7 @@ describe('by key', () => {
     expect(await queue.add('second', { key: 'k' })).toMatchObject({ isNew: true })
   })
 
-  it('Z41: a new job with the key of a cancelled one waits until the old attempt has ended', async () => {
+  it('a new job with the key of a cancelled one waits until the old attempt has ended (Z41)', async () => {
     const { shop, copycat, queue, hand } = await openShop()
     const { runs, started } = await hand(5)
     await queue.cancel((await queue.add('first', { key: 'k', keyTtl: day })).id)
@@ -205,7 +205,7 @@ describe('retention', () => {
 })
 
 describe('rate limits', () => {
-  it('Z42: let no window have more than max starts, retries included, and are used up when jobs wait', async () => {
+  it('let no window have more than max starts, retries included, and are used up when jobs wait (Z42)', async () => {
     const limits = fc.record({ max: fc.integer({ min: 1, max: 4 }), duration: fc.integer({ min: 1, max: 3_000 }) })
     const steps = fc.array(fc.nat(2_500), { minLength: 5, maxLength: 15 })
     const property = fc.asyncProperty(limits, fc.boolean(), steps, async (limit, isOfGroup, passing) => {
@@ -264,7 +264,7 @@ describe('snooze', () => {
 })
 
 describe('orderedGroups', () => {
-  it('Z43: let a job keep its group during its backoff and snoozes, and then choose a due one by priority', async () => {
+  it('let a job keep its group during its backoff and snoozes, and then choose a due one by priority (Z43)', async () => {
     const { shop, queue, hand } = await openShop()
     await queue.configure({ orderedGroups: true, groupConcurrency: 5 })
     const { runs, started } = await hand(5)

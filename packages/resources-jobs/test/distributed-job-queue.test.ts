@@ -40,7 +40,7 @@ describe('a job', () => {
     expect(started).toEqual([...'2413650'])
   })
 
-  it('Z19: a delayed job starts in time, also after snapshots and behind one with a longer delay', async () => {
+  it('a delayed job starts in time, also after snapshots and behind one with a longer delay (Z19)', async () => {
     const { shop, queue, hand } = await openShop()
     const { started } = await hand(5)
     const { id } = await queue.add('late', { delay: 5_000 })
@@ -176,7 +176,7 @@ describe('attemptTimeout and cancel', () => {
     expect(await queue.counts()).toMatchObject({ waiting: 0, delayed: 0, active: 1, cancelled: 4 })
   })
 
-  it('Z20: a cancelled job gives back its place in the group when its handler has ended', async () => {
+  it('a cancelled job gives back its place in the group when its handler has ended (Z20)', async () => {
     const { queue, hand } = await openShop()
     await queue.configure({ groupConcurrency: 1 })
     const { id } = await queue.add('a', { group: 'g' })

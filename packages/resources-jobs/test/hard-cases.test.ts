@@ -38,7 +38,7 @@ describe('Exactly once', () => {
     },
   )
 
-  it('Z17: an attempt that was replaced neither ends its job nor passes in a transaction', async () => {
+  it('an attempt that was replaced neither ends its job nor passes in a transaction (Z17)', async () => {
     const { shop, copycat, queue, hand } = await openShop()
     const { runs } = await hand(2)
     const { id } = await queue.add('job', { attemptTimeout: 10, backoff: { delay: 0 } })
@@ -89,7 +89,7 @@ describe('Jitter', () => {
 })
 
 describe('A job that kills its process', () => {
-  it('Z18: jobs that are lost with their worker run again, and only the guilty one fails', async () => {
+  it('jobs that are lost with their worker run again, and only the guilty one fails (Z18)', async () => {
     const { shop, queue } = await openShop()
     const names = ['guilty', ...Array.from({ length: 9 }, (_, n) => `innocent ${n}`)]
     await queue.addBulk(names.map((data) => ({ data, attempts: 1 })))

@@ -26,7 +26,7 @@ describe('interrupted jobs', () => {
     await runs[0]!.fail()
   }
 
-  it('Z25: fail after ten crashes, which use no attempt, and can be retried', async () => {
+  it('fail after ten crashes, which use no attempt, and can be retried (Z25)', async () => {
     const { shop, queue } = await openShop()
     const { id } = await queue.add('poison', { attempts: 1 })
     for (let n = 0; n < 9; n++) await crash(shop)
@@ -37,7 +37,7 @@ describe('interrupted jobs', () => {
     expect(await queue.get(id)).toMatchObject({ state: 'waiting', interruptions: 0 })
   })
 
-  it('Z25: wait a random time from the second interruption on, whose bound doubles up to an hour', async () => {
+  it('wait a random time from the second interruption on, whose bound doubles up to an hour (Z25)', async () => {
     const { shop, queue } = await openShop()
     await queue.addBulk(Array.from({ length: 100 }, () => ({ data: 'job', backoff: { delay: 0 }, maxInterruptions: Infinity })))
     await crash(shop, 100)
@@ -49,7 +49,7 @@ describe('interrupted jobs', () => {
     }
   })
 
-  it('Z25: run side by side again after two outages', async () => {
+  it('run side by side again after two outages (Z25)', async () => {
     const { shop, queue, hand } = await openShop()
     await queue.addBulk(Array.from({ length: 20 }, () => ({ data: 'job' })))
     for (let n = 0; n < 2; n++) await crash(shop, 20)
@@ -58,7 +58,7 @@ describe('interrupted jobs', () => {
     expect(runs).toHaveLength(20)
   })
 
-  it('Z25: lose only the one that started last to a crash, in whichever order they are reported', async () => {
+  it('lose only the one that started last to a crash, in whichever order they are reported (Z25)', async () => {
     const { shop, client, queue, hand } = await openShop()
     await queue.addBulk([...'abc'].map((data) => ({ data, maxInterruptions: 2 })))
     await crash(shop, 3)
@@ -91,7 +91,7 @@ describe('interrupted jobs', () => {
     expect(await queue.get(id)).toMatchObject({ state: 'waiting', interruptions: 0 })
   })
 
-  it('Z22: never fail by drains, let other jobs pass, and are reported from the tenth time on', async () => {
+  it('never fail by drains, let other jobs pass, and are reported from the tenth time on (Z22)', async () => {
     const { shop, queue, hand } = await openShop()
     const { id } = await queue.add('poison', { name: 'import', maxInterruptions: 1 })
     for (let n = 0; n < 9; n++) await drain(shop)

@@ -48,7 +48,7 @@ describe('the state machine of a job queue', () => {
     expect(machine.summarize().counts).toMatchObject({ waiting: 3_000 })
   })
 
-  it('Z29: can be written into another one: settings, schedules, and all jobs that have not ended, with their steps', () => {
+  it('can be written into another one: settings, schedules, and all jobs that have not ended, with their steps (Z29)', () => {
     const old = new StateMachineTester(new JobQueueStateMachine())
     const session = old.register()
     session.submit(new jobs.Configure({ groupConcurrency: 3 }))

@@ -16,7 +16,7 @@ async function withJob(handler: JobHandler<string, unknown>, options: JobOptions
 }
 
 describe('steps', () => {
-  it('Z44: run once across failures, snoozes, snapshots and retry, and go when the job completes', async () => {
+  it('run once across failures, snoozes, snapshots and retry, and go when the job completes (Z44)', async () => {
     const { shop, queue } = await openShop()
     const calls: string[] = []
     await queue.work(async ({ step, snooze }) => {
@@ -66,7 +66,7 @@ describe('a step that is still running when another one fails', () => {
     return { ...scene, charges, receipts: () => receipts }
   }
 
-  it('Z44: keeps the attempt active until it is stored, with the steps inside it', async () => {
+  it('keeps the attempt active until it is stored, with the steps inside it (Z44)', async () => {
     const { shop, queue, id, job, charges, receipts } = await withSlowCharge()
     await shop.pass(day)
     expect([await job(), charges[0]!.signal.aborted]).toMatchObject([{ state: 'active', attempts: 1 }, false])

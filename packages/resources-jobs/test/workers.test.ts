@@ -22,7 +22,7 @@ describe('a worker that is stopped', () => {
   it.each([
     [10_000, 8_000],
     [1_000, 500],
-  ])('Z22: can still write after its signal: timeout %i ms, signal after %i ms', async (timeout, signalAt) => {
+  ])('can still write after its signal: timeout %i ms, signal after %i ms (Z22)', async (timeout, signalAt) => {
     const { shop, copycat, queue, first, second, run, job } = await withActiveJob({ attempts: 1 })
     const closing = first.worker.close({ timeout })
     await shop.pass(signalAt - 1)
@@ -45,7 +45,7 @@ describe('a worker that is stopped', () => {
     expect([second.started(), await job()]).toMatchObject([['job'], { attempts: 1, interruptions: 1 }])
   })
 
-  it('Z22: causes no stall if its session ends before the handler that it has stopped', async () => {
+  it('causes no stall if its session ends before the handler that it has stopped (Z22)', async () => {
     const { shop, client, first, job } = await withActiveJob()
     void first.worker.close()
     await settled()
@@ -56,7 +56,7 @@ describe('a worker that is stopped', () => {
 })
 
 describe('the lock of a worker', () => {
-  it('Z23: needs no renewal', async () => {
+  it('needs no renewal (Z23)', async () => {
     const { shop, run } = await withActiveJob()
     await settled()
     const before = shop.cluster.index
@@ -65,7 +65,7 @@ describe('the lock of a worker', () => {
     expect([run.job.signal.aborted, shop.cluster.index]).toEqual([false, before + 1])
   })
 
-  it('Z23: does not end between the parts of a transaction', async () => {
+  it('does not end between the parts of a transaction (Z23)', async () => {
     const { shop, copycat, queue, hand } = await openShop()
     const { worker, runs } = await hand(1_000)
     await queue.addBulk(Array.from({ length: 1_000 }, () => ({ data: 'deaf' })))
@@ -84,7 +84,7 @@ describe('the lock of a worker', () => {
 })
 
 describe('a worker whose session ends', () => {
-  it.each(['closed', 'expired'] as const)('Z23: keeps its jobs for lockDuration, then stalls (%s)', async (end) => {
+  it.each(['closed', 'expired'] as const)('keeps its jobs for lockDuration, then stalls (%s) (Z23)', async (end) => {
     const { shop, client, second, run, id, job } = await withActiveJob({ name: 'mail' })
     client.end(end)
     expect(run.job.signal.reason).toMatchObject({ code: 'COPYCAT_CLOSED' })
@@ -95,7 +95,7 @@ describe('a worker whose session ends', () => {
     expect(shop.cluster.warnings).toEqual([expect.stringContaining(`'/jobs': job ${id} (mail) stalled`)])
   })
 
-  it('Z23: keeps its jobs when the time of day jumps ahead', async () => {
+  it('keeps its jobs when the time of day jumps ahead (Z23)', async () => {
     const { shop, client, queue, job } = await withActiveJob()
     await queue.add('due after the jump', { delay: 60_000 })
     client.end('expired')
@@ -104,7 +104,7 @@ describe('a worker whose session ends', () => {
     expect(await job()).toMatchObject({ state: 'active', interruptions: 0 })
   })
 
-  it('Z23: claims its jobs in the next session, and their signals stay quiet', async () => {
+  it('claims its jobs in the next session, and their signals stay quiet (Z23)', async () => {
     const { shop, client, second, run, job } = await withActiveJob()
     client.end('expired', true)
     await shop.pass(20_000)
@@ -115,7 +115,7 @@ describe('a worker whose session ends', () => {
     expect(await job()).toMatchObject({ state: 'completed', result: 'done', attempts: 1 })
   })
 
-  it('Z23: runs the jobs that never arrived, and stops those that were cancelled', async () => {
+  it('runs the jobs that never arrived, and stops those that were cancelled (Z23)', async () => {
     const { shop, client, queue, hand } = await openShop()
     const { runs, started } = await hand(2)
     const { id } = await queue.add('cancelled')
@@ -133,7 +133,7 @@ describe('a worker whose session ends', () => {
     ])
   })
 
-  it('Z26: fires the signal after 3/4 of lockDuration; a handler that aborts has stalled despite a claim', async () => {
+  it('fires the signal after 3/4 of lockDuration; a handler that aborts has stalled despite a claim (Z26)', async () => {
     const { shop, client, run, job } = await withActiveJob()
     client.end('expired', true)
     await shop.pass(0.75 * lockDuration - 1)
@@ -145,7 +145,7 @@ describe('a worker whose session ends', () => {
     expect(await job()).toMatchObject({ state: 'active', attempts: 1, interruptions: 1 })
   })
 
-  it('Z26: fires the signal although it has a new session, as long as its claim fails', async () => {
+  it('fires the signal although it has a new session, as long as its claim fails (Z26)', async () => {
     const { shop, client, run } = await withActiveJob()
     vi.spyOn(client, 'backoff').mockReturnValue(new Promise(() => {}))
     client.end('expired', true)
@@ -155,7 +155,7 @@ describe('a worker whose session ends', () => {
     expect(run.job.signal.reason).toMatchObject({ code: 'COPYCAT_LOCK_LOST' })
   })
 
-  it('Z23: does not close before the cluster has its report', async () => {
+  it('does not close before the cluster has its report (Z23)', async () => {
     const { client, first, run, job } = await withActiveJob()
     client.end('expired', true)
     await run.succeed()
@@ -178,7 +178,7 @@ describe('a worker whose session ends', () => {
     expect(closed).toHaveBeenCalled()
   })
 
-  it('Z23: begins no job that it was given before, and that has started elsewhere since', async () => {
+  it('begins no job that it was given before, and that has started elsewhere since (Z23)', async () => {
     const { shop, client, queue } = await openShop()
     const started: unknown[] = []
     // The first handler stands for one that blocks its process until the session has ended.
@@ -197,7 +197,7 @@ describe('a worker whose session ends', () => {
     expect([started, second.started()]).toEqual([['blocks'], ['blocks', 'next']])
   })
 
-  it('Z23: abandons its old handlers if it comes back too late, and takes new jobs', async () => {
+  it('abandons its old handlers if it comes back too late, and takes new jobs (Z23)', async () => {
     const { shop, client, queue, first, run, job } = await withActiveJob()
     client.end('expired', true)
     await shop.pass(lockDuration)
@@ -209,7 +209,7 @@ describe('a worker whose session ends', () => {
     expect([(await job())!.state, (await queue.counts()).abandoned]).toEqual(['active', 0])
   })
 
-  it.each(['unknown', 'not-applied'] as const)('Z23: repeats steps and reports whose outcome is %s', async (outcome) => {
+  it.each(['unknown', 'not-applied'] as const)('repeats steps and reports whose outcome is %s (Z23)', async (outcome) => {
     const { client, queue, hand } = await openShop()
     const results: unknown[] = []
     const { runs } = await hand(1, { onCompleted: (_, result) => results.push(result) })
@@ -223,7 +223,7 @@ describe('a worker whose session ends', () => {
     expect([await queue.result(id), results]).toEqual(['done', ['done']])
   })
 
-  it('Z23: refuses a lockDuration below the session timeout', async () => {
+  it('refuses a lockDuration below the session timeout (Z23)', async () => {
     const { queue } = await openShop()
     await expect(queue.work(() => {}, { lockDuration: 4_999 })).rejects.toThrow(/lockDuration.*5000/)
   })
@@ -246,15 +246,15 @@ describe('a transaction whose session ends', () => {
     expect(await transact('not-applied', completes)).toEqual({ error: undefined, added: 1 })
   })
 
-  it('Z27: fails with its session if it may have taken effect', async () => {
+  it('fails with its session if it may have taken effect (Z27)', async () => {
     expect(await transact('unknown', false)).toMatchObject({ error: { code: 'COPYCAT_SESSION_EXPIRED' }, added: 1 })
   })
 
-  it('Z27: runs again if it completes a job, takes effect once, and does not claim that it had no effect', async () => {
+  it('runs again if it completes a job, takes effect once, and does not claim that it had no effect (Z27)', async () => {
     expect(await transact('unknown', true)).toMatchObject({ error: { code: 'COPYCAT_LOCK_LOST', outcome: 'unknown' }, added: 1 })
   })
 
-  it('Z27: takes effect once even if the second run would not complete the job', async () => {
+  it('takes effect once even if the second run would not complete the job (Z27)', async () => {
     const { client, copycat, queue, run } = await withActiveJob()
     let runs = 0
     client.failNext(expired('unknown'))
@@ -268,7 +268,7 @@ describe('a transaction whose session ends', () => {
 })
 
 describe('a handler that hangs', () => {
-  it('Z24: is abandoned lockDuration after a signal that it ignores, and its place is used again', async () => {
+  it('is abandoned lockDuration after a signal that it ignores, and its place is used again (Z24)', async () => {
     const { shop, queue, hand, warnings } = await openShop()
     const failures: unknown[] = []
     const { runs } = await hand(1, { lockDuration: 6_000, onFailed: (_, error, details) => failures.push(error, details) })
@@ -284,14 +284,14 @@ describe('a handler that hangs', () => {
     expect(await queue.counts()).toMatchObject({ abandoned: 0, active: 1, completed: 0 })
   })
 
-  it('Z24: has its whole lockDuration although the timer of its timeout fires late', async () => {
+  it('has its whole lockDuration although the timer of its timeout fires late (Z24)', async () => {
     const { shop, second } = await withActiveJob({ attemptTimeout: 100, backoff: { delay: 0 } })
     await shop.pass(2 * lockDuration)
     await shop.pass(lockDuration - 1)
     expect(second.started()).toEqual([])
   })
 
-  it('Z24: keeps its place if the worker has 100 others', async () => {
+  it('keeps its place if the worker has 100 others (Z24)', async () => {
     const { shop, queue, hand } = await openShop()
     const { runs } = await hand(51)
     await queue.addBulk(Array.from({ length: 200 }, () => ({ data: 'deaf', attemptTimeout: 100, attempts: 1 })))
@@ -313,7 +313,7 @@ describe('a handler that hangs', () => {
 })
 
 describe('requeue', () => {
-  it('Z28: stops the attempt, and returns the job to its place when the handler has ended', async () => {
+  it('stops the attempt, and returns the job to its place when the handler has ended (Z28)', async () => {
     const { copycat, queue, hand } = await openShop()
     const { runs, started } = await hand()
     const [first, second] = await queue.addBulk([{ data: 'a', attempts: 1 }, { data: 'b' }])
@@ -335,7 +335,7 @@ describe('atMostOnce', () => {
     StoppedError: async ({ shop, first, run }) => [void first.worker.close({ timeout: 0 }), await shop.pass(0), await run.fail()],
   }
 
-  it.each(Object.keys(ends))('Z29: fails the job, and only retry starts it again (%s)', async (name) => {
+  it.each(Object.keys(ends))('fails the job, and only retry starts it again (%s) (Z29)', async (name) => {
     const scene = await withActiveJob({ atMostOnce: true })
     await ends[name]!(scene)
     expect([await scene.job(), scene.second.started()]).toMatchObject([{ state: 'failed', error: { name } }, []])
@@ -343,7 +343,7 @@ describe('atMostOnce', () => {
     expect(await scene.job()).toMatchObject({ state: 'active' })
   })
 
-  it('Z29: starts the job again after a snooze', async () => {
+  it('starts the job again after a snooze (Z29)', async () => {
     const { shop, run, job } = await withActiveJob({ atMostOnce: true })
     expect(() => run.job.snooze(1_000)).toThrow('snoozed')
     await run.fail()
@@ -351,7 +351,7 @@ describe('atMostOnce', () => {
     expect(await job()).toMatchObject({ state: 'active', attempts: 1 })
   })
 
-  it('Z29: does not run the job again when its worker closes after the report was rejected', async () => {
+  it('does not run the job again when its worker closes after the report was rejected (Z29)', async () => {
     const { shop, client, first, second, run, job } = await withActiveJob({ atMostOnce: true })
     client.failNext(new ForbiddenError('not now'))
     await run.succeed()
@@ -360,7 +360,7 @@ describe('atMostOnce', () => {
     expect([await job(), second.started()]).toMatchObject([{ state: 'failed', error: { name: 'StoppedError' } }, []])
   })
 
-  it('Z29: returns a job that may run only once if its handler has not begun', async () => {
+  it('returns a job that may run only once if its handler has not begun (Z29)', async () => {
     const { client, queue, hand } = await openShop()
     const { worker } = await hand()
     client.miss(true)
@@ -371,7 +371,7 @@ describe('atMostOnce', () => {
 })
 
 describe('a failed attempt', () => {
-  it('Z40: is retried ahead of later jobs', async () => {
+  it('is retried ahead of later jobs (Z40)', async () => {
     const { shop, queue, hand } = await openShop()
     const { runs, started } = await hand()
     await queue.addBulk(['a', 'b', 'c'].map((data) => ({ data })))

@@ -50,7 +50,7 @@ describe(`each of ${total} crash points`, () => {
     expect(crashes).toBeGreaterThan(10 * total)
   }, 600_000)
 
-  it('D6: leaves a legal state when names are not synced yet, and the power is cut while the next process opens', async () => {
+  it('leaves a legal state when names are not synced yet, and the power is cut while the next process opens (D6)', async () => {
     const unsynced = [...points.values()].flat().filter(({ next }) => next === 'syncDirectory')
     expect(unsynced.length).toBeGreaterThan(30)
     for (const [at, { disk, expectation }] of unsynced.entries())

@@ -11,7 +11,7 @@ const textOf = (disk: MemoryFileSystem, path: string): string => new TextDecoder
 
 describe('publishFile', () => {
   it.each(['backup', '/backup', 'a/b/backup'])(
-    'D6: a power cut leaves the old %s or, once resolved, the new one',
+    'a power cut leaves the old %s or, once resolved, the new one (D6)',
     async (path) => {
       const disk = new MemoryFileSystem()
       await publish(disk, path, 'old')
@@ -54,7 +54,7 @@ describe('the directory of a member', () => {
   it.each([
     ['makes', false],
     ['finds unsynced', true],
-  ])('D6: a member keeps its vote in folders that it %s', async (_, wereMade) => {
+  ])('a member keeps its vote in folders that it %s (D6)', async (_, wereMade) => {
     const disk = new MemoryFileSystem()
     if (wereMade) await disk.makeDirectory('/var/lib/data')
     const { member } = await openMember(disk, '/var/lib/data')

@@ -60,7 +60,7 @@ async function fullMember(faults: MemoryFileSystemFaults): Promise<Member & { re
   return { member, log, fileSystem }
 }
 
-describe('D9: a full disk', () => {
+describe('a full disk (D9)', () => {
   it('makes the log wait, keeps everything that was acknowledged, and ends by itself', async () => {
     const faults: MemoryFileSystemFaults = {}
     const { member, log } = await fullMember(faults)

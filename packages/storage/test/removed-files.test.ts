@@ -6,7 +6,7 @@ import { expect, it } from 'vitest'
 
 const context = new SystemContext()
 
-it.each(['removed', 'cut'])('D18: a log stops when another program has %s one of its files', async (change) => {
+it.each(['removed', 'cut'])('a log stops when another program has %s one of its files (D18)', async (change) => {
   const fileSystem = new MemoryFileSystem()
   const member = await new Storage({ directory: 'data', fileSystem, maxSegmentSize: 4_096 }).open({
     memberId: 1,

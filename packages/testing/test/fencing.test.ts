@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
 
-it('Z1: the fencing example runs without a failed assertion', async () => {
+it('the fencing example runs without a failed assertion (Z1)', async () => {
   await expect(import('../examples/fencing.ts')).resolves.toBeDefined()
 })

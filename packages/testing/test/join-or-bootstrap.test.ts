@@ -71,7 +71,7 @@ describe('a voter with an empty directory', () => {
     expect(votersOf((await machines.until(fourth))[0]!)).toEqual([1, 2, 3, 4, 5])
   })
 
-  it('M16: bootstraps only with members that have the same list', async () => {
+  it('bootstraps only with members that have the same list (M16)', async () => {
     await using machines = new Machines([DistributedMap])
     const openings = [start(machines, [1, 2], 3), start(machines, [3, 4, 5], 5)]
     expect(await waits(machines, Promise.race(openings))).toBe(true)
@@ -81,7 +81,7 @@ describe('a voter with an empty directory', () => {
     )
   })
 
-  it('M17: does not join with an id that was removed, until it has the option join', async () => {
+  it('does not join with an id that was removed, until it has the option join (M17)', async () => {
     await using machines = new Machines([DistributedMap])
     const replicas = await withOrder(machines, 3)
     await machines.until(replicas[0]!.server.cluster.remove(3))
@@ -97,7 +97,7 @@ describe('a voter with an empty directory', () => {
 })
 
 describe('the option clusterId', () => {
-  it('M18: keeps all members from bootstrapping when all volumes are missing, until they are back', async () => {
+  it('keeps all members from bootstrapping when all volumes are missing, until they are back (M18)', async () => {
     await using machines = new Machines([DistributedMap])
     const old = await withOrder(machines, 3)
     const [clusterId, volumes] = [clusterOf(old[0]!), new Map(machines.disks)]
@@ -152,7 +152,7 @@ describe('the option clusterId', () => {
     expect(votersOf(first!)).toEqual([1])
   })
 
-  it('M18: keeps a client away from a second cluster at the address of its own', async () => {
+  it('keeps a client away from a second cluster at the address of its own (M18)', async () => {
     await using machines = new Machines([DistributedMap])
     const old = await withOrder(machines, 1)
     const client = await machines.client(listOf(1), { clusterId: clusterOf(old[0]!) })

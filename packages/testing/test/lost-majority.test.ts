@@ -48,7 +48,7 @@ describe('Without any member', () => {
 })
 
 describe('Without a majority', () => {
-  it('K2: calls end within callTimeout, listeners go on, and nothing takes effect minutes later', async () => {
+  it('calls end within callTimeout, listeners go on, and nothing takes effect minutes later (K2)', async () => {
     await using cluster = await TestCluster.open({
       resources: [DistributedMap, DistributedQueue, DistributedLock, DistributedLeaderElection],
     })

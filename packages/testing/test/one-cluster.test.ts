@@ -101,7 +101,7 @@ describe('a single-member bootstrap', () => {
     expect(await machines.disks.get(1)!.list('data/snapshots')).toHaveLength(1)
   })
 
-  it('D6: has stored why it stops when it notifies the application, which may exit at once', async () => {
+  it('has stored why it stops when it notifies the application, which may exit at once (D6)', async () => {
     await using machines = new Machines([DistributedMap])
     const [first] = await grown(machines)
     const back = await comeBack(machines, first, alone)

@@ -35,7 +35,7 @@ async function untilRefused(maxSteps: number, step: (n: number) => Promise<unkno
 }
 
 describe('a map that is flooded', { timeout: 120_000 }, () => {
-  it('P3: is refused alone and by name, also by a new leader and after a restart, until it is cleared', async () => {
+  it('is refused alone and by name, also by a new leader and after a restart, until it is cleared (P3)', async () => {
     await using cluster = await open(3)
     const client = await cluster.client()
     const [quiet, flooded] = [await client.create('/quiet', DistributedMap), await client.create('/flooded', DistributedMap)]
@@ -85,7 +85,7 @@ describe('new paths without end', { timeout: 120_000 }, () => {
     expect(usedPart(cluster)).toBeLessThan(1)
   })
 
-  it('P3: put the table of resources over quota, and no other resource', async () => {
+  it('put the table of resources over quota, and no other resource (P3)', async () => {
     // The newest few hundred resources are awake, and take 3 MB of their own.
     await using cluster = await open(1, 3 * quota)
     const client = await cluster.client()
@@ -126,7 +126,7 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
     throw new Error('the queue does not drain')
   }
 
-  it.each(['plain handlers', 'transactions'])('P3: lets instances start, and is cleared by %s', async (kind) => {
+  it.each(['plain handlers', 'transactions'])('lets instances start, and is cleared by %s (P3)', async (kind) => {
     await using cluster = await open()
     const first = await fill(cluster, 'x'.repeat(4_000), 1)
     const { client, orders, points } = await start(await cluster.client())
@@ -147,7 +147,7 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
     await first.orders.add('again')
   })
 
-  it('P3: keeps only the names of errors when all its jobs fail', async () => {
+  it('keeps only the names of errors when all its jobs fail (P3)', async () => {
     await using cluster = await open(1, quota / 4)
     const { orders } = await fill(cluster, 'x', 1)
     await orders.work(() => Promise.reject(new RangeError('e'.repeat(2_000))), { concurrency: 10 })
@@ -193,7 +193,7 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
     expect(usedPart(cluster)).toBeLessThan(0.95)
   })
 
-  it('P3: lets the schedules of a client that has left wait, also after a restart', async () => {
+  it('lets the schedules of a client that has left wait, also after a restart (P3)', async () => {
     await using cluster = await open()
     const client = await cluster.client()
     const queue = await client.create('/queue', DistributedJobQueue)
@@ -213,7 +213,7 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
     await expect(again.schedule('new', every, '')).rejects.toMatchObject(refused)
   })
 
-  it('P3: stays within the quota when schedules that would double it are due at the same moment', async () => {
+  it('stays within the quota when schedules that would double it are due at the same moment (P3)', async () => {
     await using cluster = await open(1, 8 * quota)
     const queue = await (await cluster.client()).create('/queue', DistributedJobQueue)
     const data = 'x'.repeat(40_000)
@@ -253,7 +253,7 @@ class BesiegedQueue extends DistributedJobQueue {
   }
 }
 
-it('P3: workers without end are refused when the reserve is used up', { timeout: 120_000 }, async () => {
+it('workers without end are refused when the reserve is used up (P3)', { timeout: 120_000 }, async () => {
   await using cluster = await open(1, quota / 4)
   const other = await (await cluster.client()).create('/other', DistributedMap)
   const register = async (): Promise<unknown> => (await (await cluster.client()).create('/queue', BesiegedQueue)).addWorkers()

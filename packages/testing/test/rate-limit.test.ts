@@ -22,7 +22,7 @@ it.each([
   [4_000, 1_000],
   [8_000, 10],
 ])(
-  'Z32: a flood of made-up keys stops neither other resources, nor honest users, nor other limits (%d keys of %d characters)',
+  'a flood of made-up keys stops neither other resources, nor honest users, nor other limits (%d keys of %d characters) (Z32)',
   { tags: 'heavy', timeout: 120_000 },
   async (keys, length) => {
     const maxMemoryBytes = (length === 10 ? 3 : 6) * 2 ** 20
@@ -55,7 +55,7 @@ it.each([
   [1, 12_000, 10, 0.15],
   [4, 4_000, 1_000, 0.22],
 ])(
-  'Z32: floods of %d limiters, with %d keys of %d characters each, take only a small share of the quota',
+  'floods of %d limiters, with %d keys of %d characters each, take only a small share of the quota (Z32)',
   { tags: 'heavy', timeout: 120_000 },
   async (count, keys, length, maxShare) => {
     await using cluster = await TestCluster.open({ size: 1, resources, maxMemoryBytes: 24 * 2 ** 20, logger: {} })
@@ -79,7 +79,7 @@ it.each([
 it.each([
   [1_200, 5],
   [20_000, 4],
-])('Z33: a pause of the process neither opens nor closes a limit (%d ms)', async (milliseconds, allowed) => {
+])('a pause of the process neither opens nor closes a limit (%d ms) (Z33)', async (milliseconds, allowed) => {
   await using cluster = await TestCluster.open({ size: 1, resources })
   const client = await cluster.client({ logger: {} })
   const limits = await cluster.until(client.create('/limits', DistributedRateLimiter))

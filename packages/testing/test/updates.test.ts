@@ -33,7 +33,7 @@ describe('a new operation', () => {
   const doubling = release({ hasDouble: true })
 
   it.each([1, 3])(
-    'P10: is refused by leader %i while member 3 lacks it, and no member stops',
+    'is refused by leader %i while member 3 lacks it, and no member stops (P10)',
     { tags: 'heavy' },
     async (leader) => {
       const { cluster, counter, add, update, problems } = await open()

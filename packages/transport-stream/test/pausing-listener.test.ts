@@ -35,7 +35,7 @@ class Port {
 }
 
 describe('PausingListener', () => {
-  it('T16: releases the port for a moment when accepting fails, logs one line, and binds it again', async () => {
+  it('releases the port for a moment when accepting fails, logs one line, and binds it again (T16)', async () => {
     const { context, port, listener, lines } = await opened()
     port.fail()
     port.fail()
@@ -48,7 +48,7 @@ describe('PausingListener', () => {
     expect(listener.address).toEqual({ host: 'here', port: 4711 })
   })
 
-  it('T16: tries again while another process has the port', async () => {
+  it('tries again while another process has the port (T16)', async () => {
     const { context, port } = await opened()
     port.fail()
     port.isTaken = true

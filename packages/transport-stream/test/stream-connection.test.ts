@@ -52,7 +52,7 @@ describe('StreamConnection handshake', () => {
     expect(wire.isEnded).toBe(true)
   })
 
-  it('T9: disconnects a peer that sends nothing within the handshake timeout', () => {
+  it('disconnects a peer that sends nothing within the handshake timeout (T9)', () => {
     const { context, wire, opened, lines } = single()
     wire.deliver(encodePreface(preface, checksumTable).subarray(0, 20))
     context.runFor(999)
@@ -63,7 +63,7 @@ describe('StreamConnection handshake', () => {
     expect(context.timerCount).toBe(0)
   })
 
-  it('T7: logs garbage once, and a peer that leaves without sending anything not at all', () => {
+  it('logs garbage once, and a peer that leaves without sending anything not at all (T7)', () => {
     const garbage = single()
     garbage.wire.deliver(new TextEncoder().encode('GET / HTTP/1.1\r\n\r\n'))
     garbage.context.runAll()
@@ -97,7 +97,7 @@ describe('StreamConnection', () => {
     expect(clientWire.written).toHaveLength(1)
   })
 
-  it('T10: works byte by byte', async () => {
+  it('works byte by byte (T10)', async () => {
     const { context, client, server, clientWire, serverWire } = pair()
     clientWire.chunkBytes = 1
     serverWire.chunkBytes = 1
@@ -119,7 +119,7 @@ describe('StreamConnection', () => {
     ['a flipped bit', (batch: Uint8Array) => batch.with(20, batch[20]! ^ 1), 'COPYCAT_TRANSPORT_FRAME_INVALID'],
     ['a claim of 4 GiB', (batch: Uint8Array) => batch.with(7, 0xff), 'COPYCAT_TRANSPORT_FRAME_TOO_LARGE'],
     ['an unknown kind', () => frame(200 as FrameKind), 'COPYCAT_TRANSPORT_FRAME_INVALID'],
-  ])('T6, T7, T8: ends at %s, with one line and every request failed', async (_, damage, code) => {
+  ])('ends at %s, with one line and every request failed (T6, T7, T8)', async (_, damage, code) => {
     const { context, client, clientWire, lines, closed } = pair()
     context.runAll()
     const failed = client.request(1, [], { timeout: 1000 }).catch((error: TransportError) => error)
@@ -143,7 +143,7 @@ describe('StreamConnection', () => {
     expect([await first, await second]).toEqual(['unknown', 'not-applied'])
   })
 
-  it('T5: disconnects a peer that does not read, and never queues more than the limit', () => {
+  it('disconnects a peer that does not read, and never queues more than the limit (T5)', () => {
     const { context, client, clientWire, closed } = pair()
     context.runAll()
     clientWire.isStuck = true
@@ -197,7 +197,7 @@ describe('StreamConnection heartbeat', () => {
     expect([client.isOpen, server.isOpen]).toEqual([true, true])
   })
 
-  it('T2: notices within four intervals that a peer has vanished, although sending succeeds', () => {
+  it('notices within four intervals that a peer has vanished, although sending succeeds (T2)', () => {
     const { context, wire, connection, opened, lines } = single()
     wire.deliver(encodePreface(preface, checksumTable))
     context.runAll()
@@ -213,7 +213,7 @@ describe('StreamConnection heartbeat', () => {
     expect(context.timerCount).toBe(0)
   })
 
-  it('T11: keeps a peer that is still reading a large message, and disconnects one that has stopped', () => {
+  it('keeps a peer that is still reading a large message, and disconnects one that has stopped (T11)', () => {
     const { context, wire, connection } = single()
     wire.deliver(encodePreface(preface, checksumTable))
     context.runAll()
@@ -228,7 +228,7 @@ describe('StreamConnection heartbeat', () => {
     expect(connection.isOpen).toBe(false)
   })
 
-  it('T9: ends a connection whose frame arrives too slowly', () => {
+  it('ends a connection whose frame arrives too slowly (T9)', () => {
     const { context, wire, connection, lines } = single()
     wire.deliver(encodePreface(preface, checksumTable))
     context.runAll()

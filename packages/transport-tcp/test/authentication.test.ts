@@ -68,7 +68,7 @@ describe('TcpTransport with a shared secret', () => {
     await mirror.close()
   })
 
-  it('T9: disconnects a client that does not prove it in time', async () => {
+  it('disconnects a client that does not prove it in time (T9)', async () => {
     const { server, lines } = await listen({ secrets: { members: [current] }, handshakeTimeout: 100 })
     const socket = await rawSocket(server.address)
     await ended(socket)

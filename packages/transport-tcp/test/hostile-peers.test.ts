@@ -25,16 +25,19 @@ afterEach(async () => {
 describe('TcpTransport', () => {
   const header = messageFrame(1, new Uint8Array(100)).subarray(0, batchHeaderBytes)
   it.each<[string, Uint8Array]>([
-    ['T7: garbage bytes', Buffer.from('f00dfacef00dfacef00dfacef00dface', 'hex')],
-    ['T7: an HTTP request', Buffer.from('GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n')],
-    ['T7: a TLS hello', Buffer.from('16030100c8010000c40303', 'hex')],
-    ['T7: the magic and then garbage', Buffer.concat([goodPreface.subarray(0, 8), Buffer.alloc(100, 0x55)])],
-    ['T9: half a preface, then silence', goodPreface.subarray(0, 20)],
-    ['T9: nothing at all', new Uint8Array()],
-    ['T6: frames that claim 4 GiB', Buffer.concat([goodPreface, header.with(4, 0xff).with(5, 0xff).with(6, 0xff).with(7, 0xff)])],
-    ['T8: a bit flip', Buffer.concat([goodPreface, messageFrame(1, new Uint8Array(100)).with(50, 1)])],
-    ['T9: half a frame, then silence', Buffer.concat([goodPreface, messageFrame(1, new Uint8Array(100)).subarray(0, 60)])],
-    ['T2: a preface, then silence', goodPreface],
+    ['garbage bytes (T7)', Buffer.from('f00dfacef00dfacef00dfacef00dface', 'hex')],
+    ['an HTTP request (T7)', Buffer.from('GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n')],
+    ['a TLS hello (T7)', Buffer.from('16030100c8010000c40303', 'hex')],
+    ['the magic and then garbage (T7)', Buffer.concat([goodPreface.subarray(0, 8), Buffer.alloc(100, 0x55)])],
+    ['half a preface, then silence (T9)', goodPreface.subarray(0, 20)],
+    ['nothing at all (T9)', new Uint8Array()],
+    [
+      'frames that claim 4 GiB (T6)',
+      Buffer.concat([goodPreface, header.with(4, 0xff).with(5, 0xff).with(6, 0xff).with(7, 0xff)]),
+    ],
+    ['a bit flip (T8)', Buffer.concat([goodPreface, messageFrame(1, new Uint8Array(100)).with(50, 1)])],
+    ['half a frame, then silence (T9)', Buffer.concat([goodPreface, messageFrame(1, new Uint8Array(100)).subarray(0, 60)])],
+    ['a preface, then silence (T2)', goodPreface],
   ])('%s: ends only that connection, with one line in the log', async (_, bytes) => {
     const socket = await rawSocket(server.address)
     socket.write(bytes)
@@ -49,7 +52,7 @@ describe('TcpTransport', () => {
     expect((await healthy.request(1, [], { timeout: 5000 })).length).toBe(0)
   })
 
-  it('T7: half a frame, then the end: ends only that connection, with one line in the log', async () => {
+  it('half a frame, then the end: ends only that connection, with one line in the log (T7)', async () => {
     const told = firstLine()
     const socket = await rawSocket(server.address)
     socket.end(Buffer.concat([goodPreface, messageFrame(1, new Uint8Array(100)).subarray(0, 60)]))
@@ -59,7 +62,7 @@ describe('TcpTransport', () => {
     expect((await healthy.request(1, [], { timeout: 5000 })).length).toBe(0)
   })
 
-  it('T7: many bad peers do not fill the log', async () => {
+  it('many bad peers do not fill the log (T7)', async () => {
     for (let round = 0; round < 5; round++) {
       await Promise.all(
         Array.from({ length: 20 }, async () => {
@@ -73,7 +76,7 @@ describe('TcpTransport', () => {
     expect(lines.at(-1)).toContain('100 warnings like this')
   })
 
-  it('T2: the client notices a server that answers no ping', async () => {
+  it('the client notices a server that answers no ping (T2)', async () => {
     const silent = await rawServer((socket) => socket.resume().write(goodPreface))
     const connection = await transport.connect(silent.address)
     const reason = await new Promise<CloseReason>((resolve) => connection.onClose(resolve))
@@ -81,7 +84,7 @@ describe('TcpTransport', () => {
     await silent.close()
   })
 
-  it('T5: a peer that does not read is disconnected, with limited memory, and does not delay others', async () => {
+  it('a peer that does not read is disconnected, with limited memory, and does not delay others (T5)', async () => {
     const stuck = await rawServer((socket) => socket.pause().write(goodPreface))
     const patient = new TcpTransport({ logger: collector(lines), heartbeatInterval: Infinity })
     const connection = await patient.connect(stuck.address)

@@ -36,7 +36,7 @@ describe('TcpTransport in a separate process', () => {
     expect(JSON.parse(output)).toEqual([])
   })
 
-  it('T16: survives a lack of file descriptors with few lines in the log, and accepts again afterwards', async () => {
+  it('survives a lack of file descriptors with few lines in the log, and accepts again afterwards (T16)', async () => {
     const output = await runScript(
       `
       import net from 'node:net'

@@ -20,7 +20,7 @@ describe('TcpTransport', () => {
     )
   })
 
-  it('T9: limits the number of connections, and accepts again when one has ended', async () => {
+  it('limits the number of connections, and accepts again when one has ended (T9)', async () => {
     const lines: string[] = []
     const transport = new TcpTransport({ logger: collector(lines), maxConnections: 2 })
     const server = await transport.listen({ host: '127.0.0.1', port: 0 }, () => {})
@@ -34,7 +34,7 @@ describe('TcpTransport', () => {
     await transport.close()
   })
 
-  it('T9: limits the number of connections of one client', async () => {
+  it('limits the number of connections of one client (T9)', async () => {
     const lines: string[] = []
     const secrets = { clients: { web: ['the secret of the web client'] } }
     const transport = new TcpTransport({ logger: collector(lines), maxConnections: 2, secrets })
@@ -47,7 +47,7 @@ describe('TcpTransport', () => {
     await transport.close()
   })
 
-  it('T9: accepts clients while others never complete the handshake', async () => {
+  it('accepts clients while others never complete the handshake (T9)', async () => {
     const lines: string[] = []
     const transport = new TcpTransport({ logger: collector(lines), maxConnections: 10, handshakeTimeout: 60_000 })
     const server = await transport.listen({ host: '127.0.0.1', port: 0 }, () => {})
@@ -59,7 +59,7 @@ describe('TcpTransport', () => {
     await transport.close()
   })
 
-  it('T12: opens two connections when two sides connect to each other, and closes them separately', async () => {
+  it('opens two connections when two sides connect to each other, and closes them separately (T12)', async () => {
     const transports = [new TcpTransport({ logger: silentLogger }), new TcpTransport({ logger: silentLogger })] as const
     const seen: string[] = []
     const servers = await Promise.all(

@@ -152,7 +152,7 @@ describe('TcpTransport with TLS', () => {
     })
   })
 
-  it('T9: disconnects a client that does not complete the TLS handshake in time', async () => {
+  it('disconnects a client that does not complete the TLS handshake in time (T9)', async () => {
     const { server } = await listen({ tls: serverCertificate, handshakeTimeout: 100 })
     const [silent, halfway] = [await rawSocket(server.address), await rawSocket(server.address)]
     halfway.write(Buffer.from('16030100c8010000c40303', 'hex'))
@@ -162,7 +162,7 @@ describe('TcpTransport with TLS', () => {
     expect(lines).toHaveLength(3)
   })
 
-  it('T7: garbage within TLS ends only that connection, with one line in the log', async () => {
+  it('garbage within TLS ends only that connection, with one line in the log (T7)', async () => {
     const { server } = await listen({ tls: serverCertificate })
     const socket = connectTls({ port: server.address.port, host: '127.0.0.1', ca }, () => socket.write('GET / HTTP/1.1\r\n\r\n'))
     socket.on('error', () => {}).resume()
@@ -170,7 +170,7 @@ describe('TcpTransport with TLS', () => {
     expect(lines).toEqual([expect.stringContaining('look like HTTP')])
   })
 
-  it('T7: a server with TLS refuses an unencrypted preface', async () => {
+  it('a server with TLS refuses an unencrypted preface (T7)', async () => {
     const { server } = await listen({ tls: serverCertificate })
     const socket = await rawSocket(server.address)
     socket.write(goodPreface)

@@ -21,16 +21,16 @@ afterEach(async () => {
 
 describe('WebSocketTransport', () => {
   it.each<[string, string]>([
-    ['T7: garbage', '\x01\x02\x03\x04\x05\r\n\r\n'],
-    ['T7: a TLS hello', '\x16\x03\x01\x00\xc8\x01\x00\x00\xc4\x03\x03'],
-    ['T7: a WebSocket without a key', 'GET /copycat HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n'],
-    ['T7: a WebSocket at another path', upgradeRequest('/other')],
-    ['T9: half a request, then silence', 'GET /copycat HTTP/1.1\r\nHost: '],
-    ['T9: nothing at all', ''],
-    ['T9: a WebSocket, then silence', upgradeRequest('/copycat')],
-    ['T7: a WebSocket, then text', `${upgradeRequest('/copycat')}\x81\x82\x00\x00\x00\x00hi`],
+    ['garbage (T7)', '\x01\x02\x03\x04\x05\r\n\r\n'],
+    ['a TLS hello (T7)', '\x16\x03\x01\x00\xc8\x01\x00\x00\xc4\x03\x03'],
+    ['a WebSocket without a key (T7)', 'GET /copycat HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n'],
+    ['a WebSocket at another path (T7)', upgradeRequest('/other')],
+    ['half a request, then silence (T9)', 'GET /copycat HTTP/1.1\r\nHost: '],
+    ['nothing at all (T9)', ''],
+    ['a WebSocket, then silence (T9)', upgradeRequest('/copycat')],
+    ['a WebSocket, then text (T7)', `${upgradeRequest('/copycat')}\x81\x82\x00\x00\x00\x00hi`],
     [
-      'T6: a WebSocket, then a message that announces 2 GiB',
+      'a WebSocket, then a message that announces 2 GiB (T6)',
       `${upgradeRequest('/copycat')}\x82\xff\x00\x00\x00\x00\x80\x00\x00\x00\x00\x00\x00\x00`,
     ],
   ])('%s: ends only that connection, with one line in the log', async (_, text) => {
@@ -75,13 +75,13 @@ describe('WebSocketTransport', () => {
     webSocket.terminate()
   })
 
-  it('T9: limits the number of connections', async () => {
+  it('limits the number of connections (T9)', async () => {
     const { server, transport } = await listen({ maxConnections: 1 })
     await expect(transport.connect(server.address)).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_HANDSHAKE' })
     expect(lines).toEqual([expect.stringContaining('1 connections are already open')])
   })
 
-  it('T9: accepts clients while others never complete the handshake', async () => {
+  it('accepts clients while others never complete the handshake (T9)', async () => {
     const { server, transport } = await listen({ maxConnections: 6, handshakeTimeout: 60_000 })
     const strangers = [await rawSocket(server), await rawSocket(server), await rawSocket(server), await rawSocket(server)]
     await ended(strangers[0]!)

@@ -64,7 +64,7 @@ describe('Listeners', () => {
     expect(calls).toEqual([12])
   })
 
-  it('X16: a listener that throws disturbs neither the others nor the caller', () => {
+  it('a listener that throws disturbs neither the others nor the caller (X16)', () => {
     const logger = recordingLogger()
     const listeners = new Listeners<number>(logger)
     const calls: number[] = []
@@ -78,7 +78,7 @@ describe('Listeners', () => {
     expect(logger.lines).toEqual([['error', 'a listener threw an error', error]])
   })
 
-  it('X16: what a listener throws is published on a diagnostics channel too, where somebody listens there', () => {
+  it('what a listener throws is published on a diagnostics channel too, where somebody listens there (X16)', () => {
     const logger = recordingLogger()
     const told: unknown[] = []
     let hasSubscribers = false

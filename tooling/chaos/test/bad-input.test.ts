@@ -53,10 +53,10 @@ async function change(path: string, position: number, edit: (byte: number) => nu
 
 describe('bad bytes on the port of a replica', () => {
   it.each([
-    ['T7: garbage', Buffer.from(Array.from({ length: 300 }, (_, at) => (at * 37 + 11) % 256)), false],
-    ['T7: an HTTP request', 'GET / HTTP/1.1\r\nHost: example\r\n\r\n', false],
-    ['T6: a frame that claims 4 GiB', Buffer.alloc(64, 0xff), false],
-    ['T9: half a frame, then the end', Buffer.from([0x43, 0x4f, 0x50]), true],
+    ['garbage (T7)', Buffer.from(Array.from({ length: 300 }, (_, at) => (at * 37 + 11) % 256)), false],
+    ['an HTTP request (T7)', 'GET / HTTP/1.1\r\nHost: example\r\n\r\n', false],
+    ['a frame that claims 4 GiB (T6)', Buffer.alloc(64, 0xff), false],
+    ['half a frame, then the end (T9)', Buffer.from([0x43, 0x4f, 0x50]), true],
   ])('%s costs one connection and nothing else', async (_name, bytes, halfClose) => {
     await provoke(bytes, halfClose)
     expect(await map.get('key7')).toBe('value'.repeat(20))
@@ -64,7 +64,7 @@ describe('bad bytes on the port of a replica', () => {
 })
 
 describe("a directory that is not this member's", () => {
-  it('D19: is refused while another process has it, with the pid of its owner', async () => {
+  it('is refused while another process has it, with the pid of its owner (D19)', async () => {
     const other = cluster.startMemberElsewhere({ ...cluster.members[0]!, port: 0 }, cluster.directoryOf(1))
     await expect(other).rejects.toMatchObject({
       code: 'COPYCAT_STORAGE_LOCKED',
@@ -87,7 +87,7 @@ describe("a directory that is not this member's", () => {
     await cluster.startMember(3)
   })
 
-  it("M14: is refused when it is another cluster's", async () => {
+  it("is refused when it is another cluster's (M14)", async () => {
     const foreign = await ProcessCluster.start()
     // Otherwise the member may find the others of its own cluster, whose addresses are in its log.
     for (const { id } of foreign.members) await foreign.kill(id)
@@ -101,7 +101,7 @@ describe("a directory that is not this member's", () => {
     expect(await map.get('key7')).toBe('value'.repeat(20))
   })
 
-  it('M8: is admitted anew when it was wiped, and has all that was written', async () => {
+  it('is admitted anew when it was wiped, and has all that was written (M8)', async () => {
     await cluster.kill(3)
     await rm(cluster.directoryOf(3), { recursive: true })
     await cluster.startMember(3)
@@ -124,7 +124,7 @@ describe('a log that is not what was written', () => {
     expect(await map.get('key7')).toBe('value'.repeat(20))
   })
 
-  it('D2: a flipped byte below a mark costs nothing: the member quarantines its files and gets all from the others', async () => {
+  it('a flipped byte below a mark costs nothing: the member quarantines its files and rejoins (D2)', async () => {
     await cluster.kill(3)
     const path = (await segmentsOf(3))[0]!
     await change(path, 512 + 64 + 1_500, (byte) => byte ^ 1)

@@ -137,7 +137,7 @@ describe.skipIf(lack !== undefined)('members on disks of a limited size', () => 
   it.each([
     ['all three disks are full', [16, 16, 16]],
     ['only the disks of the followers are full', [64, 16, 16]],
-  ])('D9: refuse growth, delete, grow again, and are killed at every moment of it: %s', async (_, sizes) => {
+  ])('refuse growth, delete, grow again, and are killed at every moment of it: %s (D9)', async (_, sizes) => {
     const { disks, cluster, ledger, finish } = await start(sizes.map((size) => size * mebibyte))
     await Promise.all([fill(ledger), restartEach(cluster)])
     if (sizes[0]! > sizes[1]!) await letFirstLead(cluster)
@@ -153,7 +153,7 @@ describe.skipIf(lack !== undefined)('members on disks of a limited size', () => 
   })
 
   it.each(['byte', 'file'] as const)(
-    'D10, D19: restart, read and delete when other programs have taken the last %s',
+    'restart, read and delete when other programs have taken the last %s (D10, D19)',
     async (last) => {
       const { disks, cluster, ledger, finish } = await start(ids.map(() => 16 * mebibyte))
       for (let key = 0; key < 10; key++) await ledger.putNew()

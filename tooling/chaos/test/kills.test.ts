@@ -26,7 +26,7 @@ async function killOverAndOver(running: ProcessCluster): Promise<void> {
   await Promise.all(running.members.map(({ id }) => running.startMember(id)))
 }
 
-it(`P2: ${kills} SIGKILLs of random replicas, then of all at once: every unique key is put once and stays`, async () => {
+it(`${kills} SIGKILLs of random replicas, then of all at once: every unique key is put once and stays (P2)`, async () => {
   cluster = await ProcessCluster.start()
   let stopped = false
   const acknowledged: string[] = []
@@ -60,7 +60,7 @@ it(`P2: ${kills} SIGKILLs of random replicas, then of all at once: every unique 
   expect(found.size).toBe(acknowledged.length)
 })
 
-it(`X1: ${kills} SIGKILLs under appends: every line is there once, each client's in its order`, async () => {
+it(`${kills} SIGKILLs under appends: every line is there once, each client's in its order (X1)`, async () => {
   cluster = await ProcessCluster.start({ stateMachine: 'append' })
   let stopped = false
   const writers = await Promise.all(

@@ -20,7 +20,7 @@ function readsPerSecond(copy: LocalMap<string, number>): number {
 }
 
 it(
-  'Z16: no value of a local copy is older than its age, while leaders die and sessions end',
+  'no value of a local copy is older than its age, while leaders die and sessions end (Z16)',
   async () => {
     const cluster = await ProcessCluster.start()
     onTestFinished(() => cluster.stop())

@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest'
 import { explorer, worldOf } from './explorer.ts'
 
 describe('the explorer', { timeout: 300_000 }, () => {
-  it('M1: finds the lost entry where leaders change single members too early', async () => {
+  it('finds the lost entry where leaders change single members too early (M1)', async () => {
     const { search } = await explorer('M1')
     expect([...search(worldOf('removals'))].at(-1)!.violation?.promise).toMatch('leader completeness')
   })
 
-  it('M8: finds the lost entry where a wiped member keeps its incarnation', async () => {
+  it('finds the lost entry where a wiped member keeps its incarnation (M8)', async () => {
     const { search } = await explorer()
     const world = worldOf('election', { wipe: 1, crash: 0 })
     expect([...search(world, 'leader completeness')].at(-1)!.violation?.promise).toMatch('leader completeness')

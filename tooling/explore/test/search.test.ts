@@ -18,7 +18,7 @@ describe('the explorer', () => {
     expect(found.committed).toBeGreaterThanOrEqual(4)
   })
 
-  it('E1: finds two leaders of a term where votes are lost, and repeats the path', async () => {
+  it('finds two leaders of a term where votes are lost, and repeats the path (E1)', async () => {
     const { replay, search } = await explorer('E1')
     const elections = worldOf('election', { propose: 0 })
     const only = 'one leader per term'

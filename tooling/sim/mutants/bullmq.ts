@@ -53,7 +53,7 @@ export const bullmq: readonly Mutant[] = [
     row: 'Z54',
     bug: 'No timer waits for a time to live, so a quiet cluster logs no time, and it begins again under a new leader.',
     caughtBy: [],
-    test: { file: 'bullmq/test/quiet-cluster.test.ts', title: 'Z54: ' },
+    test: { file: 'bullmq/test/quiet-cluster.test.ts', title: 'Z54' },
     edits: [{ file: 'bullmq/src/server/state-machine.ts', replace: 'if (this.isTicking ||', by: 'if (true ||' }],
   },
   {

@@ -48,7 +48,7 @@ export const disk: readonly Mutant[] = [
     row: 'D9',
     bug: 'Blocks need no space until they are written, so a leader accepts a burst whose snapshot never fits.',
     caughtBy: [],
-    test: { file: 'storage/test/member/disk-needs.test.ts', title: 'D9: counts a burst before it is written' },
+    test: { file: 'storage/test/member/disk-needs.test.ts', title: 'counts a burst before it is written' },
     edits: [{ file: 'storage/src/member/disk-needs.ts', replace: '2 * use.unwrittenBytes', by: '0' }],
   },
   {
@@ -56,7 +56,7 @@ export const disk: readonly Mutant[] = [
     row: 'D9',
     bug: 'A new leader hears of a full disk up to a second late, and accepts more until then than the disk can ever store.',
     caughtBy: [],
-    test: { file: 'raft/test/full-disk.test.ts', title: 'D9: a leader hears of a full disk' },
+    test: { file: 'raft/test/full-disk.test.ts', title: 'a leader hears of a full disk' },
     edits: [{ file: 'raft/src/quotas/disk-space-reports.ts', replace: 'this.report(this.current)', by: '' }],
   },
 ]

@@ -49,7 +49,7 @@ export const edits: readonly Mutant[] = [
     row: 'R19',
     bug: 'Members do not check a hash that the leader reports one entry later, which under load are all of them.',
     caughtBy: [],
-    test: { file: 'replicated-state/test/replicated-state.test.ts', title: 'R19:' },
+    test: { file: 'replicated-state/test/replicated-state.test.ts', title: 'R19' },
     edits: [
       {
         file: 'replicated-state/src/logged-hashes.ts',
@@ -63,7 +63,7 @@ export const edits: readonly Mutant[] = [
     row: 'R19',
     bug: 'The hash does not cover which commands threw, so a write that is now rejected goes unnoticed in a large state.',
     caughtBy: [],
-    test: { file: tests, title: 'R19: is noticed by a rejected write' },
+    test: { file: tests, title: 'is noticed by a rejected write' },
     edits: [{ file: 'replicated-state/src/replicated-state.ts', replace: 'this.control.commandFailed(position.index)', by: '' }],
   },
   {
@@ -71,7 +71,7 @@ export const edits: readonly Mutant[] = [
     row: 'R19',
     bug: 'A leader sends entries that only earlier code has run, and a new member stops when it replays them.',
     caughtBy: [],
-    test: { file: tests, title: 'R19: is harmless if a snapshot' },
+    test: { file: tests, title: 'is harmless if a snapshot' },
     edits: [
       { file: 'raft/src/snapshots/create-snapshots.ts', replace: 'if (state.lastApplied > 0) sendNothingUpTo', by: 'void ' },
     ],

@@ -52,7 +52,7 @@ export const elections: readonly Mutant[] = [
     bug: 'A server whose file of term and vote is missing starts as if it had never voted.',
     // In a simulated cluster, the others remind the server of its votes.
     caughtBy: [],
-    test: { file: 'storage/test/log/recovery.test.ts', title: 'D14: refuses a member that has a log but has lost its votes' },
+    test: { file: 'storage/test/log/recovery.test.ts', title: 'refuses a member that has a log but has lost its votes' },
     edits: [
       {
         file: 'consensus/src/raft-state.ts',
@@ -190,7 +190,7 @@ export const elections: readonly Mutant[] = [
     row: 'E11',
     bug: 'A leader that enters a joint configuration keeps the deadline of its old majority.',
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/membership.test.ts', title: 'E11:' },
+    test: { file: 'consensus/test/scenarios/membership.test.ts', title: 'E11' },
     edits: [{ file: 'consensus/src/finish-change.ts', replace: 'if (!state.isAlone)', by: 'if (false)' }],
   },
   {
@@ -212,7 +212,7 @@ export const elections: readonly Mutant[] = [
     row: 'E8',
     bug: 'A server that is asked for a pre-vote forgets its leader.',
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/elections.test.ts', title: 'E8: answering' },
+    test: { file: 'consensus/test/scenarios/elections.test.ts', title: 'answering' },
     edits: [
       {
         file: 'consensus/src/handlers/pre-vote-request.ts',
@@ -226,7 +226,7 @@ export const elections: readonly Mutant[] = [
     row: 'E10',
     bug: 'Servers that hear their leader help another one to campaign.',
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/elections.test.ts', title: 'E10:' },
+    test: { file: 'consensus/test/scenarios/elections.test.ts', title: 'E10' },
     edits: [
       {
         file: 'consensus/src/handlers/pre-vote-request.ts',
@@ -245,7 +245,7 @@ export const elections: readonly Mutant[] = [
     row: 'E12',
     bug: 'A server campaigns without asking before whether it could win.',
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/elections.test.ts', title: 'E12: one way: a member' },
+    test: { file: 'consensus/test/scenarios/elections.test.ts', title: 'one way: a member' },
     edits: [
       {
         file: 'consensus/src/roles.ts',
@@ -264,7 +264,7 @@ export const elections: readonly Mutant[] = [
     row: 'E13',
     bug: 'All servers wait equally long before they campaign.',
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/elections.test.ts', title: 'E13:' },
+    test: { file: 'consensus/test/scenarios/elections.test.ts', title: 'E13' },
     edits: [
       {
         file: 'consensus/src/election-timer.ts',
@@ -283,7 +283,7 @@ export const elections: readonly Mutant[] = [
     row: 'E14',
     bug: 'The only voter of a cluster waits for an election timeout before it leads.',
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/elections.test.ts', title: 'E14: a single voter elects itself' },
+    test: { file: 'consensus/test/scenarios/elections.test.ts', title: 'a single voter elects itself' },
     edits: [
       {
         file: 'consensus/src/raft-core.ts',
@@ -297,7 +297,7 @@ export const elections: readonly Mutant[] = [
     row: 'E15',
     bug: 'A leader asks a successor to campaign that lacks entries.',
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/transfer.test.ts', title: 'E15: waits for a successor' },
+    test: { file: 'consensus/test/scenarios/transfer.test.ts', title: 'waits for a successor' },
     edits: [
       {
         file: 'consensus/src/replication/transfer.ts',
@@ -311,7 +311,7 @@ export const elections: readonly Mutant[] = [
     row: 'E16',
     bug: 'A leader that steps down does not say so.',
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/elections.test.ts', title: 'E16:' },
+    test: { file: 'consensus/test/scenarios/elections.test.ts', title: 'E16' },
     edits: [
       {
         file: 'consensus/src/raft-state.ts',

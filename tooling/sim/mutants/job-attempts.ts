@@ -143,7 +143,7 @@ export const jobAttempts: readonly Mutant[] = [
     row: 'Z23',
     bug: 'A worker begins a handler although its session may have ended.',
     caughtBy: [],
-    test: { file: workersTest, title: 'Z23: begins no job' },
+    test: { file: workersTest, title: 'begins no job' },
     edits: [{ file: lock, replace: 'return this.lease?.isValid() === true', by: 'return true' }],
   },
   {
@@ -275,7 +275,7 @@ export const jobAttempts: readonly Mutant[] = [
     row: 'Z27',
     bug: 'A transaction that completes a job fails with its session.',
     caughtBy: [],
-    test: { file: workersTest, title: 'Z27: runs again if it completes' },
+    test: { file: workersTest, title: 'runs again if it completes' },
     edits: [
       {
         file: 'core/src/transaction/transaction-call.ts',
@@ -297,7 +297,7 @@ export const jobAttempts: readonly Mutant[] = [
     row: 'Z27',
     bug: 'Each transaction runs again after an unknown outcome, also without a job.',
     caughtBy: [],
-    test: { file: workersTest, title: 'Z27: fails with its session' },
+    test: { file: workersTest, title: 'fails with its session' },
     edits: [
       {
         file: 'core/src/transaction/transaction-call.ts',

@@ -89,7 +89,7 @@ export const membership: readonly Mutant[] = [
     row: 'M2',
     bug: 'A leader begins a change while the last one is not committed.',
     caughtBy: [],
-    test: { file: scenarios, title: 'M2:' },
+    test: { file: scenarios, title: 'M2' },
     edits: [
       {
         file: 'consensus/src/handlers/configure.ts',
@@ -103,7 +103,7 @@ export const membership: readonly Mutant[] = [
     row: 'M3',
     bug: 'A follower counts votes by a configuration that was removed from its log.',
     caughtBy: [],
-    test: { file: 'consensus/test/configuration/configurations.test.ts', title: 'M3: is the one by which' },
+    test: { file: 'consensus/test/configuration/configurations.test.ts', title: 'is the one by which' },
     edits: [
       {
         file: 'consensus/src/raft-state.ts',
@@ -117,7 +117,7 @@ export const membership: readonly Mutant[] = [
     row: 'M7',
     bug: 'A leader counts what servers say that its configuration does not list.',
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/incarnations.test.ts', title: 'M7:' },
+    test: { file: 'consensus/test/scenarios/incarnations.test.ts', title: 'M7' },
     edits: [
       {
         file: 'consensus/src/handlers/message.ts',
@@ -131,7 +131,7 @@ export const membership: readonly Mutant[] = [
     row: 'M7',
     bug: 'A member with an empty directory takes the place of its former self, which may still run.',
     caughtBy: [],
-    test: { file: 'raft/test/membership/membership-changes.test.ts', title: 'M7:' },
+    test: { file: 'raft/test/membership/membership-changes.test.ts', title: 'M7' },
     edits: [
       {
         file: 'raft/src/membership/membership-changes.ts',
@@ -145,7 +145,7 @@ export const membership: readonly Mutant[] = [
     row: 'M8',
     bug: 'A single initial member that has lost its disk bootstraps a second cluster at once.',
     caughtBy: [],
-    test: { file: 'raft/test/membership.test.ts', title: 'M8: do not bootstrap' },
+    test: { file: 'raft/test/membership.test.ts', title: 'do not bootstrap' },
     edits: [{ file: 'raft/src/peers/peers.ts', replace: 'if (isOnNetwork)', by: 'if (false)' }],
   },
   {
@@ -153,7 +153,7 @@ export const membership: readonly Mutant[] = [
     row: 'M9',
     bug: 'A voter is replaced in one step, without a joint configuration.',
     caughtBy: [],
-    test: { file: scenarios, title: 'M9:' },
+    test: { file: scenarios, title: 'M9' },
     edits: [
       {
         file: 'consensus/src/finish-change.ts',
@@ -181,7 +181,7 @@ export const membership: readonly Mutant[] = [
     row: 'M10',
     bug: 'Newcomers get votes although most of them do not answer.',
     caughtBy: [],
-    test: { file: scenarios, title: 'M10:' },
+    test: { file: scenarios, title: 'M10' },
     edits: [
       {
         file: 'consensus/src/finish-change.ts',
@@ -195,7 +195,7 @@ export const membership: readonly Mutant[] = [
     row: 'M15',
     bug: 'A newcomer gets its vote before it has caught up, even if it never answers.',
     caughtBy: [],
-    test: { file: scenarios, title: 'M15:' },
+    test: { file: scenarios, title: 'M15' },
     edits: [
       {
         file: 'consensus/src/finish-change.ts',
@@ -242,7 +242,7 @@ export const membership: readonly Mutant[] = [
     row: 'M12',
     bug: 'A server that loses its vote no longer campaigns, although that is not committed.',
     caughtBy: [],
-    test: { file: scenarios, title: 'M12:' },
+    test: { file: scenarios, title: 'M12' },
     edits: [
       {
         file: 'consensus/src/raft-state.ts',
@@ -256,7 +256,7 @@ export const membership: readonly Mutant[] = [
     row: 'M5',
     bug: 'A removed member that comes back deposes the leader.',
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/membership.test.ts', title: 'M5:' },
+    test: { file: 'consensus/test/scenarios/membership.test.ts', title: 'M5' },
     edits: [
       {
         file: 'consensus/src/roles.ts',
@@ -275,7 +275,7 @@ export const membership: readonly Mutant[] = [
     row: 'M6',
     bug: 'A removed member that is started again becomes a member.',
     caughtBy: [],
-    test: { file: 'raft/test/membership.test.ts', title: 'M6:' },
+    test: { file: 'raft/test/membership.test.ts', title: 'M6' },
     edits: [
       {
         file: 'raft/src/membership/membership-changes.ts',
@@ -289,7 +289,7 @@ export const membership: readonly Mutant[] = [
     row: 'M13',
     bug: 'A restarted server follows the configuration in which its cluster was bootstrapped.',
     caughtBy: [],
-    test: { file: 'consensus/test/configuration/configurations.test.ts', title: 'M13:' },
+    test: { file: 'consensus/test/configuration/configurations.test.ts', title: 'M13' },
     edits: [
       {
         file: 'consensus/src/raft-state.ts',
@@ -317,7 +317,7 @@ export const membership: readonly Mutant[] = [
     row: 'M16',
     bug: 'New servers bootstrap with each other although their lists differ, so each list begins a cluster.',
     caughtBy: [],
-    test: { file: 'testing/test/join-or-bootstrap.test.ts', title: 'M16:' },
+    test: { file: 'testing/test/join-or-bootstrap.test.ts', title: 'M16' },
     edits: [
       {
         file: 'raft/src/peers/handshake.ts',
@@ -339,7 +339,7 @@ export const membership: readonly Mutant[] = [
     row: 'M17',
     bug: 'A removed member that is started with an empty directory joins by itself.',
     caughtBy: [],
-    test: { file: 'testing/test/join-or-bootstrap.test.ts', title: 'M17:' },
+    test: { file: 'testing/test/join-or-bootstrap.test.ts', title: 'M17' },
     edits: [{ file: 'raft/src/membership/membership-changes.ts', replace: 'removedIds.includes(id) || ', by: '' }],
   },
   {
@@ -347,7 +347,7 @@ export const membership: readonly Mutant[] = [
     row: 'M18',
     bug: 'Members that have all lost their volumes bootstrap a second cluster, although they know the id of the first.',
     caughtBy: [],
-    test: { file: 'testing/test/join-or-bootstrap.test.ts', title: 'M18: keeps all' },
+    test: { file: 'testing/test/join-or-bootstrap.test.ts', title: 'keeps all' },
     edits: [{ file: 'raft/src/peers/handshake.ts', replace: 'join || clusterId !== undefined', by: 'join' }],
   },
 ]

@@ -2,7 +2,7 @@ import type { Mutant } from './mutant.ts'
 
 const machine = 'resources-coordination/src/rate/token-state-machine.ts'
 const file = 'resources-coordination/test/distributed-rate-limiter.test.ts'
-const test = { file, title: 'Z30: lets no window see more than max' }
+const test = { file, title: 'lets no window see more than max' }
 
 const requests = 'resources-coordination/src/rate/token-requests.ts'
 const table = 'resources-coordination/src/rate/account-table.ts'
@@ -46,7 +46,7 @@ export const rateLimits: readonly Mutant[] = [
     row: 'Z31',
     bug: 'A block lasts a tenth of the window, so a steady caller below the limit is refused.',
     caughtBy: [],
-    test: { file, title: 'Z31: never refuses an even pace' },
+    test: { file, title: 'never refuses an even pace' },
     edits: [
       { file: requests, replace: 'Math.min(Math.floor(options.duration / 100), maxUsualLife)', by: 'options.duration / 10' },
     ],
@@ -56,7 +56,7 @@ export const rateLimits: readonly Mutant[] = [
     row: 'Z32',
     bug: 'The limiter keeps every key of a flood, until the cluster refuses to count calls.',
     caughtBy: [],
-    test: { file: clusterTest, title: 'Z32: a flood of made-up keys' },
+    test: { file: clusterTest, title: 'a flood of made-up keys' },
     edits: [{ file: machine, replace: '    this.evict(commit.timeOfDay)\n', by: '' }],
   },
   {
@@ -64,7 +64,7 @@ export const rateLimits: readonly Mutant[] = [
     row: 'Z32',
     bug: 'Over quota, a request evicts at most one key, so long keys that replace short ones still grow the state.',
     caughtBy: [],
-    test: { file: machineTest, title: 'Z32: does not grow' },
+    test: { file: machineTest, title: 'does not grow' },
     edits: [{ file: machine, replace: '      count += 1\n', by: '      count += 1\n      break\n' }],
   },
   {
@@ -72,7 +72,7 @@ export const rateLimits: readonly Mutant[] = [
     row: 'Z32',
     bug: 'Keys are evicted in the order of their first grants, so a key under attack is reset right after its last attempt.',
     caughtBy: [],
-    test: { file: machineTest, title: 'Z32: forgets a key only after' },
+    test: { file: machineTest, title: 'forgets a key only after' },
     edits: [{ file: machine, replace: ' && limitOf(known) !== limit && expiryOf(slots) > backAt', by: '' }],
   },
   {
@@ -80,7 +80,7 @@ export const rateLimits: readonly Mutant[] = [
     row: 'Z32',
     bug: 'Over quota, even a limit with few keys loses them, so each new key resets another one.',
     caughtBy: [],
-    test: { file: machineTest, title: 'Z32: evicts from the limit with most keys' },
+    test: { file: machineTest, title: 'evicts from the limit with most keys' },
     edits: [{ file: table, replace: 'minKeptKeys = 1_000', by: 'minKeptKeys = 0' }],
   },
   {
@@ -88,7 +88,7 @@ export const rateLimits: readonly Mutant[] = [
     row: 'Z33',
     bug: 'After a pause of the process, the time-out fires before the responses that have arrived are read.',
     caughtBy: [],
-    test: { file: clusterTest, title: 'Z33: a pause of the process' },
+    test: { file: clusterTest, title: 'a pause of the process' },
     edits: [
       {
         file: requests,
@@ -102,7 +102,7 @@ export const rateLimits: readonly Mutant[] = [
     row: 'Z33',
     bug: 'A pause of the process that ends its session counts as an outage of the cluster.',
     caughtBy: [],
-    test: { file: clusterTest, title: 'Z33: a pause of the process' },
+    test: { file: clusterTest, title: 'a pause of the process' },
     edits: [{ file: requests, replace: 'isRetry: boolean = false', by: 'isRetry: boolean = true' }],
   },
 ]

@@ -122,7 +122,7 @@ export const reads: readonly Mutant[] = [
     bug: 'A follower that asks for a read index and its leader count as a majority, also of five.',
     // I33 names it too, but only after more than a hundred seeds with five servers and partitions.
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/reads.test.ts', title: 'L9: one of four or five voters' },
+    test: { file: 'consensus/test/scenarios/reads.test.ts', title: 'one of four or five voters' },
     edits: [
       {
         file: 'consensus/src/raft-core.ts',
@@ -137,7 +137,7 @@ export const reads: readonly Mutant[] = [
     bug: 'A follower that asks for a read index confirms a leader, whatever its own term is.',
     // A follower forgets its leader when its term rises, so today no run sends such a question. The core must not rely on that.
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/reads.test.ts', title: 'L1: a follower in a newer term' },
+    test: { file: 'consensus/test/scenarios/reads.test.ts', title: 'a follower in a newer term' },
     edits: [{ file: 'consensus/src/raft-core.ts', replace: '|| term !== state.currentTerm', by: '' }],
   },
   {

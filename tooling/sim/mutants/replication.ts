@@ -277,7 +277,7 @@ export const replication: readonly Mutant[] = [
     row: 'R9',
     bug: 'What was sent on a stream that is gone counts for the new one.',
     caughtBy: [],
-    test: { file: 'consensus/test/replication/progress.test.ts', title: 'R9: ignores what was sent' },
+    test: { file: 'consensus/test/replication/progress.test.ts', title: 'ignores what was sent' },
     edits: [
       {
         file: 'consensus/src/progress/progress.ts',
@@ -291,7 +291,7 @@ export const replication: readonly Mutant[] = [
     row: 'R11',
     bug: 'A refusal that comes late takes the leader back behind what the follower has confirmed.',
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/replication.test.ts', title: 'R11:' },
+    test: { file: 'consensus/test/scenarios/replication.test.ts', title: 'R11' },
     edits: [
       {
         file: 'consensus/src/handlers/append-entries-response.ts',
@@ -310,7 +310,7 @@ export const replication: readonly Mutant[] = [
     row: 'R12',
     bug: 'After each refusal, the leader goes back by one entry.',
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/replication.test.ts', title: 'R12:' },
+    test: { file: 'consensus/test/scenarios/replication.test.ts', title: 'R12' },
     edits: [
       {
         file: 'consensus/src/progress/progress.ts',
@@ -324,7 +324,7 @@ export const replication: readonly Mutant[] = [
     row: 'R13',
     bug: 'A follower refuses entries behind one that only its snapshot has.',
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/snapshots-received.test.ts', title: 'R13: takes what lies before' },
+    test: { file: 'consensus/test/scenarios/snapshots-received.test.ts', title: 'takes what lies before' },
     edits: [
       {
         file: 'consensus/src/log/raft-log.ts',
@@ -338,7 +338,7 @@ export const replication: readonly Mutant[] = [
     row: 'R14',
     bug: 'A server starts with a state that goes beyond its log.',
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/snapshots-received.test.ts', title: 'R14:' },
+    test: { file: 'consensus/test/scenarios/snapshots-received.test.ts', title: 'R14' },
     edits: [
       {
         file: 'consensus/src/raft-state.ts',
@@ -352,7 +352,7 @@ export const replication: readonly Mutant[] = [
     row: 'R15',
     bug: 'The leader skips an entry between two messages.',
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/replication.test.ts', title: 'R15:' },
+    test: { file: 'consensus/test/scenarios/replication.test.ts', title: 'R15' },
     edits: [
       {
         file: 'consensus/src/progress/progress.ts',
@@ -366,7 +366,7 @@ export const replication: readonly Mutant[] = [
     row: 'R16',
     bug: 'The leader never sends again what it could not send once.',
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/replication.test.ts', title: 'R16:' },
+    test: { file: 'consensus/test/scenarios/replication.test.ts', title: 'R16' },
     edits: [
       {
         file: 'consensus/src/replication/replicator.ts',
@@ -380,7 +380,7 @@ export const replication: readonly Mutant[] = [
     row: 'R17',
     bug: 'A leader at the end of the numbers counts on with inexact ones.',
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/replication.test.ts', title: 'R17:' },
+    test: { file: 'consensus/test/scenarios/replication.test.ts', title: 'R17' },
     edits: [
       {
         file: 'consensus/src/roles.ts',
@@ -394,7 +394,7 @@ export const replication: readonly Mutant[] = [
     row: 'R20',
     bug: 'A leader sends to a silent follower without end.',
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/replication.test.ts', title: 'R20:' },
+    test: { file: 'consensus/test/scenarios/replication.test.ts', title: 'R20' },
     edits: [
       {
         file: 'consensus/src/progress/progress.ts',

@@ -30,7 +30,7 @@ export const snapshotFiles: readonly Mutant[] = [
     bug: 'A server cuts its log behind a snapshot whose name the last process has not synced.',
     // The simulator found this with one rare seed. The test tries every moment at which the process can end.
     caughtBy: [],
-    test: { file: 'storage/test/crash-points.test.ts', title: 'D6: what the next process has found' },
+    test: { file: 'storage/test/crash-points.test.ts', title: 'what the next process has found' },
     edits: [
       {
         file: 'storage/src/snapshot/snapshot-folder.ts',
@@ -45,7 +45,7 @@ export const snapshotFiles: readonly Mutant[] = [
     bug: 'Recovery removes a segment although the name of the one that replaces it is not synced.',
     // It takes the end of a process inside a truncation, and a power cut inside the next start.
     caughtBy: [],
-    test: { file: 'storage/test/crash-points.slow.test.ts', title: 'D6: leaves a legal state' },
+    test: { file: 'storage/test/crash-points.slow.test.ts', title: 'leaves a legal state' },
     edits: [
       {
         file: 'storage/src/log/log-recovery.ts',
@@ -60,7 +60,7 @@ export const snapshotFiles: readonly Mutant[] = [
     bug: 'A backup is reported as written although its name is not synced.',
     // The simulator cuts no power right after a backup.
     caughtBy: [],
-    test: { file: 'storage/test/durable-files.test.ts', title: 'D6: a power cut leaves' },
+    test: { file: 'storage/test/durable-files.test.ts', title: 'a power cut leaves' },
     edits: [
       {
         file: 'storage/src/durable-files.ts',
@@ -75,7 +75,7 @@ export const snapshotFiles: readonly Mutant[] = [
     bug: 'The parents of a new folder are not synced, so a power cut takes the whole directory of a member.',
     // The simulated disk never loses a folder that has a durable file.
     caughtBy: [],
-    test: { file: 'storage/test/durable-files.test.ts', title: 'D6: a member keeps its vote' },
+    test: { file: 'storage/test/durable-files.test.ts', title: 'a member keeps its vote' },
     edits: [
       {
         file: 'storage/src/durable-files.ts',
@@ -90,7 +90,7 @@ export const snapshotFiles: readonly Mutant[] = [
     bug: 'A member of a second cluster reports its failure before the note is stored that keeps it from serving again.',
     // It takes an application that exits when it hears of the failure.
     caughtBy: [],
-    test: { file: 'testing/test/one-cluster.test.ts', title: 'D6: has stored why it stops' },
+    test: { file: 'testing/test/one-cluster.test.ts', title: 'has stored why it stops' },
     edits: [
       {
         file: 'raft/src/server/node-bootstrap.ts',
@@ -211,7 +211,7 @@ export const snapshotFiles: readonly Mutant[] = [
     row: 'S10',
     bug: 'A server answers queries while it installs a snapshot, from a state that lacks sessions and resources.',
     caughtBy: [],
-    test: { file: 'raft/test/snapshots/installing.test.ts', title: 'S10: a member answers no query from an incomplete state' },
+    test: { file: 'raft/test/snapshots/installing.test.ts', title: 'a member answers no query from an incomplete state' },
     edits: [
       {
         file: 'client-service/src/queries/follower-reads.ts',

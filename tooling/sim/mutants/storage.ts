@@ -260,7 +260,7 @@ export const storage: readonly Mutant[] = [
     row: 'D15',
     bug: 'A restarted member votes in a term that others had reached before, and may have voted in it already.',
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/old-copies.test.ts', title: 'E1: it gives no new vote' },
+    test: { file: 'consensus/test/scenarios/old-copies.test.ts', title: 'it gives no new vote' },
     edits: [
       {
         file: 'consensus/src/restart-vote-guard.ts',
@@ -274,7 +274,7 @@ export const storage: readonly Mutant[] = [
     row: 'D15',
     bug: 'A restarted member does not wait until the others have reminded it of what it acknowledged.',
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/old-copies.test.ts', title: 'D15: by each voter that it reaches' },
+    test: { file: 'consensus/test/scenarios/old-copies.test.ts', title: 'by each voter that it reaches' },
     edits: [
       {
         file: 'consensus/src/restart-vote-guard.ts',

@@ -91,7 +91,7 @@ export const testedJobAttempts: readonly Mutant[] = [
     row: 'Z25',
     bug: 'The jobs of a crashed worker count as stopped, not as stalled.',
     caughtBy: [],
-    test: { file: 'resources-jobs/test/interruptions.test.ts', title: 'Z25: fail after ten crashes' },
+    test: { file: 'resources-jobs/test/interruptions.test.ts', title: 'fail after ten crashes' },
     edits: [{ file: attempts, replace: "worker.stage === 'running' ? stalledEnd : stoppedEnd", by: 'stoppedEnd' }],
   },
   tested('Z26-unclaimed', 'A new session counts as a renewal before it has claimed the worker.', 'fires the signal although', {
@@ -151,7 +151,7 @@ export const testedJobAttempts: readonly Mutant[] = [
     row: 'Z29',
     bug: 'A restore leaves out the active jobs that are atMostOnce.',
     caughtBy: [],
-    test: { file: 'resources-jobs/test/state-machine.test.ts', title: 'Z29: can be written' },
+    test: { file: 'resources-jobs/test/state-machine.test.ts', title: 'can be written' },
     edits: [
       {
         file: machine,

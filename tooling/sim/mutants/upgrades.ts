@@ -52,7 +52,7 @@ export const upgrades: readonly Mutant[] = [
     bug: '`create` waits for the members that lack its type, so the first updated member never becomes ready.',
     // The simulated operator updates the next member without waiting for the application.
     caughtBy: [],
-    test: { file: 'all/test/new-type.test.ts', title: 'P10: lets the application of each member finish its start-up' },
+    test: { file: 'all/test/new-type.test.ts', title: 'lets the application of each member finish its start-up' },
     edits: [
       {
         file: 'core/src/resource-creator.ts',

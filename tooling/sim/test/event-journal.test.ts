@@ -41,7 +41,7 @@ describe('EventJournal', () => {
     expect(new Bench(true, 10, 20, 30).hears(1, 0, 3).broken).toEqual([])
   })
 
-  it('I37: accepts a session that replaces an ended one: it begins with a reported gap and has its own numbers', () => {
+  it('accepts a session that replaces an ended one: it begins with a reported gap and has its own numbers (I37)', () => {
     const bench = new Bench(false, 10, 20).hears(1, 2)
     for (const [number, index] of [10, 20].entries()) bench.journal.told(9, number + 1, index)
     bench.session.id = 9
@@ -49,7 +49,7 @@ describe('EventJournal', () => {
     expect(bench.hears(0).broken).toEqual(['I37'])
   })
 
-  it('I37: reports a replacing session without a reported gap, or without its first event', () => {
+  it('reports a replacing session without a reported gap, or without its first event (I37)', () => {
     const silent = new Bench(false, 10, 20).hears(1)
     silent.session.id = 9
     expect(silent.hears(1).broken).toEqual(['I36'])
@@ -60,18 +60,18 @@ describe('EventJournal', () => {
     expect(bench.hears(0, 2).broken).toEqual(['I37'])
   })
 
-  it('I36: reports an event that arrives twice, out of order, or was never published', () => {
+  it('reports an event that arrives twice, out of order, or was never published (I36)', () => {
     expect(new Bench(false, 10, 20).hears(1, 1).broken).toEqual(['I36'])
     expect(new Bench(true, 10, 20).hears(0, 2, 1).broken).toEqual(['I36'])
     expect(new Bench(false, 11, 20).hears(1).broken).toEqual(['I36'])
   })
 
-  it('I37: reports a missing event without a gap, and a gap although nothing was lost', () => {
+  it('reports a missing event without a gap, and a gap although nothing was lost (I37)', () => {
     expect(new Bench(false, 10, 20).hears(2).broken).toEqual(['I37'])
     expect(new Bench(false, 10, 20).hears(1, 0).broken).toEqual(['I37'])
   })
 
-  it('I38: reports a result that arrives before an event on which it depends', () => {
+  it('reports a result that arrives before an event on which it depends (I38)', () => {
     const bench = new Bench(false, 10, 20, 30).hears(1)
     bench.journal.answered(5, 15, 'get')
     bench.journal.counted(5, 1)

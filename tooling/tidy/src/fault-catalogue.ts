@@ -6,7 +6,7 @@ import type { Workspace } from './workspace.ts'
 export const cataloguePath = 'tooling/docs/faults.md'
 
 const heading = '| id | what holds | test |'
-const idOfTest = /\b(?:it|test)(?:\.\w+)?\(\s*(['"`])([A-Z]\d+): (.*?)\1/g
+const idOfTest = /\b(?:it|test)(?:\.\w+)?\(\s*(['"`])(.*?) \(([A-Z]\d+)\)\1/g
 const row = /^\| ([A-Z]\d+) \| (.*) \| \[.*?\]\((.*?)\) \|$/gm
 
 /** A test that covers a fault of the catalogue. */
@@ -41,14 +41,14 @@ export function withFaultTable(catalogue: string, workspace: Workspace): string 
   return `${catalogue.slice(0, from)}${[heading, '|---|---|---|', ...rows].join('\n')}\n`
 }
 
-/** Returns all tests whose name begins with an id, sorted by id and then by path. */
+/** Returns all tests whose name ends with an id, sorted by id and then by path. */
 export function faultTests(workspace: Workspace): FaultTest[] {
   const found = workspace.files
     .filter(
       (file) =>
         /^(packages|tooling)\/[^/]+\/(test|src\/conformance)\/.*\.ts$/.test(file.path) && !file.path.startsWith('tooling/tidy/'),
     )
-    .flatMap(({ path, text }) => [...text.matchAll(idOfTest)].map((match) => ({ id: match[2]!, claim: match[3]!, path })))
+    .flatMap(({ path, text }) => [...text.matchAll(idOfTest)].map((match) => ({ id: match[3]!, claim: match[2]!, path })))
   return found.sort((a, b) => {
     const byId = rankOf(a.id) - rankOf(b.id)
     if (byId !== 0) return byId

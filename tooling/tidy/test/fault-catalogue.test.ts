@@ -6,7 +6,7 @@ import { plantedWorkspace } from './planted.ts'
 const empty = '# Faults\n\n| id | what holds | test |\n|---|---|---|\n'
 const testFile = {
   path: 'packages/lower/test/log.test.ts',
-  text: `it('D10: b', () => {})\n  it('D9: a torn tail is cut', () => {})\nit('other', () => {})\n`,
+  text: `it('b (D10)', () => {})\n  it('a torn tail is cut (D9)', () => {})\nit('other', () => {})\n`,
 }
 
 const workspaceWith = (catalogue: string, tests = [testFile]): Workspace =>
@@ -31,7 +31,7 @@ describe('the fault catalogue', () => {
 
   it('fails when a row names a test that does not exist', () => {
     const generated = withFaultTable(empty, workspaceWith(empty))
-    expect(levels(workspaceWith(generated, [{ ...testFile, text: `it('D10: b', () => {})` }]))).toEqual([
+    expect(levels(workspaceWith(generated, [{ ...testFile, text: `it('b (D10)', () => {})` }]))).toEqual([
       'error D9: there is no such test in packages/lower/test/log.test.ts; run `pnpm tidy --fix`',
     ])
   })

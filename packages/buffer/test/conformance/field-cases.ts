@@ -31,7 +31,7 @@ export const fieldCases: readonly BufferCase[] = bufferFields.flatMap(
   (field) =>
     [
       {
-        name: `R17: ${field.name}: returns every boundary value, with and without an index and in a slice, in both byte orders`,
+        name: `${field.name}: returns every boundary value, with and without an index and in a slice, in both byte orders (R17)`,
         run(create) {
           for (const endian of endians) {
             for (const value of field.boundaries) checkRoundTrip(field, value, create, endian)
@@ -39,7 +39,7 @@ export const fieldCases: readonly BufferCase[] = bufferFields.flatMap(
         },
       },
       {
-        name: `R17: ${field.name}: refuses a value that the field cannot hold, and writes nothing`,
+        name: `${field.name}: refuses a value that the field cannot hold, and writes nothing (R17)`,
         run(create) {
           for (const value of field.refused) {
             const buffer = create(64, 64).writeBytes(new Uint8Array(64).fill(7)).clear()

@@ -104,7 +104,7 @@ export const viewCases: readonly BufferCase[] = [
     },
   },
   {
-    name: 'C9: the last of several references releases it, and a further release fails',
+    name: 'the last of several references releases it, and a further release fails (C9)',
     run(create) {
       const buffer = create(8, 8)
       assert.equal(buffer.references, 1)
@@ -125,7 +125,7 @@ export const viewCases: readonly BufferCase[] = [
     },
   },
   {
-    name: 'C9: close releases it regardless of the count, and can be repeated',
+    name: 'close releases it regardless of the count, and can be repeated (C9)',
     run(create) {
       const buffer = create(8, 8).acquire().acquire()
       buffer.close()

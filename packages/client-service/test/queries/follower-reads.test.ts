@@ -72,7 +72,7 @@ describe('FollowerReads', () => {
     expect(bench.answers).toEqual(['a at 10', 'b at 10', 'c at 10'])
   })
 
-  it('L12: what comes after the question left waits for the next', async () => {
+  it('what comes after the question left waits for the next (L12)', async () => {
     const bench = new Bench()
     bench.ask('a')
     bench.turn()
@@ -156,7 +156,7 @@ describe('FollowerReads', () => {
     expect(bench.ask('again')).toBe(true)
   })
 
-  it('E16: whoever waits is notified when the leader does not answer, or changes, once', async () => {
+  it('whoever waits is notified when the leader does not answer, or changes, once (E16)', async () => {
     const bench = new Bench()
     bench.ask('a')
     bench.turn()

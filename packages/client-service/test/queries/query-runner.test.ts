@@ -130,7 +130,7 @@ describe('QueryRunner', () => {
     expect(bench.ask('LINEARIZABLE_LEASE')).toBeUndefined()
   })
 
-  it('L4: gives no answer by a lease that has run out while the query ran', () => {
+  it('gives no answer by a lease that has run out while the query ran (L4)', () => {
     const bench = new Bench()
     bench.core.leaseUntil = 1_400
     bench.cost = 10_000
@@ -152,13 +152,13 @@ describe('QueryRunner', () => {
     ['heard within a wider bound', 100, 900, true],
     ['heard before a narrower bound', 899, 100, false],
     ['never heard, where that does not matter', -Infinity, Infinity, true],
-  ])('L11: serializable, the leader was %s', (_, freshAt, maxStaleness, isAnswered) => {
+  ])('serializable, the leader was %s (L11)', (_, freshAt, maxStaleness, isAnswered) => {
     const bench = new Bench()
     bench.core.freshAt = freshAt
     expect(bench.ask('SERIALIZABLE', { maxStaleness }) !== undefined).toBe(isAnswered)
   })
 
-  it('L10: gives no serializable answer that is older than what the client has seen, or than its session', () => {
+  it('gives no serializable answer that is older than what the client has seen, or than its session (L10)', () => {
     const bench = new Bench()
     bench.core.freshAt = 1_000
     expect(bench.ask('SERIALIZABLE', { index: 11 })).toBeUndefined()

@@ -82,7 +82,7 @@ describe('EventDelivery', () => {
     expect(wire.sent).toEqual(['1/2: 3<5x1 5<9x1', '1/2: 9<12x1'])
   })
 
-  it('X11: sends nothing that the client has had, though this server has not come as far', () => {
+  it('sends nothing that the client has had, though this server has not come as far (X11)', () => {
     const bench = new Bench(1)
     const wire = new Wire('a')
     bench.publish(1, 3)
@@ -114,7 +114,7 @@ describe('EventDelivery', () => {
     expect(wire.sent).toEqual(['7/1: 0<8x1'])
   })
 
-  it('X9: a session has one connection, that of its latest binding; an earlier one that comes later counts for nothing', () => {
+  it('a session has one connection, that of its latest binding; an earlier one that comes later counts for nothing (X9)', () => {
     const bench = new Bench(1)
     const [old, present] = [new Wire('old'), new Wire('present')]
     bench.delivery.bind(1, 2, 0, old.connection)
@@ -149,7 +149,7 @@ describe('EventDelivery', () => {
     expect(slow.sent.slice(1).sort()).toEqual(['1/1: 4<5x1 5<6x1', '2/1: 0<4x1 4<5x1 5<6x1'])
   })
 
-  it('K5: a client that was too slow is notified of the gap, then goes on behind it', () => {
+  it('a client that was too slow is notified of the gap, then goes on behind it (K5)', () => {
     const bench = new Bench(1)
     const wire = new Wire('a')
     bench.delivery.bind(1, 1, 0, wire.connection)

@@ -15,7 +15,7 @@ function start(...sessions: readonly Session[]): { leases: SessionLeases; at(now
 }
 
 describe('SessionLeases', () => {
-  it('X5: grant every session a whole time-out from the start, and no more', () => {
+  it('grant every session a whole time-out from the start, and no more (X5)', () => {
     const { at } = start(new Session(1, 'a', 1_000), new Session(2, 'b', 5_000))
     expect(at(1_000).overdue()).toEqual([])
     expect(at(1_200).overdue()).toEqual([1])
@@ -38,7 +38,7 @@ describe('SessionLeases', () => {
     expect(at(2_500).overdue()).toEqual([1])
   })
 
-  it('X6: a lease that is renewed now and then never ends, one whose end is logged takes no renewal', () => {
+  it('a lease that is renewed now and then never ends, one whose end is logged takes no renewal (X6)', () => {
     const { leases, at } = start(new Session(1, 'a', 1_000))
     for (let time = 0; time < 20_000; time += 400) {
       expect(at(time).overdue()).toEqual([])

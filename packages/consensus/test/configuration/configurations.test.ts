@@ -60,21 +60,21 @@ describe('Configurations', () => {
 describe('the configuration of a server', () => {
   const switchOn = { kind: 'configuration', firstIndex: 2, count: 1, term: 1, configuration: on.configuration } as const
 
-  it('M2: is that of the last AppendEntries that brought one, committed or not', () => {
+  it('is that of the last AppendEntries that brought one, committed or not (M2)', () => {
     const fixture = new Fixture()
     fixture.receive(2, append(1, 0, 0, [], { blocks: [commands(1, 1, 1), switchOn, commands(3, 4, 1)] }))
     expect(fixture.core.configuration).toBe(on.configuration)
     expect(fixture.core.leaseReadsEnabled).toBe(false)
   })
 
-  it('M3: goes back when its entry is overwritten', () => {
+  it('goes back when its entry is overwritten (M3)', () => {
     const fixture = new Fixture()
     fixture.receive(2, append(1, 0, 0, [], { blocks: [commands(1, 1, 1), switchOn] }))
     fixture.receive(3, append(2, 1, 1, [2]))
     expect(fixture.core.configuration.settings.leases).toBe(false)
   })
 
-  it('M3: is the one by which it counts votes, also when the last one was overwritten', () => {
+  it('is the one by which it counts votes, also when the last one was overwritten (M3)', () => {
     const fixture = new Fixture()
     const alone = { kind: 'configuration', firstIndex: 1, count: 1, term: 1, configuration: configurationOf([1]) } as const
     fixture.receive(2, append(1, 0, 0, [], { blocks: [alone] }))
@@ -83,7 +83,7 @@ describe('the configuration of a server', () => {
     expect(fixture.core.role).toBe('preCandidate')
   })
 
-  it('M13: is the last one of the log after a restart', () => {
+  it('is the last one of the log after a restart (M13)', () => {
     const fixture = new Fixture({ terms: [1, 1, 1, 1], configurations: [bootstrap, on] })
     expect(fixture.core.configuration).toBe(on.configuration)
     fixture.receive(3, append(2, 3, 1, [2]))

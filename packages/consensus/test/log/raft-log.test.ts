@@ -7,7 +7,7 @@ import { TermRuns } from '../../src/log/term-runs.ts'
 const beforeAll = { index: 0, term: 0 }
 
 describe('TermRuns', () => {
-  it('R13, C4: answers like an array of terms, of which the first are gone', () => {
+  it('answers like an array of terms, of which the first are gone (R13, C4)', () => {
     const action = fc.record({
       kind: fc.constantFrom('append', 'truncate', 'compact'),
       count: fc.integer({ min: 1, max: 4 }),
@@ -53,7 +53,7 @@ describe('TermRuns', () => {
     )
   })
 
-  it('R17: takes indexes and terms to the largest safe integer and no further', () => {
+  it('takes indexes and terms to the largest safe integer and no further (R17)', () => {
     for (const count of [2 ** 15, 2 ** 16, 2 ** 31, 2 ** 32, 2 ** 53 - 1]) {
       const runs = new TermRuns()
       runs.append(count, count)
@@ -153,7 +153,7 @@ describe('RaftLog', () => {
     [3, 4, false],
     [2, 9, false],
     [0, 0, false],
-  ])('E6: a log that ends in term %i at %i is up to date: %s', (term, index, expected) => {
+  ])('a log that ends in term %i at %i is up to date: %s (E6)', (term, index, expected) => {
     expect(new RaftLog(beforeAll, twoTerms, 5).isUpToDate(term, index)).toBe(expected)
   })
 })
@@ -172,7 +172,7 @@ describe('UnstableTail', () => {
     expect(tail.durableIndex).toBe(6)
   })
 
-  it('R8: a completion from before a truncation counts for nothing', () => {
+  it('a completion from before a truncation counts for nothing (R8)', () => {
     const { tail } = new RaftLog(beforeAll, [], 0)
     tail.start(6)
     tail.truncateFrom(3)

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { Freshness } from '../../src/progress/freshness.ts'
 
 describe('Freshness', () => {
-  it('L11: nothing is known before a leader was heard', () => {
+  it('nothing is known before a leader was heard (L11)', () => {
     const freshness = new Freshness()
     freshness.applied(10)
     expect(freshness.at).toBe(-Infinity)
@@ -29,7 +29,7 @@ describe('Freshness', () => {
     expect(freshness.at).toBeGreaterThanOrEqual(93)
   })
 
-  it('L11: never claims more than what was heard and is applied', () => {
+  it('never claims more than what was heard and is applied (L11)', () => {
     fc.assert(
       fc.property(fc.array(fc.record({ commit: fc.nat(3), apply: fc.nat(3) }), { maxLength: 60 }), (steps) => {
         const freshness = new Freshness()

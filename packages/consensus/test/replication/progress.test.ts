@@ -49,7 +49,7 @@ describe('Progress', () => {
     expect(progress.window.count).toBe(1)
   })
 
-  it('R9: ignores what was sent for a stream that is gone', () => {
+  it('ignores what was sent for a stream that is gone (R9)', () => {
     const progress = replicating(10)
     progress.ask(0)
     progress.loseStream()
@@ -59,7 +59,7 @@ describe('Progress', () => {
     expect(progress.canSend(20)).toBe(true)
   })
 
-  it('R10: a refusal drops all that is in flight', () => {
+  it('a refusal drops all that is in flight (R10)', () => {
     const progress = replicating(10, 4)
     for (const through of [12, 14, 16]) {
       progress.ask(0)
@@ -123,7 +123,7 @@ describe('Progress', () => {
     expect(progress).toMatchObject({ canSendSnapshot: true, neededFrom: Infinity })
   })
 
-  it('R9: ignores which snapshot was sent when the need for one is over', () => {
+  it('ignores which snapshot was sent when the need for one is over (R9)', () => {
     const progress = replicating(10)
     progress.settle(11, 20)
     progress.askSnapshot(0)
@@ -134,7 +134,7 @@ describe('Progress', () => {
     expect(progress.canSend(30)).toBe(true)
   })
 
-  it('R11: matchIndex < nextIndex and nextIndex >= 1, whatever comes', () => {
+  it('matchIndex < nextIndex and nextIndex >= 1, whatever comes (R11)', () => {
     const action = fc.record({
       kind: fc.constantFrom('ask', 'sent', 'success', 'refusal', 'stream', 'compact', 'snapshot', 'answer'),
       index: fc.nat(30),

@@ -21,7 +21,7 @@ describe('majority', () => {
 })
 
 describe('quorumMatchIndex', () => {
-  it('R4: agrees with brute force for 1 to 9 voters in any order', () => {
+  it('agrees with brute force for 1 to 9 voters in any order (R4)', () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 6 }), { minLength: 1, maxLength: 9 }), (values) => {
         const before = [...values]
@@ -32,7 +32,7 @@ describe('quorumMatchIndex', () => {
     )
   })
 
-  it('R4: compares numbers, not their text, up to the largest safe integer', () => {
+  it('compares numbers, not their text, up to the largest safe integer (R4)', () => {
     expect(quorumMatchIndex([9, 10, 100])).toBe(10)
     expect(quorumMatchIndex([2 ** 31, 2 ** 31 + 1, 2 ** 32])).toBe(2 ** 31 + 1)
     expect(quorumMatchIndex([Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER - 1, 0])).toBe(Number.MAX_SAFE_INTEGER - 1)
@@ -55,7 +55,7 @@ describe('quorumMatchIndex', () => {
 })
 
 describe('hasVoteQuorum', () => {
-  it('R4: counts voters only, each once, for 1 to 9 voters', () => {
+  it('counts voters only, each once, for 1 to 9 voters (R4)', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 9 }), fc.array(fc.integer({ min: 1, max: 14 })), (count, grants) => {
         const voters = Array.from({ length: count }, (_, position) => `s${position + 1}`)
@@ -91,7 +91,7 @@ describe('the quorum of a state', () => {
     })
   }
 
-  it('R4, L9: leaves learners out of commits, rounds and contact alike, and a leader that is no voter as well', () => {
+  it('leaves learners out of commits, rounds and contact alike, and a leader that is no voter as well (R4, L9)', () => {
     fc.assert(
       fc.property(
         fc.boolean(),

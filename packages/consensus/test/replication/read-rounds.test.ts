@@ -39,7 +39,7 @@ describe('ReadRounds', () => {
     expect(reads.takeReady(100)).toBe(100)
   })
 
-  it('L5: remembers when a round started, and no more of those that are long past', () => {
+  it('remembers when a round started, and no more of those that are long past (L5)', () => {
     const reads = new ReadRounds()
     for (let now = 10; now <= 1_000; now += 10) reads.beat(now)
     expect(reads.round).toBe(100)
@@ -47,7 +47,7 @@ describe('ReadRounds', () => {
     expect(reads.startedAt(36)).toBe(-Infinity)
   })
 
-  it('L3: a beat while a round of reads is out does not put the reads off', () => {
+  it('a beat while a round of reads is out does not put the reads off (L3)', () => {
     const reads = new ReadRounds()
     reads.request(1)
     reads.start(5, 0)
@@ -57,7 +57,7 @@ describe('ReadRounds', () => {
     expect(reads.takeReady(5)).toBe(1)
   })
 
-  it('L3: an answer confirms the rounds up to its own, and none behind', () => {
+  it('an answer confirms the rounds up to its own, and none behind (L3)', () => {
     const reads = new ReadRounds()
     for (const request of [1, 2, 3]) {
       reads.request(request)

@@ -20,7 +20,7 @@ function tickTogether(cluster: Cluster): void {
 }
 
 describe('elections: durability', () => {
-  it('E1: a vote that was lost in a crash was never sent', () => {
+  it('a vote that was lost in a crash was never sent (E1)', () => {
     const cluster = new Cluster({ voters: three, isDiskInstant: false })
     const voter = cluster.server(3)
     voter.receive({
@@ -45,7 +45,7 @@ describe('elections: durability', () => {
     ])
   })
 
-  it('E1: a vote that was sent stands after a crash', () => {
+  it('a vote that was sent stands after a crash (E1)', () => {
     const cluster = new Cluster({ voters: three })
     const voter = cluster.server(3)
     voter.receive({
@@ -67,12 +67,12 @@ describe('elections: durability', () => {
     expect(cluster.queue[0]?.message).toEqual({ type: 'RequestVoteResponse', term: 1, granted: false })
   })
 
-  it('E2: no vote is asked for before the own one is durable', () => {
+  it('no vote is asked for before the own one is durable (E2)', () => {
     const fixture = new Fixture()
     expect(sends(fixture.becomeCandidate(), 'RequestVoteRequest').map((send) => send.after)).toEqual([1, 1])
   })
 
-  it('E2: a candidate that asks again on a new stream still waits for its disk', () => {
+  it('a candidate that asks again on a new stream still waits for its disk (E2)', () => {
     const fixture = new Fixture()
     fixture.becomeCandidate()
     expect(sends(fixture.step({ type: 'connected', server: 's3' }), 'RequestVoteRequest').map((send) => send.after)).toEqual([1])
@@ -92,7 +92,7 @@ describe('elections: duplicates and stale messages', () => {
     expect(fixture.tick()[0]).toMatchObject({ type: 'send', message: { type: 'PreVoteRequest', round: 2 } })
   })
 
-  it('E5: a repeated request of the same candidate is granted again, behind the same persist', () => {
+  it('a repeated request of the same candidate is granted again, behind the same persist (E5)', () => {
     const fixture = new Fixture()
     const request = { type: 'RequestVoteRequest', term: 1, lastLogIndex: 0, lastLogTerm: 0 } as const
     fixture.receive(2, request)
@@ -102,7 +102,7 @@ describe('elections: duplicates and stale messages', () => {
     expect(fixture.receive(2, request)).toEqual([{ type: 'send', to: 's2', message: granted }])
   })
 
-  it('E5: a vote that comes twice counts once', () => {
+  it('a vote that comes twice counts once (E5)', () => {
     const fixture = new Fixture({ voters: five })
     fixture.tick()
     for (const from of [2, 2, 2]) fixture.receive(from, { type: 'PreVoteResponse', term: 1, granted: true, round: 1 })
@@ -113,7 +113,7 @@ describe('elections: duplicates and stale messages', () => {
     expect(fixture.core.role).toBe('candidate')
   })
 
-  it('E7: a pre-vote of an abandoned round is not counted', () => {
+  it('a pre-vote of an abandoned round is not counted (E7)', () => {
     const fixture = new Fixture()
     fixture.tick()
     fixture.tick()
@@ -123,7 +123,7 @@ describe('elections: duplicates and stale messages', () => {
     expect(fixture.core.role).toBe('candidate')
   })
 
-  it('E7: votes of an older term, and pre-votes taken for votes, are not counted', () => {
+  it('votes of an older term, and pre-votes taken for votes, are not counted (E7)', () => {
     const fixture = new Fixture({ terms: [1] })
     fixture.becomeCandidate()
     fixture.persisted(1)
@@ -132,7 +132,7 @@ describe('elections: duplicates and stale messages', () => {
     expect(fixture.core.role).toBe('candidate')
   })
 
-  it('E7: a new attempt starts with no votes', () => {
+  it('a new attempt starts with no votes (E7)', () => {
     const fixture = new Fixture({ voters: five })
     fixture.tick()
     fixture.receive(2, { type: 'PreVoteResponse', term: 1, granted: true, round: 1 })
@@ -143,7 +143,7 @@ describe('elections: duplicates and stale messages', () => {
 })
 
 describe('elections: pre-vote', () => {
-  it('E8: answering a pre-vote changes neither term, vote, leader nor timer', () => {
+  it('answering a pre-vote changes neither term, vote, leader nor timer (E8)', () => {
     for (const lastLogIndex of [0, 9]) {
       const fixture = new Fixture({ terms: [2], hardState: { currentTerm: 2, votedFor: 's3' } })
       fixture.receive(3, append(2, 1, 2))
@@ -155,14 +155,14 @@ describe('elections: pre-vote', () => {
     }
   })
 
-  it('E8: a refused pre-vote brings the real term of who refused, a granted one does not', () => {
+  it('a refused pre-vote brings the real term of who refused, a granted one does not (E8)', () => {
     const fixture = new Fixture()
     fixture.tick()
     fixture.receive(3, { type: 'PreVoteResponse', term: 6, granted: false, round: 1 })
     expect(fixture.core).toMatchObject({ role: 'follower', currentTerm: 6 })
   })
 
-  it('E9: after the death of a leader somebody is elected although all remember it', () => {
+  it('after the death of a leader somebody is elected although all remember it (E9)', () => {
     const cluster = new Cluster({ voters: five, random: randomOf(9) })
     cluster.elect(1)
     cluster.run(300)
@@ -171,7 +171,7 @@ describe('elections: pre-vote', () => {
     expect(cluster.leader.core.currentTerm).toBeGreaterThan(1)
   })
 
-  it('E9: a pre-candidate has no leader, and grants the pre-vote of another', () => {
+  it('a pre-candidate has no leader, and grants the pre-vote of another (E9)', () => {
     const fixture = new Fixture()
     fixture.receive(3, append(1, 0, 0))
     fixture.tick()
@@ -182,7 +182,7 @@ describe('elections: pre-vote', () => {
 })
 
 describe('elections: partial partitions', () => {
-  it('E10: bridge: a member that reaches only a follower disturbs nobody', () => {
+  it('bridge: a member that reaches only a follower disturbs nobody (E10)', () => {
     const cluster = new Cluster({ voters: three, random: randomOf(10) })
     const leader = cluster.elect(1)
     cluster.cut(1, 3)
@@ -193,7 +193,7 @@ describe('elections: partial partitions', () => {
     expect(cluster.server(2).core.lastApplied).toBe(leader.core.lastIndex)
   })
 
-  it('E11: five members, the leader linked to the bridge only: it stops its heartbeats and the others elect', () => {
+  it('five members, the leader linked to the bridge only: it stops its heartbeats and the others elect (E11)', () => {
     const cluster = new Cluster({ voters: five, random: randomOf(11) })
     cluster.elect(1)
     for (const other of [2, 3, 4]) cluster.cut(1, other)
@@ -205,7 +205,7 @@ describe('elections: partial partitions', () => {
     expect(cluster.leader.core.currentTerm).toBe(term)
   })
 
-  it('E12: one way: a member that hears nothing but can send does not raise the term of others', () => {
+  it('one way: a member that hears nothing but can send does not raise the term of others (E12)', () => {
     const cluster = new Cluster({ voters: three, random: randomOf(12) })
     const leader = cluster.elect(1)
     cluster.cut(1, 3, true)
@@ -217,7 +217,7 @@ describe('elections: partial partitions', () => {
     expect(cluster.server(3).core).toMatchObject({ role: 'follower', leader: 1, currentTerm: 1 })
   })
 
-  it('E12: one way: a leader that sends but hears nothing steps down', () => {
+  it('one way: a leader that sends but hears nothing steps down (E12)', () => {
     const cluster = new Cluster({ voters: three, random: randomOf(13) })
     cluster.elect(1)
     cluster.cut(2, 1, true)
@@ -227,7 +227,7 @@ describe('elections: partial partitions', () => {
   })
 
   for (const size of [5, 7]) {
-    it(`E13: split votes end although all ${size} members time out together`, () => {
+    it(`split votes end although all ${size} members time out together (E13)`, () => {
       for (let seed = 1; seed <= 20; seed++) {
         const first = SeededRandom.of(seed)
         let drawn = 0
@@ -260,7 +260,7 @@ describe('elections: partial partitions', () => {
 })
 
 describe('elections: alone, and leaving office', () => {
-  it('E14: a single voter elects itself at once, and once', () => {
+  it('a single voter elects itself at once, and once (E14)', () => {
     const cluster = new Cluster({ voters: [1], isRestart: true })
     const server = cluster.server(1)
     expect(server.core.nextTick).toBe(0)
@@ -271,7 +271,7 @@ describe('elections: alone, and leaving office', () => {
     expect(server.core.currentTerm).toBe(1)
   })
 
-  it('E14: a single voter waits for its disk like everybody', () => {
+  it('a single voter waits for its disk like everybody (E14)', () => {
     const cluster = new Cluster({ voters: [1], isDiskInstant: false })
     const server = cluster.server(1)
     server.tick()
@@ -282,7 +282,7 @@ describe('elections: alone, and leaving office', () => {
     expect(server.core).toMatchObject({ commitIndex: 1, isServing: true })
   })
 
-  it('E16: a leader that leaves office says so, and drops the reads that wait', () => {
+  it('a leader that leaves office says so, and drops the reads that wait (E16)', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.step({ type: 'readRequest', request: 1 })
@@ -357,7 +357,7 @@ describe('elections: alone, and leaving office', () => {
     expect(fixture.core.nextTick).toBe(now + 500)
   })
 
-  it('L16: after a stall a follower reads what waits before it campaigns', () => {
+  it('after a stall a follower reads what waits before it campaigns (L16)', () => {
     const fixture = new Fixture()
     fixture.receive(2, append(1, 0, 0))
     fixture.now = 3_000
@@ -393,7 +393,7 @@ describe('elections: alone, and leaving office', () => {
     expect(fixture.now).toBe(startedAt + 1_600)
   })
 
-  it('L16: after a stall a leader asks its followers before it leaves office', () => {
+  it('after a stall a leader asks its followers before it leaves office (L16)', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.now += 3_000

@@ -13,7 +13,7 @@ function withIncarnation(member: number, incarnation: string): Configuration {
 }
 
 describe('incarnations: what a wiped member says counts for nothing', () => {
-  it('M7: the pre-vote and the vote of a wiped member elect nobody', () => {
+  it('the pre-vote and the vote of a wiped member elect nobody (M7)', () => {
     const fixture = new Fixture()
     fixture.tick()
     fixture.step({ type: 'message', from: 'emptied2', message: { type: 'PreVoteResponse', term: 1, granted: true, round: 1 } })
@@ -26,7 +26,7 @@ describe('incarnations: what a wiped member says counts for nothing', () => {
     expect(fixture.core.role).toBe('leader')
   })
 
-  it('M7: its acknowledgements commit nothing and confirm no read', () => {
+  it('its acknowledgements commit nothing and confirm no read (M7)', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 1 }))

@@ -35,14 +35,14 @@ describe('leases: of a leader', () => {
     expect(fixture.core).toMatchObject({ leaseUntil: -Infinity, leaseReadsEnabled: false })
   })
 
-  it('L5, L6: runs from when the question left, an election timeout less twice the drift of a clock', () => {
+  it('runs from when the question left, an election timeout less twice the drift of a clock (L5, L6)', () => {
     const fixture = withLeases()
     expect(fixture.core.leaseUntil).toBe(-Infinity)
     const sentAt = beat(fixture, 60)
     expect(fixture.core.leaseUntil).toBe(sentAt + 400)
   })
 
-  it('L7: is that of the majority, not of the server that answered last', () => {
+  it('is that of the majority, not of the server that answered last (L7)', () => {
     const fixture = new Fixture({ voters: [1, 2, 3, 4, 5] })
     fixture.tick()
     for (const from of [2, 3]) fixture.receive(from, { type: 'PreVoteResponse', term: 1, granted: true, round: 1 })
@@ -65,7 +65,7 @@ describe('leases: of a leader', () => {
     expect(fixture.core.leaseUntil).toBe(fixture.now + 400)
   })
 
-  it('L9: counts no member whose log does not hold the switch', () => {
+  it('counts no member whose log does not hold the switch (L9)', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.sendAll(fixture.step({ type: 'configure', settings: { leases: true } }))
@@ -103,7 +103,7 @@ describe('leases: of a leader', () => {
     expect(fixture.core).toMatchObject({ leaseReadsEnabled: true })
   })
 
-  it('L8: ends before its successor is asked to campaign, and comes back in no later moment of the term', () => {
+  it('ends before its successor is asked to campaign, and comes back in no later moment of the term (L8)', () => {
     const fixture = withLeases()
     beat(fixture)
     fixture.receive(3, fixture.success(2))

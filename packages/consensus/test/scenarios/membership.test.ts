@@ -54,7 +54,7 @@ describe('changes of members: the leader ends', () => {
   })
 })
 
-it('M2: a second change of members waits until the first one is committed', () => {
+it('a second change of members waits until the first one is committed (M2)', () => {
   const { cluster } = started([1, 2, 3], [4])
   const { leader } = cluster
   leader.changeMembers([1, 2, 4])
@@ -65,7 +65,7 @@ it('M2: a second change of members waits until the first one is committed', () =
 })
 
 describe('changes of members: joining members that do not answer', () => {
-  it('M15: one that never answers gets no vote, and its change can be aborted while others write', () => {
+  it('one that never answers gets no vote, and its change can be aborted while others write (M15)', () => {
     const { cluster } = started([1, 2, 3], [4])
     const { leader } = cluster
     cluster.server(4).crash()
@@ -80,7 +80,7 @@ describe('changes of members: joining members that do not answer', () => {
     expect(votersOf(leader)).toEqual([1, 2, 3])
   })
 
-  it('M10: most of them have caught up and fall silent: they get no votes before they are back, and one voter goes on', () => {
+  it('most of them have caught up and fall silent: they get no votes before they are back, and one voter goes on (M10)', () => {
     const { cluster } = started([1], [2, 3, 4])
     const { leader } = cluster
     cluster.cut(1, 4)
@@ -100,7 +100,7 @@ describe('changes of members: joining members that do not answer', () => {
 })
 
 describe('changes of members: nothing that is committed is lost', () => {
-  it('M9: the network parts in the middle of a replacement, and each part has a majority of some voters', () => {
+  it('the network parts in the middle of a replacement, and each part has a majority of some voters (M9)', () => {
     const { cluster, value } = started([1, 2, 3], [4])
     const { leader } = cluster
     leader.changeMembers([1, 2, 4])
@@ -123,7 +123,7 @@ describe('changes of members: nothing that is committed is lost', () => {
     for (const each of committed) expect(has(cluster.leader, each)).toBe(true)
   })
 
-  it('M12: a leader ends that alone knows that it has no vote any more: it campaigns, because nobody else can win', () => {
+  it('a leader ends that alone knows that it has no vote any more: it campaigns, because nobody else can win (M12)', () => {
     const { cluster, value } = started([1, 2], [])
     const { leader } = cluster
     leader.changeMembers([2])
@@ -136,7 +136,7 @@ describe('changes of members: nothing that is committed is lost', () => {
     expect(has(cluster.leader, value)).toBe(true)
   })
 
-  it.each([0, 100, 200, 300, 400])('E11: a leader steps down in time if a change needs a silent member (+%i ms)', (offset) => {
+  it.each([0, 100, 200, 300, 400])('a leader steps down in time if a change needs a silent member (+%i ms) (E11)', (offset) => {
     const { cluster } = started([1, 2, 3], [])
     const { leader } = cluster
     // The offset moves the silence relative to the leader's quorum checks.
@@ -148,7 +148,7 @@ describe('changes of members: nothing that is committed is lost', () => {
     expect([leader.core.configuration.isJoint, leader.core.role]).toEqual([true, 'follower'])
   })
 
-  it('M5: a removed member that comes back with the longest log disturbs no leader', () => {
+  it('a removed member that comes back with the longest log disturbs no leader (M5)', () => {
     const { cluster, value } = started([1, 2, 3], [])
     cluster.isolate(1)
     cluster.server(1).propose(50)
@@ -164,7 +164,7 @@ describe('changes of members: nothing that is committed is lost', () => {
     expect([votersOf(leader), has(leader, value)]).toEqual([[2, 3], true])
   })
 
-  it('M13: a member returns after all others were replaced, and finds the new ones', () => {
+  it('a member returns after all others were replaced, and finds the new ones (M13)', () => {
     const { cluster, value } = started([1, 2, 3], [4, 5])
     cluster.server(3).crash()
     for (const voters of [
@@ -182,7 +182,7 @@ describe('changes of members: nothing that is committed is lost', () => {
     expect(has(cluster.server(3), value)).toBe(true)
   })
 
-  it('M8: the first initial member loses its disk after the cluster has grown', () => {
+  it('the first initial member loses its disk after the cluster has grown (M8)', () => {
     // Server 11 is the new incarnation of member 1.
     const { cluster, value } = started([1], [2, 3, 11])
     cluster.server(1).changeMembers([1, 2, 3])
@@ -196,7 +196,7 @@ describe('changes of members: nothing that is committed is lost', () => {
     expect(has(cluster.server(11), value)).toBe(true)
   })
 
-  it('M7: two processes run with one member id: a member that was replaced, and the one that took its place', () => {
+  it('two processes run with one member id: a member that was replaced, and the one that took its place (M7)', () => {
     const { cluster, value } = started([1, 2, 3], [12])
     cluster.isolate(2)
     cluster.server(1).step({ type: 'configure', servers: [...configurationOf([1, 3]).servers, returned(2, 12)] })

@@ -58,7 +58,7 @@ function hasReset({ history }: Server): boolean {
 }
 
 describe('old copies: nothing that was acknowledged is lost', () => {
-  it('D15: while the leader is down, which alone has the entry', () => {
+  it('while the leader is down, which alone has the entry (D15)', () => {
     const { cluster, copy } = store(false)
     cluster.server(1).crash()
     cluster.server(3).restart(copy)
@@ -75,7 +75,7 @@ describe('old copies: nothing that was acknowledged is lost', () => {
     expectNothingLost(cluster)
   })
 
-  it('D15: while the follower is down that does not have the entry', () => {
+  it('while the follower is down that does not have the entry (D15)', () => {
     const { cluster, copy } = store(true)
     cluster.server(3).restart(copy)
     cluster.connect(3)
@@ -87,7 +87,7 @@ describe('old copies: nothing that was acknowledged is lost', () => {
     expectNothingLost(cluster)
   })
 
-  it('D15: after all were restarted', () => {
+  it('after all were restarted (D15)', () => {
     const { cluster, copy } = store(true)
     cluster.server(1).crash()
     cluster.server(3).restart(copy)
@@ -97,7 +97,7 @@ describe('old copies: nothing that was acknowledged is lost', () => {
     expectNothingLost(cluster)
   })
 
-  it('D15: after all ended before anybody could remember it: the member with the best log leads', () => {
+  it('after all ended before anybody could remember it: the member with the best log leads (D15)', () => {
     for (const later of [0, 100, 200, 300, 400]) {
       const { cluster, copy } = store(true, false)
       cluster.server(1).crash()
@@ -192,7 +192,7 @@ describe('old copies: a restarted server waits for its ack reports', () => {
   const preVote = { type: 'PreVoteRequest', term: 9, lastLogIndex: 9, lastLogTerm: 8, round: 1 } as const
   const vote = { type: 'RequestVoteRequest', term: 9, lastLogIndex: 9, lastLogTerm: 8 } as const
 
-  it('D15: by each voter that it reaches, for an election timeout', () => {
+  it('by each voter that it reaches, for an election timeout (D15)', () => {
     const fixture = new Fixture({ isRestart: true, terms: [1] })
     fixture.now = 400
     fixture.step({ type: 'connected', server: 's2' })
@@ -213,7 +213,7 @@ describe('old copies: a restarted server waits for its ack reports', () => {
     expect(sends(fixture.receive(3, preVote), 'PreVoteResponse')).toMatchObject([{ message: { granted: true } }])
   })
 
-  it('E1: it gives no new vote in a term that another voter had reached, as it may have voted in it', () => {
+  it('it gives no new vote in a term that another voter had reached, as it may have voted in it (E1)', () => {
     const fixture = new Fixture({ isRestart: true, terms: [1] })
     fixture.receive(2, { ...ackReport, term: 9 })
     fixture.now = 500
@@ -225,7 +225,7 @@ describe('old copies: a restarted server waits for its ack reports', () => {
     expect(fixture.core.votedFor).toBe('s3')
   })
 
-  it('E1: neither does it campaign in such a term', () => {
+  it('neither does it campaign in such a term (E1)', () => {
     const fixture = new Fixture({ isRestart: true, terms: [1] })
     fixture.receive(2, { ...ackReport, term: 9 })
     expect(sends(fixture.tick(), 'PreVoteRequest')).toMatchObject([{ message: { term: 10 } }, { message: { term: 10 } }])
@@ -233,7 +233,7 @@ describe('old copies: a restarted server waits for its ack reports', () => {
     expect(fixture.core).toMatchObject({ role: 'candidate', currentTerm: 10 })
   })
 
-  it('E1: it repeats a vote that it has not lost', () => {
+  it('it repeats a vote that it has not lost (E1)', () => {
     const fixture = new Fixture({ isRestart: true, hardState: { currentTerm: 9, votedFor: 's3' } })
     fixture.now = 500
     expect(sends(fixture.receive(3, vote), 'RequestVoteResponse')).toMatchObject([{ message: { granted: true } }])

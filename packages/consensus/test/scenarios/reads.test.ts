@@ -54,7 +54,7 @@ describe('reads', () => {
     expect(rounds).toBeLessThanOrEqual(11)
   })
 
-  it('L1: a deposed leader that does not know it serves no read', () => {
+  it('a deposed leader that does not know it serves no read (L1)', () => {
     const random = SeededRandom.of(1)
     const cluster = new Cluster({ voters: [1, 2, 3], random: () => random.float() })
     const old = cluster.elect(1)
@@ -70,7 +70,7 @@ describe('reads', () => {
     expect(old.core.role).toBe('follower')
   })
 
-  it('L2: a new leader serves no read before its no-op is applied', () => {
+  it('a new leader serves no read before its no-op is applied (L2)', () => {
     const fixture = new Fixture({ terms: [1, 1] })
     fixture.sendAll(fixture.becomeLeader())
     fixture.step({ type: 'readRequest', request: 1 })
@@ -81,7 +81,7 @@ describe('reads', () => {
     expect(fixture.receive(3, fixture.success(3, 0))).not.toContainEqual({ type: 'readReady', through: 1 })
   })
 
-  it('L3: a late answer to an older round confirms no newer one', () => {
+  it('a late answer to an older round confirms no newer one (L3)', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.step({ type: 'readRequest', request: 1 })
@@ -92,7 +92,7 @@ describe('reads', () => {
     expect(fixture.receive(3, fixture.success(1, 2))).toEqual([{ type: 'readReady', through: 2 }])
   })
 
-  it('L3: a round number that was never sent confirms nothing', () => {
+  it('a round number that was never sent confirms nothing (L3)', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.receive(2, fixture.success(1, 99))
@@ -101,7 +101,7 @@ describe('reads', () => {
     expect(fixture.receive(3, fixture.success(1, 0))).toEqual([])
   })
 
-  it('L3: a lost round is made good by the next heartbeat', () => {
+  it('a lost round is made good by the next heartbeat (L3)', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.step({ type: 'readRequest', request: 1 })
@@ -109,7 +109,7 @@ describe('reads', () => {
     expect(fixture.receive(2, fixture.success(1, 1))).toEqual([{ type: 'readReady', through: 1 }])
   })
 
-  it('L9: learners, and answers that come twice, do not confirm a round', () => {
+  it('learners, and answers that come twice, do not confirm a round (L9)', () => {
     const fixture = new Fixture({ voters: [1, 2, 3, 5, 6], learners: [4] })
     fixture.tick()
     for (const from of [2, 3]) fixture.receive(from, { type: 'PreVoteResponse', term: 1, granted: true, round: 1 })
@@ -129,7 +129,7 @@ describe('reads', () => {
     expect(fixture.receive(6, fixture.success(0, 1))).toContainEqual({ type: 'readReady', through: 1 })
   })
 
-  it('L12: followers, candidates and learners serve no read', () => {
+  it('followers, candidates and learners serve no read (L12)', () => {
     for (const configuration of [
       { voters: [1, 2, 3], learners: [] },
       { voters: [2, 3], learners: [1] },
@@ -205,7 +205,7 @@ describe('a follower that asks for a read index', () => {
     expect([askedBy(cluster, 2), askedBy(cluster, 3)]).toEqual([4, 4])
   })
 
-  it('L1: a follower in a newer term does not confirm a deposed leader', () => {
+  it('a follower in a newer term does not confirm a deposed leader (L1)', () => {
     const cluster = elected([1, 2, 3])
     cluster.isolate(1)
     for (const id of [2, 3]) cluster.server(id).step({ type: 'disconnected', server: 's1' })
@@ -219,13 +219,13 @@ describe('a follower that asks for a read index', () => {
     expect([askedBy(cluster, 2), askedBy(cluster, 3)]).toEqual([undefined, undefined])
   })
 
-  it('L2: a follower gets no read index before the no-op of its leader is applied', () => {
+  it('a follower gets no read index before the no-op of its leader is applied (L2)', () => {
     const fixture = new Fixture({ terms: [1, 1] })
     fixture.sendAll(fixture.becomeLeader())
     expect(fixture.core.readIndexFor('s2', fixture.core.currentTerm)).toBeUndefined()
   })
 
-  it('L9: one of four or five voters, a learner and an unknown server confirm no read', () => {
+  it('one of four or five voters, a learner and an unknown server confirm no read (L9)', () => {
     expect(askedBy(elected([1, 2, 3, 4]), 2)).toBeUndefined()
     expect(askedBy(elected([1, 2, 3, 4, 5]), 2)).toBeUndefined()
     const cluster = elected([1, 2, 3], [4])
@@ -233,7 +233,7 @@ describe('a follower that asks for a read index', () => {
     expect(cluster.leader.core.readIndexFor('s9', cluster.leader.core.currentTerm)).toBeUndefined()
   })
 
-  it('L9: during a change, leader and follower must be a majority of both sets', () => {
+  it('during a change, leader and follower must be a majority of both sets (L9)', () => {
     const cluster = elected([1, 2, 3], [4])
     cluster.leader.changeMembers([1, 2, 4])
     while (cluster.leader.core.configuration.isJoint !== true) cluster.deliver(cluster.queue.shift()!)

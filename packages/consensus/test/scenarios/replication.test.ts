@@ -5,7 +5,7 @@ import { append, commands, Fixture, sends, withoutAckReports } from '../fixture.
 const three = [1, 2, 3]
 
 describe('replication: what a follower keeps', () => {
-  it('R1: a delayed request with an older prefix removes nothing', () => {
+  it('a delayed request with an older prefix removes nothing (R1)', () => {
     const fixture = new Fixture()
     fixture.receive(2, append(1, 0, 0, [1, 1, 1]))
     fixture.receive(2, append(1, 3, 1, [1, 1]))
@@ -14,7 +14,7 @@ describe('replication: what a follower keeps', () => {
     expect(fixture.core).toMatchObject({ lastIndex: 5, durableIndex: 5 })
   })
 
-  it('R1: a request that overlaps adds only what is new', () => {
+  it('a request that overlaps adds only what is new (R1)', () => {
     const fixture = new Fixture({ terms: [1, 1, 1] })
     expect(fixture.receive(2, append(1, 1, 1, [1, 1, 1, 1])).slice(0, 2)).toEqual([
       { type: 'persist', id: 1, epoch: 0, blocks: [commands(4, 2, 1)] },
@@ -22,7 +22,7 @@ describe('replication: what a follower keeps', () => {
     ])
   })
 
-  it('R1: the cut is at the first real conflict, inside a block too', () => {
+  it('the cut is at the first real conflict, inside a block too (R1)', () => {
     const fixture = new Fixture({ terms: [1, 1, 2, 2] })
     expect(fixture.receive(2, append(3, 0, 0, [1, 1, 2, 3, 3]))[0]).toEqual({
       type: 'persist',
@@ -34,13 +34,13 @@ describe('replication: what a follower keeps', () => {
     })
   })
 
-  it('R2: a heartbeat to a follower with a divergent tail commits only what it proves', () => {
+  it('a heartbeat to a follower with a divergent tail commits only what it proves (R2)', () => {
     const fixture = new Fixture({ terms: [1, 1, 2, 2, 2] })
     fixture.receive(2, append(3, 2, 1, [], { commitIndex: 5 }))
     expect(fixture.core.commitIndex).toBe(2)
   })
 
-  it('R2: entries commit no further than the last of them', () => {
+  it('entries commit no further than the last of them (R2)', () => {
     const fixture = new Fixture({ terms: [1, 1, 1, 1] })
     fixture.receive(2, append(1, 0, 0, [1, 1], { commitIndex: 4 }))
     expect(fixture.core.commitIndex).toBe(2)
@@ -101,7 +101,7 @@ describe('replication: what a follower keeps', () => {
 })
 
 describe('replication: what a leader commits', () => {
-  it('R3: Figure 3.7: an entry of an older term on a majority can still be overwritten, and is not committed', () => {
+  it('Figure 3.7: an entry of an older term on a majority can still be overwritten, and is not committed (R3)', () => {
     // The log of the figure: S1 had entry 2 of term 2, S5 then entry 2 of term 3; S1 leads again and copies its entry to S3.
     const cluster = new Cluster({
       voters: [1, 2, 3, 4, 5],
@@ -147,7 +147,7 @@ describe('replication: what a leader commits', () => {
     for (const id of [2, 3, 4, 5]) expect(cluster.server(id).log).toEqual(leader.log)
   })
 
-  it('R4: two of four are no majority', () => {
+  it('two of four are no majority (R4)', () => {
     const fixture = new Fixture({ voters: [1, 2, 3, 4] })
     fixture.tick()
     for (const from of [2, 3]) fixture.receive(from, { type: 'PreVoteResponse', term: 1, granted: true, round: 1 })
@@ -160,7 +160,7 @@ describe('replication: what a leader commits', () => {
     expect(fixture.core.commitIndex).toBe(1)
   })
 
-  it('R5: the leader counts its own copy only when it is durable', () => {
+  it('the leader counts its own copy only when it is durable (R5)', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 1 }))
@@ -173,7 +173,7 @@ describe('replication: what a leader commits', () => {
     ])
   })
 
-  it('D20: a lone voter commits an entry only when it is durable, so that no crash takes it back', () => {
+  it('a lone voter commits an entry only when it is durable, so that no crash takes it back (D20)', () => {
     const server = new Cluster({ voters: [1], isDiskInstant: false }).server(1)
     server.tick()
     server.flush()
@@ -210,7 +210,7 @@ describe('replication: what a leader commits', () => {
     expect(fixture.tick()).toContainEqual({ type: 'send', to: 's2', message: append(1, 6, 1, [], { commitIndex: 6 }) })
   })
 
-  it('R7: term and vote are never in a later persist than entries of that term', () => {
+  it('term and vote are never in a later persist than entries of that term (R7)', () => {
     const fixture = new Fixture({ terms: [1] })
     expect(fixture.receive(3, append(6, 1, 1, [6]))[0]).toEqual({
       type: 'persist',
@@ -232,7 +232,7 @@ describe('replication: what a leader commits', () => {
     ])
   })
 
-  it('R8: append-ABA: a completion from before a truncation does not count for what replaced it', () => {
+  it('append-ABA: a completion from before a truncation does not count for what replaced it (R8)', () => {
     const fixture = new Fixture()
     // Term 1 writes entries 1 to 3; the disk is slow.
     fixture.receive(2, append(1, 0, 0, [1, 1, 1]))
@@ -247,7 +247,7 @@ describe('replication: what a leader commits', () => {
     expect(fixture.core).toMatchObject({ durableIndex: 3, lastTerm: 3 })
   })
 
-  it('R8: a leader does not commit by a completion of entries that it lost as a follower', () => {
+  it('a leader does not commit by a completion of entries that it lost as a follower (R8)', () => {
     const fixture = new Fixture({ voters: [1, 2] })
     fixture.receive(2, append(1, 0, 0, [1, 1, 1]))
     fixture.receive(2, append(2, 0, 0, [2]))
@@ -273,7 +273,7 @@ describe('replication: what a leader commits', () => {
 })
 
 describe('replication: streams, windows and probes', () => {
-  it('R9: a new stream is probed at once, from where the logs are known to meet', () => {
+  it('a new stream is probed at once, from where the logs are known to meet (R9)', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 5 }))
@@ -293,7 +293,7 @@ describe('replication: streams, windows and probes', () => {
     expect(withoutAckReports(fixture.step({ type: 'connected', server: 's3' }))).toHaveLength(1)
   })
 
-  it('R9: with nothing to send a new stream gets a heartbeat', () => {
+  it('with nothing to send a new stream gets a heartbeat (R9)', () => {
     const fixture = new Fixture()
     fixture.serve()
     expect(withoutAckReports(fixture.step({ type: 'connected', server: 's2' }))).toEqual([
@@ -301,7 +301,7 @@ describe('replication: streams, windows and probes', () => {
     ])
   })
 
-  it('R9: no second replicate comes before the driver has spoken of the first', () => {
+  it('no second replicate comes before the driver has spoken of the first (R9)', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.step({ type: 'propose', kind: 'commands', count: 5 })
@@ -310,7 +310,7 @@ describe('replication: streams, windows and probes', () => {
     expect(fixture.step({ type: 'sent', to: 's2', through: 6 })).toMatchObject([{ type: 'replicate', to: 's2', fromIndex: 2 }])
   })
 
-  it('R10: after a refusal one probe goes out, and nothing more until it is answered', () => {
+  it('after a refusal one probe goes out, and nothing more until it is answered (R10)', () => {
     const fixture = new Fixture()
     fixture.serve()
     for (let block = 0; block < 3; block++) fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 1 }))
@@ -321,7 +321,7 @@ describe('replication: streams, windows and probes', () => {
     expect(fixture.receive(2, fixture.success(2))).toMatchObject([{ type: 'replicate', to: 's2', fromIndex: 3 }])
   })
 
-  it('R20: the window bounds what is unanswered', () => {
+  it('the window bounds what is unanswered (R20)', () => {
     const fixture = new Fixture({ maxInFlight: 2 })
     fixture.serve()
     for (let block = 0; block < 2; block++) fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 1 }))
@@ -329,14 +329,14 @@ describe('replication: streams, windows and probes', () => {
     expect(fixture.receive(3, fixture.success(2))).toMatchObject([{ type: 'replicate', to: 's3', fromIndex: 4 }])
   })
 
-  it('R11: a refusal at or below the match moves nothing', () => {
+  it('a refusal at or below the match moves nothing (R11)', () => {
     const fixture = new Fixture({ terms: [1, 1, 1] })
     fixture.serve()
     for (const rejected of [0, 1, 3, 4]) expect(fixture.receive(2, fixture.refusal(rejected, 0, 0))).toEqual([])
     expect(fixture.step({ type: 'propose', kind: 'commands', count: 1 })).toMatchObject([{}, { fromIndex: 5 }, { fromIndex: 5 }])
   })
 
-  it('R12: a divergent tail of 10,000 entries is found in rounds bounded by the number of terms', () => {
+  it('a divergent tail of 10,000 entries is found in rounds bounded by the number of terms (R12)', () => {
     const terms = (of: readonly number[]): number[] => [
       1,
       1,
@@ -357,7 +357,7 @@ describe('replication: streams, windows and probes', () => {
     expect(cluster.server(2).log).toEqual(leader.log)
   })
 
-  it('R15: pages cut by size neither skip nor repeat an entry', () => {
+  it('pages cut by size neither skip nor repeat an entry (R15)', () => {
     const cluster = new Cluster({ voters: three, maxAppendBytes: 3, maxInFlight: 2 })
     const leader = cluster.elect(1)
     for (let round = 1; round <= 10; round++) leader.propose(round)
@@ -366,7 +366,7 @@ describe('replication: streams, windows and probes', () => {
     expect(leader.applied).toHaveLength(56)
   })
 
-  it('R16: what the driver could not send is asked for again at the next heartbeat', () => {
+  it('what the driver could not send is asked for again at the next heartbeat (R16)', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.step({ type: 'propose', kind: 'commands', count: 1 })
@@ -375,7 +375,7 @@ describe('replication: streams, windows and probes', () => {
     expect(effects.map((effect) => effect.type)).toEqual(['send', 'replicate'])
   })
 
-  it('R17: a leader at the end of the numbers stops instead of going on wrongly', () => {
+  it('a leader at the end of the numbers stops instead of going on wrongly (R17)', () => {
     const fixture = new Fixture({ hardState: { currentTerm: Number.MAX_SAFE_INTEGER, votedFor: undefined } })
     fixture.tick()
     expect(() =>

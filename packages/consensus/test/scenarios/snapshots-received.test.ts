@@ -53,7 +53,7 @@ describe('snapshots: a follower that receives one', () => {
     ])
   })
 
-  it('S10: votes and answers heartbeats while it installs a snapshot, but campaigns only afterwards', () => {
+  it('votes and answers heartbeats while it installs a snapshot, but campaigns only afterwards (S10)', () => {
     const fixture = new Fixture({ terms: [1, 1] })
     fixture.receive(2, chunk(1, 9, 1, 2))
     fixture.step({ type: 'snapshotInstalling', index: 9 })
@@ -79,7 +79,7 @@ describe('snapshots: a follower that receives one', () => {
     expect(fixture.core).toMatchObject({ role: 'follower', nextTick: Infinity })
   })
 
-  it('R8: a write from before the installation makes nothing durable', () => {
+  it('a write from before the installation makes nothing durable (R8)', () => {
     const fixture = new Fixture()
     fixture.receive(2, append(1, 0, 0, [1, 1]))
     install(fixture, 9, 1)
@@ -119,8 +119,8 @@ describe('snapshots: a follower that receives one', () => {
 
 describe('snapshots: a follower that needs none', () => {
   it.each([
-    ['S5: an older one than its own', { start: { index: 9, term: 2 } }, 4, 1],
-    ['S5: the one that it has', { start: { index: 9, term: 2 } }, 9, 2],
+    ['an older one than its own (S5)', { start: { index: 9, term: 2 } }, 4, 1],
+    ['the one that it has (S5)', { start: { index: 9, term: 2 } }, 9, 2],
     ['one whose last entry it has', { terms: [1, 1, 2, 2] }, 3, 2],
   ])('says that it has %s', (_, options, index, term) => {
     const fixture = new Fixture(options)
@@ -157,7 +157,7 @@ describe('snapshots: what a follower refuses', () => {
     expect(fixture.core.currentTerm).toBe(0)
   })
 
-  it('S7: a snapshot that contradicts committed entries stops the server', () => {
+  it('a snapshot that contradicts committed entries stops the server (S7)', () => {
     const committed = new Fixture({ terms: [1, 1, 1] })
     committed.receive(2, append(1, 3, 1, [], { commitIndex: 3 }))
     expect(() => committed.receive(3, chunk(5, 2, 2, 0))).toThrow('committed entries are the same everywhere')
@@ -196,7 +196,7 @@ describe('snapshots: leaders that change while a chunk is stored', () => {
 })
 
 describe('snapshots: the configuration in them', () => {
-  it('M4: takes the place of those in the log that is gone', () => {
+  it('takes the place of those in the log that is gone (M4)', () => {
     const fixture = new Fixture({ terms: [1, 1] })
     fixture.receive(2, append(2, 2, 1))
     install(fixture, 9, 2, withLeases)
@@ -223,7 +223,7 @@ describe('snapshots: the configuration in them', () => {
 })
 
 describe('snapshots: a log that starts behind one', () => {
-  it('R13: takes what lies before as matching, and removes nothing', () => {
+  it('takes what lies before as matching, and removes nothing (R13)', () => {
     const fixture = new Fixture({ start: { index: 5, term: 2 }, terms: [2, 3] })
     expect(fixture.receive(2, append(3, 2, 1, [1, 2, 2, 2, 3]))).toMatchObject([
       { type: 'send', message: fixture.success(7) },
@@ -234,7 +234,7 @@ describe('snapshots: a log that starts behind one', () => {
     expect(fixture.core).toMatchObject({ lastIndex: 7, commitIndex: 5 })
   })
 
-  it('R13: takes new entries of a request that begins before it', () => {
+  it('takes new entries of a request that begins before it (R13)', () => {
     const fixture = new Fixture({ start: { index: 5, term: 2 } })
     expect(fixture.receive(2, append(2, 3, 1, [2, 2, 2, 2]))[0]).toEqual({
       type: 'persist',
@@ -244,7 +244,7 @@ describe('snapshots: a log that starts behind one', () => {
     })
   })
 
-  it('C4: knows the term of the entry before, for votes and for the next entry', () => {
+  it('knows the term of the entry before, for votes and for the next entry (C4)', () => {
     const fixture = new Fixture({ start: { index: 5, term: 2 } })
     const vote = (lastLogTerm: number, lastLogIndex: number): unknown =>
       sends(fixture.receive(3, { type: 'RequestVoteRequest', term: 3, lastLogIndex, lastLogTerm }), 'RequestVoteResponse')[0]!
@@ -263,7 +263,7 @@ describe('snapshots: a log that starts behind one', () => {
     expect([fixture.core.lastIndex, fixture.core.lastTerm]).toEqual([7, 2])
   })
 
-  it('R14: refuses to start with a state that the log does not reach', () => {
+  it('refuses to start with a state that the log does not reach (R14)', () => {
     expect(() => new Fixture({ start: { index: 5, term: 2 }, snapshotIndex: 4 })).toThrow(
       'the state at the start lies within the log',
     )

@@ -33,13 +33,13 @@ function notSent(fixture: Fixture): Effect[] {
 }
 
 describe('snapshots: a leader whose follower lacks what is gone', () => {
-  it('S8: sends the newest snapshot, as soon as it knows', () => {
+  it('sends the newest snapshot, as soon as it knows (S8)', () => {
     const { fixture, effects } = leaderWithLaggard()
     expect(effects).toEqual([ask(0, 0)])
     expect(sent(fixture)).toEqual([])
   })
 
-  it('S8: does so right after it was elected, with nothing else in its log', () => {
+  it('does so right after it was elected, with nothing else in its log (S8)', () => {
     const fixture = new Fixture({ start: { index: 9, term: 1 } })
     const effects = fixture.becomeLeader()
     expect(effects).toContainEqual(expect.objectContaining({ type: 'replicate', to: 's3', fromIndex: 10, prevLogTerm: 1 }))
@@ -47,7 +47,7 @@ describe('snapshots: a leader whose follower lacks what is gone', () => {
     expect(fixture.receive(3, fixture.refusal(9, 0, 0))).toEqual([ask(0, 0)])
   })
 
-  it('S8: does so when the log is cut up to its end under a follower that lags', () => {
+  it('does so when the log is cut up to its end under a follower that lags (S8)', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 3 }))
@@ -88,7 +88,7 @@ describe('snapshots: a leader whose follower lacks what is gone', () => {
 })
 
 describe('snapshots: what is lost, repeated or late', () => {
-  it('S6: a follower that has lost its part is served from there', () => {
+  it('a follower that has lost its part is served from there (S6)', () => {
     const { fixture } = leaderWithLaggard()
     sent(fixture)
     fixture.receive(3, fixture.wants(9, 2))
@@ -108,7 +108,7 @@ describe('snapshots: what is lost, repeated or late', () => {
     ['another snapshot', 8, 1],
     ['another snapshot, which is installed', 8, 3],
     ['more than there is', 9, 4],
-  ])('S5: the answer about %s counts for nothing', (_, lastIndex, offset) => {
+  ])('the answer about %s counts for nothing (S5)', (_, lastIndex, offset) => {
     const { fixture } = leaderWithLaggard()
     sent(fixture)
     expect(fixture.receive(3, fixture.wants(lastIndex, offset))).toEqual([])
@@ -182,7 +182,7 @@ describe('snapshots: what is lost, repeated or late', () => {
 })
 
 describe('snapshots: one that is replaced while it is sent', () => {
-  it('S5: the newest one is sent from its start when the log has moved past the old one', () => {
+  it('the newest one is sent from its start when the log has moved past the old one (S5)', () => {
     const { fixture } = leaderWithLaggard()
     sent(fixture)
     fixture.receive(3, fixture.wants(9, 1))

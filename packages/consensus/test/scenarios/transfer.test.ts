@@ -14,7 +14,7 @@ describe('leadership transfer: the leader', () => {
     ])
   })
 
-  it('E15: waits until the successor has everything, and everything is committed and applied', () => {
+  it('waits until the successor has everything, and everything is committed and applied (E15)', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 2 }))
@@ -27,7 +27,7 @@ describe('leadership transfer: the leader', () => {
     ])
   })
 
-  it('E15: waits for a successor that lacks what the others have', () => {
+  it('waits for a successor that lacks what the others have (E15)', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 2 }))
@@ -57,7 +57,7 @@ describe('leadership transfer: the leader', () => {
     expect(fixture.core.successor).toBeUndefined()
   })
 
-  it('E15: aborts after an election timeout and goes on', () => {
+  it('aborts after an election timeout and goes on (E15)', () => {
     const fixture = new Fixture()
     fixture.serve()
     const start = fixture.now
@@ -99,7 +99,7 @@ describe('leadership transfer: the leader', () => {
     expect(fixture.core.role).toBe('follower')
   })
 
-  it('E14: a single voter stays in office, fit or not', () => {
+  it('a single voter stays in office, fit or not (E14)', () => {
     const cluster = new Cluster({ voters: [1] })
     const server = cluster.server(1)
     server.tick()
@@ -121,7 +121,7 @@ describe('leadership transfer: the successor', () => {
     ])
   })
 
-  it('T1: one of an older term does nothing', () => {
+  it('one of an older term does nothing (T1)', () => {
     const fixture = new Fixture()
     fixture.receive(2, append(2, 0, 0))
     expect(fixture.receive(3, timeoutNow)).toEqual([])

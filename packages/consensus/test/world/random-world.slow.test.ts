@@ -328,7 +328,7 @@ describe('random worlds', () => {
     [3, 3, 60],
     [5, 2, 25],
   ] as const) {
-    it(`M1, M2, M3, M11: keep every promise while ${size} members become others, and heal`, { timeout: 60_000 }, () => {
+    it(`keep every promise while ${size} members become others, and heal (M1, M2, M3, M11)`, { timeout: 60_000 }, () => {
       const totals = runWorlds(size, seeds, 1_500, joiners)
       expect(totals.committed / seeds).toBeGreaterThan(20)
       expect(totals.changes / seeds).toBeGreaterThan(1)
@@ -341,7 +341,7 @@ describe('random worlds', () => {
     [3, 120],
     [5, 60],
   ] as const) {
-    it(`D15: keep every promise with ${size} members, one of which gets an old copy of its disk`, { timeout: 60_000 }, () => {
+    it(`keep every promise with ${size} members, one of which gets an old copy of its disk (D15)`, { timeout: 60_000 }, () => {
       const totals = runWorlds(size, seeds, 1_500, 0, true)
       expect(totals.committed / seeds).toBeGreaterThan(10)
       // An old copy from which nothing is missing harms nobody.

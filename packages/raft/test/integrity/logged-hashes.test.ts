@@ -77,7 +77,7 @@ async function failures(): Promise<unknown[]> {
 }
 
 describe('an edit without a new revision', () => {
-  it('R19: keeps all members from opening if they are deployed at once, and a rollback has every booking', async () => {
+  it('keeps all members from opening if they are deployed at once, and a rollback has every booking (R19)', async () => {
     await open()
     const acknowledged = await book('b', 100, (at) => 1 + (at % 10))
     await cluster.time.sleep(200)
@@ -145,7 +145,7 @@ describe('an edit without a new revision', () => {
     expect(warnings).toEqual([expect.stringMatching(/ran 'book' .* This server is continuing/)])
   })
 
-  it('R19: is noticed by a rejected write that lies beyond the sample of a large state', async () => {
+  it('is noticed by a rejected write that lies beyond the sample of a large state (R19)', async () => {
     await open(1)
     await Promise.all(Array.from({ length: 5_000 }, (_, at) => client.submit(new Book(`b${at}`, 1))))
     await client.submit(new Book('b4999', 6))
@@ -164,7 +164,7 @@ describe('an edit without a new revision', () => {
     expect(await client.submit(new Ids())).toEqual(expect.arrayContaining(acknowledged))
   })
 
-  it('R19: is harmless if a snapshot holds the entries that it affects, even for a new member', async () => {
+  it('is harmless if a snapshot holds the entries that it affects, even for a new member (R19)', async () => {
     await open()
     const acknowledged = await book('b', 10, (at) => at)
     for (const id of all) await server(id).cluster.backup('backup')

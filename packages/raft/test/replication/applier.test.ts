@@ -126,7 +126,7 @@ const waited =
   + 'Send less data per call or, if the handler is your own, split its work'
 
 describe('Applier', () => {
-  it('P4: ends a turn after 20 ms of handlers, in the middle of a block too, and goes on in the next', () => {
+  it('ends a turn after 20 ms of handlers, in the middle of a block too, and goes on in the next (P4)', () => {
     const { applied, commands, warnings, run } = start([blockOf(2, 1, 100), blockOf(102, 101, 3)], () => 3)
     run(104)
     expect(commands).toEqual(upTo(103))
@@ -159,14 +159,14 @@ describe('Applier', () => {
     expect({ announced, applied }).toEqual({ announced: [], applied: [[0, 101]] })
   })
 
-  it('P4: applies what is quick in one turn, whatever the number of blocks', () => {
+  it('applies what is quick in one turn, whatever the number of blocks (P4)', () => {
     const { applied, commands, run } = start([blockOf(2, 1, 60), blockOf(62, 61, 60)], () => 0.01)
     run(121)
     expect(commands).toEqual(upTo(120))
     expect(applied).toEqual([[0, 121]])
   })
 
-  it('P4: reads once what is committed behind a turn that was over when nothing was left', async () => {
+  it('reads once what is committed behind a turn that was over when nothing was left (P4)', async () => {
     const { commands, turns, reads, apply } = start([blockOf(2, 1, 1), blockOf(3, 2, 1)], () => 25, 3)
     apply(2)
     apply(3)
@@ -192,7 +192,7 @@ describe('Applier', () => {
     expect(state.lastApplied).toBe(4)
   })
 
-  it('P4: names the operation that alone took longer than a turn', () => {
+  it('names the operation that alone took longer than a turn (P4)', () => {
     const { warnings, state, run } = start([blockOf(2, 1, 3)], (sequence) => (sequence === 2 ? 545 : 2))
     run(4)
     expect(state.slowCommands.latest).toMatchObject([
@@ -214,7 +214,7 @@ describe('Applier', () => {
     expect(warnings).toEqual([expect.stringContaining('blocked the event loop for 550 ms')])
   })
 
-  it('P4: names the last of those between two looks at the clock, and the very one when it is slow again', () => {
+  it('names the last of those between two looks at the clock, and the very one when it is slow again (P4)', () => {
     const { warnings, run } = start([blockOf(2, 1, 100)], (sequence) => (sequence === 50 || sequence === 64 ? 530 : 0.001))
     run(101)
     expect(warnings).toHaveLength(2)

@@ -79,7 +79,7 @@ describe('Driver', () => {
     ['in another term', { currentTerm: 4 }],
     ['out of office', { role: 'follower' as Role }],
   ])(
-    'R1: sends nothing that was read for a leadership that has ended (%s), and notifies the core all the same',
+    'sends nothing that was read for a leadership that has ended (%s), and notifies the core all the same (R1)',
     async (_how, change) => {
       const { core, driver, read, done } = drive(({ type }) => (type === 'tick' ? [replicate] : []))
       driver.step({ type: 'tick' })
@@ -91,7 +91,7 @@ describe('Driver', () => {
     },
   )
 
-  it('D3: stops when entries are corrupt: a leader that cannot read its log would keep others from ever getting it', async () => {
+  it('stops when entries are corrupt: a leader that cannot read its log would keep others from getting it (D3)', async () => {
     const { core, driver, read, done } = drive(({ type }) => (type === 'tick' ? [replicate] : []))
     driver.step({ type: 'tick' })
     const told = core.inputs.length
@@ -172,7 +172,7 @@ describe('Driver', () => {
     expect(done).toEqual(['send AppendEntriesRequest to s3', 'apply 5', 'send AppendEntriesRequest to s2'])
   })
 
-  it('X5: leaves office before entries of another leader are applied in the place of its own', () => {
+  it('leaves office before entries of another leader are applied in the place of its own (X5)', () => {
     const { driver, done } = drive(() => [
       { type: 'apply', through: 5 },
       { type: 'role', role: 'follower', term: 4, leader: 2 },
@@ -183,7 +183,7 @@ describe('Driver', () => {
 })
 
 describe('OpenBlock', () => {
-  it('X2: lets a repeated frame wait for the place of the first one, in the same turn and while the block is on its way', () => {
+  it('lets a repeated frame wait for the place of the first one, in the same turn and while the block is on its way (X2)', () => {
     const turns: (() => void)[] = []
     const context = Object.assign(new SystemContext(), { nextTurn: (callback: () => void) => turns.push(callback) })
     const told: string[] = []

@@ -119,7 +119,7 @@ describe('Watchdog', () => {
     expect(bench.turns).toHaveLength(1)
   })
 
-  it('L16: a leader whose loop stood still for longer than an election timeout is unfit, after it has read its sockets', () => {
+  it('a leader whose loop stood still for longer than an election timeout is unfit, after it has read its sockets (L16)', () => {
     const bench = new Bench()
     bench.fire(3_000)
     expect([bench.unfit, bench.turns.length]).toEqual([0, 1])
@@ -128,7 +128,7 @@ describe('Watchdog', () => {
     expect(bench.lines.at(-1)).toMatch(/was blocked for 3000 ms, longer than an election timeout/)
   })
 
-  it('L16: one that has learnt from its sockets that another leads does nothing', () => {
+  it('one that has learnt from its sockets that another leads does nothing (L16)', () => {
     const bench = new Bench()
     bench.fire(3_000)
     bench.core.role = 'follower'

@@ -80,7 +80,7 @@ async function installing(): Promise<{ member: RaftServer; client: RaftClient; e
 }
 
 it(
-  'S10: a member that installs a snapshot forwards keep-alives, commands and queries, and sends events afterwards',
+  'a member that installs a snapshot forwards keep-alives, commands and queries, and sends events afterwards (S10)',
   { tags: 'heavy' },
   async () => {
     const { member, client, writer } = await installing()
@@ -103,7 +103,7 @@ it(
 )
 
 it(
-  'S10: a member answers no query from an incomplete state, even one that its former state could answer',
+  'a member answers no query from an incomplete state, even one that its former state could answer (S10)',
   { tags: 'heavy' },
   async () => {
     const { early } = await installing()

@@ -246,7 +246,7 @@ describe('Snapshotter', () => {
     expect(bench.log.start.index).toBe(220)
   })
 
-  it('S10: writes a large state in slices of a few milliseconds, and gives way after each', async () => {
+  it('writes a large state in slices of a few milliseconds, and gives way after each (S10)', async () => {
     const bench = new Bench()
     bench.chunks = 100
     await bench.apply(20)
@@ -261,7 +261,7 @@ describe('Snapshotter', () => {
     expect([bench.written, bench.stored.length]).toEqual([100, 1])
   })
 
-  it('C3: the log is cut only behind a snapshot that this server has published', async () => {
+  it('the log is cut only behind a snapshot that this server has published (C3)', async () => {
     const bench = new Bench()
     let answer = (): void => {}
     bench.disk = new Promise((resolve) => {

@@ -37,7 +37,7 @@ describe('SessionEvents', () => {
     expect(events.batchesAfter(3, (2 * events.bytes) / 3).map(({ index }) => index)).toEqual([7, 9])
   })
 
-  it('X10: keeps what was not acknowledged, and remembers what came before it', () => {
+  it('keeps what was not acknowledged, and remembers what came before it (X10)', () => {
     const events = filled([3, 7, 9])
     events.acknowledge(8)
     expect(chain(events)).toEqual([[9, 7, 1]])

@@ -65,14 +65,14 @@ describe('Session', () => {
 })
 
 describe('SessionRegistry', () => {
-  it('X2: finds the session again when its registration is repeated', () => {
+  it('finds the session again when its registration is repeated (X2)', () => {
     const { apply, told } = start()
     expect(apply(register, 5)).toBe(5)
     expect(apply(register, 8)).toBe(5)
     expect(told).toEqual(['5 registered'])
   })
 
-  it('X6: takes a repeated registration for a sign of life, as its client does', () => {
+  it('takes a repeated registration for a sign of life, as its client does (X6)', () => {
     const { apply, told } = start()
     apply(register, 5)
     apply(register, 8)

@@ -24,7 +24,7 @@ async function closedLog(disk: MemoryFileSystem, count: number): Promise<string>
 }
 
 describe('files that are filled with zeros ahead', () => {
-  it('D7: become segments only with a durable header, whenever the power fails', async () => {
+  it('become segments only with a durable header, whenever the power fails (D7)', async () => {
     const disk = new MemoryFileSystem()
     const member = new RecordedMember(disk)
     await member.open()
@@ -52,7 +52,7 @@ describe('files that are filled with zeros ahead', () => {
     await member.close()
   })
 
-  it('D21: zeros in the place of a synced block are corruption, not the end of the log', async () => {
+  it('zeros in the place of a synced block are corruption, not the end of the log (D21)', async () => {
     const disk = new MemoryFileSystem()
     const path = await closedLog(disk, 10)
     const bytes = disk.contentOf(path)!.slice()
@@ -62,7 +62,7 @@ describe('files that are filled with zeros ahead', () => {
     await expect(openMember(disk)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_CORRUPTION', file: path, index: 3 })
   })
 
-  it('D21: blocks of an earlier file behind the end of the log are no entries', async () => {
+  it('blocks of an earlier file behind the end of the log are no entries (D21)', async () => {
     const disk = new MemoryFileSystem()
     const old = disk.contentOf(await closedLog(disk, 5))!.slice()
     const { member, log } = await openMember(disk)

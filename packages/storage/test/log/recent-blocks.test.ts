@@ -26,7 +26,7 @@ describe('RecentBlocks', () => {
     ['inside the first block', 2, [block(1, 1)]],
     ['from the start', 1, undefined],
     ['behind the end', 8, [block(1, 3), block(4, 4)]],
-  ])('C7: truncates %s', (_where, fromIndex, kept) => {
+  ])('truncates %s (C7)', (_where, fromIndex, kept) => {
     const blocks = recent(block(1, 3), block(4, 4))
     blocks.truncate(fromIndex)
     expect(blocks.get(1, 1_000, 7)).toEqual(kept)

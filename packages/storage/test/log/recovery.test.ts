@@ -144,13 +144,13 @@ describe('SegmentedLog', () => {
 
 describe('recovery', () => {
   it.each(Array.from({ length: 40 }, (_, at) => at + 1))(
-    'D1, D7, D8: keeps everything that was synced, and has nothing that was not appended, seed %i',
+    'keeps everything that was synced, and has nothing that was not appended, seed %i (D1, D7, D8)',
     async (seed) => {
       await randomLife(seed)
     },
   )
 
-  it('D2: reports a flipped byte below a mark as corruption, with file, offset and entry, and changes nothing', async () => {
+  it('reports a flipped byte below a mark as corruption, with file, offset and entry, and changes nothing (D2)', async () => {
     const fileSystem = new MemoryFileSystem()
     const path = await closedLog(fileSystem, 20)
     const bytes = fileSystem.contentOf(path)!.slice()
@@ -166,7 +166,7 @@ describe('recovery', () => {
     expect(fileSystem.contentOf(path)).toEqual(flipped)
   })
 
-  it('M8: refuses to open a member whose log is gone, or has lost its beginning', async () => {
+  it('refuses to open a member whose log is gone, or has lost its beginning (M8)', async () => {
     const fileSystem = new MemoryFileSystem()
     const { member, log } = await open(fileSystem)
     await new Promise((resolve) => {
@@ -290,14 +290,14 @@ describe('recovery', () => {
     await again.member.close()
   })
 
-  it('D14: refuses a member that has a log but has lost its votes', async () => {
+  it('refuses a member that has a log but has lost its votes (D14)', async () => {
     const fileSystem = new MemoryFileSystem()
     await closedLog(fileSystem, 5)
     fileSystem.overwrite('data/meta', new Uint8Array(1_024))
     await expect(open(fileSystem)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_CORRUPTION', file: 'data/meta' })
   })
 
-  it('D5: after a failed sync, every later sync fails', async () => {
+  it('after a failed sync, every later sync fails (D5)', async () => {
     const fileSystem = new MemoryFileSystem()
     const { member, log } = await open(fileSystem)
     log.append(blockOf(1, [{ term: 1, text: 'a' }]))
@@ -311,7 +311,7 @@ describe('recovery', () => {
     await member.close().catch(() => undefined)
   })
 
-  it('D19: refuses a directory that is in use', async () => {
+  it('refuses a directory that is in use (D19)', async () => {
     const fileSystem = new MemoryFileSystem()
     const { member } = await open(fileSystem)
     await expect(open(fileSystem)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED' })

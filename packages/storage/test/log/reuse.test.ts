@@ -10,7 +10,7 @@ async function bytesOf(disk: MemoryFileSystem, folder: string): Promise<number> 
   return bytes
 }
 
-it('C11: a busy log takes no new space, because it uses the files of removed segments again', async () => {
+it('a busy log takes no new space, because it uses the files of removed segments again (C11)', async () => {
   const disk = new MemoryFileSystem()
   const member = new RecordedMember(disk)
   await member.open()
@@ -83,7 +83,7 @@ class SlowReads extends MemoryFileSystem {
   }
 }
 
-it('C5: a read that has begun in a removed segment ends as if nothing had happened', async () => {
+it('a read that has begun in a removed segment ends as if nothing had happened (C5)', async () => {
   const disk = new SlowReads()
   const member = new RecordedMember(disk)
   await member.open()
@@ -111,7 +111,7 @@ it('C5: a read that has begun in a removed segment ends as if nothing had happen
   await member.close()
 })
 
-it.each(['truncate', 'reset'] as const)('D9: on a full disk, a log that waits for space can still %s', async (change) => {
+it.each(['truncate', 'reset'] as const)('on a full disk, a log that waits for space can still %s (D9)', async (change) => {
   const disk = new MemoryFileSystem()
   const member = new RecordedMember(disk)
   await member.open()

@@ -38,7 +38,7 @@ class LockingFileSystem extends MemoryFileSystem {
   }
 }
 
-it('D10: a member holds a quarter of a segment, and the next process takes it over', async () => {
+it('a member holds a quarter of a segment, and the next process takes it over (D10)', async () => {
   const fileSystem = new MemoryFileSystem()
   const first = await open(fileSystem)
   const held = await reserveOf(fileSystem)
@@ -53,7 +53,7 @@ it('D10: a member holds a quarter of a segment, and the next process takes it ov
   await second.close()
 })
 
-it.each(['capacity', 'maxFiles'] as const)('D10: a member opens its directory on a full disk (%s)', async (limit) => {
+it.each(['capacity', 'maxFiles'] as const)('a member opens its directory on a full disk (%s) (D10)', async (limit) => {
   const faults: MemoryFileSystemFaults = {}
   const fileSystem = new LockingFileSystem(faults)
   await (await open(fileSystem)).close()
@@ -69,7 +69,7 @@ it.each(['capacity', 'maxFiles'] as const)('D10: a member opens its directory on
 })
 
 it.each(['capacity', 'maxFiles'] as const)(
-  'D10: a member opens its directory when others take what it lent (%s)',
+  'a member opens its directory when others take what it lent (%s) (D10)',
   async (limit) => {
     const faults: MemoryFileSystemFaults = {}
     const fileSystem = new LockingFileSystem(faults)
@@ -88,7 +88,7 @@ it.each(['capacity', 'maxFiles'] as const)(
   },
 )
 
-it('D10, D19: a process that finds the disk full never frees the reserve of one that has taken the lock meanwhile', async () => {
+it('a process that finds the disk full never frees the reserve of one that has taken the lock meanwhile (D10, D19)', async () => {
   const faults: MemoryFileSystemFaults = {}
   const fileSystem = new LockingFileSystem(faults)
   await (await open(fileSystem)).close()

@@ -72,7 +72,7 @@ describe('term and vote', () => {
   })
 
   it(
-    'E1, D14: a crash at any operation leaves what was confirmed last, or the change that was in progress',
+    'a crash at any operation leaves what was confirmed last, or the change that was in progress (E1, D14)',
     { tags: 'heavy' },
     async () => {
       let crashes = 0
@@ -110,7 +110,7 @@ describe('term and vote', () => {
     },
   )
 
-  it('D14: corruption of the newer copy never brings back an older term or vote', { tags: 'heavy' }, async () => {
+  it('corruption of the newer copy never brings back an older term or vote (D14)', { tags: 'heavy' }, async () => {
     for (let count = 1; count <= states.length; count++) {
       for (const slot of slots) {
         for (let at = 0; at < 52; at++) {
@@ -132,7 +132,7 @@ describe('term and vote', () => {
     }
   })
 
-  it('D14: a member that has lost both copies is refused, with file and offset', async () => {
+  it('a member that has lost both copies is refused, with file and offset (D14)', async () => {
     const fileSystem = new MemoryFileSystem()
     await memberWith(fileSystem, ...states)
     const corrupt = {

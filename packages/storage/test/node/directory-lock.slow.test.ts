@@ -20,7 +20,7 @@ function leftIn(folder: string, hasSocket: boolean): string {
 }
 
 it.each(['', '\0\0\0', false, true])(
-  'D19: the lock file of a dead owner is taken over by exactly one of many (%j)',
+  'the lock file of a dead owner is taken over by exactly one of many (%j) (D19)',
   async (kind) => {
     const folder = await directory()
     const left = typeof kind === 'string' ? kind : leftIn(folder, kind)
@@ -47,7 +47,7 @@ it('a second release does not remove the lock of the next owner', async () => {
   await expect(new NodeFileSystem().lock(path)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED' })
 })
 
-it('D19: a lock is held although no process here has its pid, because the owner may run in another container', async () => {
+it('a lock is held although no process here has its pid, because the owner may run in another container (D19)', async () => {
   const path = `${await directory()}/lock`
   const lock = await new NodeFileSystem().lock(path)
   await writeFile(path, encodeOwner({ ...decodeOwner(path, await readFile(path, 'utf8'))!, pid: 4_194_304 }))

@@ -30,7 +30,7 @@ vi.mock('node:fs', async (original) => {
   }
 })
 
-it('D17: goes on until all bytes are written or read, however few the system takes at a time', async () => {
+it('goes on until all bytes are written or read, however few the system takes at a time (D17)', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'copycat-short-'))
   onTestFinished(() => rm(directory, { recursive: true }))
   const file = await new NodeFileSystem().open(`${directory}/file`, { create: true })

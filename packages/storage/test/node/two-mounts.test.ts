@@ -84,7 +84,7 @@ async function openMember(directory: string, fileSystem: Machine) {
 describe.each([
   ['another mount', { device: 'other' }],
   ['another kernel', { kernel: 'other' }],
-])('D19: a process that sees a directory through %s', (_name, viewpoint) => {
+])('a process that sees a directory through %s (D19)', (_name, viewpoint) => {
   it.each([0, 4e9])('leaves the lock to an owner that touches it, whatever time (%d) the file shows', async (seconds) => {
     const [path, owner, other] = [`${newDirectory()}/lock`, new Machine({}), new Machine(viewpoint)]
     const { lease } = await owner.lock(path)
@@ -108,7 +108,7 @@ describe.each([
   })
 })
 
-describe('D19: a member whose lock was taken while it was paused', () => {
+describe('a member whose lock was taken while it was paused (D19)', () => {
   it.each(['monotonic', 'wall'] as const)('writes nothing more, even if only its %s clock shows the pause', async (clock) => {
     const [directory, paused] = [newDirectory(), new Machine({})]
     const first = await openMember(directory, paused)
@@ -161,7 +161,7 @@ it.each<[string, Partial<OwnerRecord>, SocketAnswer, string]>([
   ['owns the directory of which this is a copy', { inode: 'other' }, 'connected', 'gone'],
   ['used another mount', { ...exited, device: 'other' }, 'refused', 'unknown'],
   ['used another kernel', { ...exited, kernel: 'other' }, 'missing', 'unknown'],
-])('D19: the system is asked about an owner that %s', async (_name, differences, answer, verdict) => {
+])('the system is asked about an owner that %s (D19)', async (_name, differences, answer, verdict) => {
   const here = viewpointOf(tmpdir())
   const owner = { ...ownRecord(here, 'id', true), ...differences }
   expect(await judgeOwner(owner, here, () => Promise.resolve(answer))).toBe(verdict)

@@ -64,7 +64,7 @@ describe('create', () => {
   })
 
   it.each(['write', 'sync', 'rename', 'syncDirectory'] as const)(
-    'D9: reports a %s that fails, stores nothing, and can be tried again',
+    'reports a %s that fails, stores nothing, and can be tried again (D9)',
     async (operation) => {
       const disk = new MemoryFileSystem()
       const { member } = await openMember(disk)
@@ -108,7 +108,7 @@ describe('create', () => {
   })
 })
 
-describe('S2, S3: corruption', () => {
+describe('corruption (S2, S3)', () => {
   it.each(['chunks', 'read'] as const)('is found by %s, and the snapshot is no longer offered', async (reader) => {
     const disk = new MemoryFileSystem()
     const { member } = await openMember(disk)
@@ -156,7 +156,7 @@ describe('S2, S3: corruption', () => {
 describe('receive', () => {
   const position = { index: 300, term: 7 }
 
-  it('S6: goes on where an earlier process stopped, with whole chunks', async () => {
+  it('goes on where an earlier process stopped, with whole chunks (S6)', async () => {
     const file = await snapshotOfAnother(position)
     for (let seed = 1; seed <= 30; seed++) {
       const disk = new MemoryFileSystem()
@@ -178,7 +178,7 @@ describe('receive', () => {
     }
   })
 
-  it.each(['write', 'sync'] as const)('D9: goes on after a %s that failed', async (operation) => {
+  it.each(['write', 'sync'] as const)('goes on after a %s that failed (D9)', async (operation) => {
     const file = await snapshotOfAnother(position)
     const disk = new MemoryFileSystem()
     const { member } = await openMember(disk)
@@ -217,7 +217,7 @@ describe('receive', () => {
     await member.close()
   })
 
-  it('S6: starts again when the rest comes from another file for the same state', async () => {
+  it('starts again when the rest comes from another file for the same state (S6)', async () => {
     const file = await snapshotOfAnother(position)
     const { member } = await openMember(new MemoryFileSystem())
     const other = await openMember(new MemoryFileSystem())
@@ -238,7 +238,7 @@ describe('receive', () => {
     await member.close()
   })
 
-  it('S13: refuses a snapshot of a newer version, from another member and on the own disk, and does not change it', async () => {
+  it('refuses a snapshot of a newer version, from another member and on the own disk, and does not change it (S13)', async () => {
     const file = (await snapshotOfAnother(position)).slice()
     const header = new DataView(file.buffer, file.byteOffset)
     header.setUint32(4, 3, true)
@@ -256,7 +256,7 @@ describe('receive', () => {
     expect(disk.contentOf(path)).toEqual(file)
   })
 
-  it('S5: discards an unfinished file when another one comes, and when a newer snapshot is there', async () => {
+  it('discards an unfinished file when another one comes, and when a newer snapshot is there (S5)', async () => {
     const disk = new MemoryFileSystem()
     let { member } = await openMember(disk)
     const file = await snapshotOfAnother(position)

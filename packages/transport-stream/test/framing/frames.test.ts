@@ -54,7 +54,7 @@ describe('frames', () => {
     expect(told(decode(golden('frames'), [5]))).toEqual(told(goldenFrames))
   })
 
-  it('T10: are decoded correctly for any parts, portions and chunks', () => {
+  it('are decoded correctly for any parts, portions and chunks (T10)', () => {
     fc.assert(
       fc.property(
         frames,
@@ -72,7 +72,7 @@ describe('frames', () => {
     )
   })
 
-  it('T10: are decoded correctly byte by byte, and in one chunk', () => {
+  it('are decoded correctly byte by byte, and in one chunk (T10)', () => {
     fc.assert(
       fc.property(frames, (sent) => {
         const wire = encode(sent, [7], Infinity)
@@ -90,7 +90,7 @@ describe('frames', () => {
     expect(buffers).toEqual([wire.buffer])
   })
 
-  it('T8: are never delivered with a flipped bit, and end the stream', () => {
+  it('are never delivered with a flipped bit, and end the stream (T8)', () => {
     const sent: Frame = { kind: FrameKind.message, type: 7, correlation: 0, body: new Uint8Array([1, 2, 3, 4, 5]) }
     const wire = encode([sent, { ...sent, type: 8 }], [], Infinity)
     for (let bit = 0; bit < wire.length * 8; bit++) {
@@ -111,7 +111,7 @@ describe('frames', () => {
     }
   })
 
-  it('T7: are delivered before garbage, which causes one error or waits for more bytes', () => {
+  it('are delivered before garbage, which causes one error or waits for more bytes (T7)', () => {
     fc.assert(
       fc.property(
         frames,
@@ -132,7 +132,7 @@ describe('frames', () => {
     )
   })
 
-  it('T6: are refused at the header if they announce 4 GiB, before memory is allocated', () => {
+  it('are refused at the header if they announce 4 GiB, before memory is allocated (T6)', () => {
     const header = new Uint8Array(batchHeaderBytes)
     new DataView(header.buffer).setUint32(4, 0xffffffff, true)
     const decoder = new FrameDecoder(checksumTable, maxFrameBytes, () => {})
@@ -142,7 +142,7 @@ describe('frames', () => {
     )
   })
 
-  it('T6: are refused at the header if their batch is too large, and accepted up to the limit', () => {
+  it('are refused at the header if their batch is too large, and accepted up to the limit (T6)', () => {
     const largest = encode(
       [{ kind: FrameKind.message, type: 1, correlation: 0, body: new Uint8Array(maxFrameBytes) }],
       [],
@@ -160,7 +160,7 @@ describe('frames', () => {
     ['is of kind 0', (batch) => batch.set([0], second + 4)],
     ['is of kind 7', (batch) => batch.set([7], second + 4)],
     ['has its reserved byte set', (batch) => batch.set([1], second + 5)],
-  ])('T7: are delivered before a frame that %s, which ends the stream although the checksum is correct', (_, change) => {
+  ])('are delivered before a frame that %s, which ends the stream although the checksum is correct (T7)', (_, change) => {
     const batch = encode(
       [1, 2].map((type) => ({ kind: FrameKind.message, type, correlation: 0, body: new Uint8Array(5) })),
       [],
@@ -172,7 +172,7 @@ describe('frames', () => {
     expect(seen.map(({ type }) => type)).toEqual([1])
   })
 
-  it('T7: are delivered before a rest that is shorter than a header, which ends the stream', () => {
+  it('are delivered before a rest that is shorter than a header, which ends the stream (T7)', () => {
     const batch = encode([{ kind: FrameKind.message, type: 1, correlation: 0, body: new Uint8Array(16) }], [], Infinity)
     new DataView(batch.buffer).setUint32(batchHeaderBytes, 5, true)
     const seen: Frame[] = []
@@ -180,7 +180,7 @@ describe('frames', () => {
     expect(seen.map(({ body }) => body.length)).toEqual([5])
   })
 
-  it('T6: end the stream if they are too large, also within a batch of allowed size', () => {
+  it('end the stream if they are too large, also within a batch of allowed size (T6)', () => {
     const frame = encode([{ kind: FrameKind.message, type: 1, correlation: 0, body: new Uint8Array(1025) }], [], Infinity)
     const seen: unknown[] = []
     expect(refusal(frame, new FrameDecoder(checksumTable, 1024, (...all) => seen.push(all)))).toBe(
@@ -189,7 +189,7 @@ describe('frames', () => {
     expect(seen).toEqual([])
   })
 
-  it.each([0, 11])('T7: end the stream at the header of a batch of %d bytes, which is too short for a frame', (bytes) => {
+  it.each([0, 11])('end the stream at the header of a batch of %d bytes, which is too short for a frame (T7)', (bytes) => {
     const header = new Uint8Array(batchHeaderBytes)
     header[4] = bytes
     expect(refusal(header)).toBe('COPYCAT_TRANSPORT_FRAME_INVALID')
@@ -280,7 +280,7 @@ describe('OutgoingFrames', () => {
     expect(outgoing.take(Infinity)[1]).toBe(part)
   })
 
-  it('T11: puts a ping before frames that are still queued, and never into one that is partly sent', () => {
+  it('puts a ping before frames that are still queued, and never into one that is partly sent (T11)', () => {
     fc.assert(
       fc.property(frames, cuts, fc.array(fc.integer({ min: 1, max: 15_000 }), { maxLength: 6 }), (sent, partCuts, portions) => {
         const outgoing = new OutgoingFrames(checksumTable)

@@ -35,7 +35,7 @@ describe('preface', () => {
     expect(reader.push(new Uint8Array([...encoded, 1, 2, 3]))).toBe(prefaceBytes)
   })
 
-  it('T7: refuses other protocols at the first wrong byte', () => {
+  it('refuses other protocols at the first wrong byte (T7)', () => {
     for (const [text, hint] of [
       ['GET / HTTP/1.1\r\n', 'HTTP'],
       ['\x16\x03\x01\x02', 'TLS'],
@@ -46,7 +46,7 @@ describe('preface', () => {
     }
   })
 
-  it('T8: refuses every flipped bit', () => {
+  it('refuses every flipped bit (T8)', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: prefaceBytes * 8 - 1 }), (bit) => {
         const bytes = encoded.slice()

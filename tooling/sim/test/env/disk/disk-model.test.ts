@@ -176,7 +176,7 @@ async function runNames(seed: number, steps: readonly NameStep[]): Promise<void>
 }
 
 describe('SimDisk against a naive model', () => {
-  it('D1: keeps everything that was synced, and has nothing that was never written', async () => {
+  it('keeps everything that was synced, and has nothing that was never written (D1)', async () => {
     await fc.assert(
       fc.asyncProperty(fc.nat(), fc.array(byteStep, { maxLength: 40 }), async (seed, steps) => {
         await runBytes(seed, [...steps, { type: 'powerLoss' }])
@@ -185,7 +185,7 @@ describe('SimDisk against a naive model', () => {
     )
   })
 
-  it('D6: keeps all synced names, and has no name that never existed', async () => {
+  it('keeps all synced names, and has no name that never existed (D6)', async () => {
     await fc.assert(
       fc.asyncProperty(fc.nat(), fc.array(nameStep, { maxLength: 30 }), async (seed, steps) => {
         await runNames(seed, [...steps, { type: 'powerLoss' }])

@@ -126,7 +126,7 @@ describe('SimDisk: bytes', () => {
 })
 
 describe('SimDisk: names', () => {
-  it('D6: may undo a rename whose folder was not synced', async () => {
+  it('may undo a rename whose folder was not synced (D6)', async () => {
     const counts = await tally(40, async (machine) => {
       await machine.durableFile('data/meta', filled(1, 1))
       await machine.durableFile('data/meta.tmp', filled(1, 2))
@@ -182,7 +182,7 @@ describe('SimDisk: names', () => {
 })
 
 describe('SimDisk: lives', () => {
-  it('D19: gives a lock to one life at a time, and to the next one after that life has ended', async () => {
+  it('gives a lock to one life at a time, and to the next one after that life has ended (D19)', async () => {
     const machine = new Machine(1)
     await machine.done(machine.fileSystem.lock('data/lock'))
     const refused = machine.done(machine.fileSystem.lock('data/lock'))

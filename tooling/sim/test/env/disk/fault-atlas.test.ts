@@ -181,7 +181,7 @@ describe('FaultAtlas: which bytes may be corrupt', () => {
     expect(atlas.mayLose(1, 'data/log/spare.tmp')).toBe(false)
   })
 
-  it('D2: allows only corruption that the member notices', async () => {
+  it('allows only corruption that the member notices (D2)', async () => {
     let rotten = 0
     for (let seed = 1; seed <= 60; seed++) {
       const { machine, segments } = await memberWith(1 + (seed % 14), seed)
@@ -196,7 +196,7 @@ describe('FaultAtlas: which bytes may be corrupt', () => {
     expect(rotten).toBeGreaterThan(15)
   })
 
-  it('D16: allows misdirected writes only where the member notices them', async () => {
+  it('allows misdirected writes only where the member notices them (D16)', async () => {
     let pending = 0
     for (let seed = 1; seed <= 40; seed++) {
       const { machine } = await memberWith(6, seed)

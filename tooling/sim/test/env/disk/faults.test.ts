@@ -28,7 +28,7 @@ describe('SimDisk: delays', () => {
     expect(countsOf(machine)).toEqual({ latency: 1 })
   })
 
-  it('D12: ends no sync while it hangs, but still reads', async () => {
+  it('ends no sync while it hangs, but still reads (D12)', async () => {
     const machine = await machineWithFile({})
     const file = await machine.done(machine.fileSystem.open('data/file'))
     const end = machine.scheduler.now + 5_000_000
@@ -63,7 +63,7 @@ describe('SimDisk: delays', () => {
 })
 
 describe('SimDisk: errors', () => {
-  it('D11: fails a read', async () => {
+  it('fails a read (D11)', async () => {
     const machine = await machineWithFile({ readError: always })
     await expect(machine.read('data/file')).rejects.toMatchObject({ code: 'EIO', path: 'data/file' })
     expect(countsOf(machine)).toEqual({ readError: 1 })
@@ -77,7 +77,7 @@ describe('SimDisk: errors', () => {
     expect(countsOf(machine)).toEqual({ writeError: 1 })
   })
 
-  it('D17: fails a write after writing a part of it', async () => {
+  it('fails a write after writing a part of it (D17)', async () => {
     const machine = await machineWithFile({ shortWrite: always })
     const file = await machine.done(machine.fileSystem.open('data/file'))
     expect(() => file.write(filled(1_000, 2), 0)).toThrow(expect.objectContaining({ code: 'EIO' }))
@@ -87,7 +87,7 @@ describe('SimDisk: errors', () => {
     expect(countsOf(machine)).toEqual({ shortWrite: 1 })
   })
 
-  it('D5: counts pages as clean after a failed sync, so that a later sync succeeds without them', async () => {
+  it('counts pages as clean after a failed sync, so that a later sync succeeds without them (D5)', async () => {
     const counts = await tally(60, async (machine) => {
       await machine.durableFile('data/file', filled(512, 1))
       const file = await machine.done(machine.fileSystem.open('data/file'))
@@ -120,7 +120,7 @@ describe('SimDisk: errors', () => {
     expect(Object.keys(counts).sort()).toEqual(['0 file', '1 file'])
   })
 
-  it('D9: has no space beyond its capacity until files are removed or the capacity grows', async () => {
+  it('has no space beyond its capacity until files are removed or the capacity grows (D9)', async () => {
     const machine = await machineWithFile({ capacity: 3_000 })
     const file = await machine.done(machine.fileSystem.open('data/more', { create: true }))
     expect(() => file.write(filled(1_000, 2), 0)).toThrow(expect.objectContaining({ code: 'ENOSPC' }))
@@ -158,7 +158,7 @@ describe('SimDisk: corruption', () => {
     expect(machine.disk.durableFile('data/file')!.subarray(512, 1_024)).toEqual(filled(512, 2))
   })
 
-  it('D16: misdirects a write, and leaves the old contents at its intended place', async () => {
+  it('misdirects a write, and leaves the old contents at its intended place (D16)', async () => {
     const machine = await machineWithFile({})
     await machine.durableFile('data/other', filled(1_024, 5))
     machine.disk.change({ misdirectedWrite: always })
@@ -186,7 +186,7 @@ describe('SimDisk: corruption', () => {
     expect(countsOf(machine)).toEqual({ powerLoss: 1, lostFile: 1, resurrectedFile: 1 })
   })
 
-  it('D15: can be replaced by an older copy and by an empty disk', async () => {
+  it('can be replaced by an older copy and by an empty disk (D15)', async () => {
     const machine = await machineWithFile({})
     const older = machine.disk.snapshot()
     const file = await machine.done(machine.fileSystem.open('data/file'))

@@ -26,7 +26,7 @@ describe.each(['message', 'stream'] as const)('the end of a process, at %s depth
     await expect(world.until(request)).rejects.toMatchObject({ outcome: 'unknown' })
   })
 
-  it('T2: sends nothing when the power fails, so that the heartbeat must notice', async () => {
+  it('sends nothing when the power fails, so that the heartbeat must notice (T2)', async () => {
     const world = new World(3)
     const { near } = await world.pair(depth)
     const reason = closing(near)
@@ -149,7 +149,7 @@ describe.each(['message', 'stream'] as const)('breaking connections, at %s depth
     expect((await world.until(world.start('client-1', depth).connect(address))).isOpen).toBe(true)
   })
 
-  it('T2: leaves a half-open connection to the heartbeats of both sides', async () => {
+  it('leaves a half-open connection to the heartbeats of both sides (T2)', async () => {
     const world = new World(11)
     const { near, far } = await world.pair(depth)
     world.network.breakConnections('server-1', 'server-2', 'silent')

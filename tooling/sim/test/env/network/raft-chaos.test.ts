@@ -23,7 +23,7 @@ describe('RaftChaos', () => {
     expect(seen).toEqual(seen.toSorted((a, b) => a - b))
   })
 
-  it('T1: delivers messages twice', async () => {
+  it('delivers messages twice (T1)', async () => {
     const world = new World(2, { chaos: { duplicatePerMille: 500 } })
     const seen = await talk(world)
     expect(new Set(seen).size).toBe(1000)
@@ -31,7 +31,7 @@ describe('RaftChaos', () => {
     expect(world.network.faultCounts.duplicates).toBeGreaterThan(400)
   })
 
-  it('T1: delivers messages out of order, but none twice', async () => {
+  it('delivers messages out of order, but none twice (T1)', async () => {
     const world = new World(3, { chaos: { reorderPerMille: 200 } })
     const seen = await talk(world)
     expect(seen).not.toEqual(seen.toSorted((a, b) => a - b))
@@ -40,7 +40,7 @@ describe('RaftChaos', () => {
     expect(world.network.faultCounts.reorders).toBeGreaterThan(100)
   })
 
-  it('T1: delivers messages from before a restart again, minutes later', async () => {
+  it('delivers messages from before a restart again, minutes later (T1)', async () => {
     const world = new World(4, { chaos: { replayPerMille: 1 } })
     await talk(world)
     world.kill('server-1', 'reset')

@@ -44,7 +44,7 @@ function synced(machine: Machine, log: Log): Promise<void> {
 }
 
 describe('storage bugs that the simulator found', () => {
-  it.each(seeds)('D4: entries that recovery finds only in the cache become durable before they count, seed %i', async (seed) => {
+  it.each(seeds)('entries that recovery finds only in the cache become durable before they count, seed %i (D4)', async (seed) => {
     const machine = new Machine(seed)
     const { log } = await open(machine)
     log.append(block(machine, 1, 1, 'written, not synced'))
@@ -57,7 +57,7 @@ describe('storage bugs that the simulator found', () => {
     expect((await open(machine)).log.lastIndex).toBe(lastIndex)
   })
 
-  it.each(seeds)('E1: a term that is read after a kill survives a power cut, seed %i', async (seed) => {
+  it.each(seeds)('a term that is read after a kill survives a power cut, seed %i (E1)', async (seed) => {
     const machine = new Machine(seed)
     const { member } = await open(machine)
     member.storeHardState({ currentTerm: 7, votedFor: 'a2' }, () => {})
@@ -67,7 +67,7 @@ describe('storage bugs that the simulator found', () => {
     expect((await open(machine)).member.hardState.currentTerm).toBe(currentTerm)
   })
 
-  it.each(seeds)('E1: interrupted writes of the term never overwrite the only durable slot, seed %i', async (seed) => {
+  it.each(seeds)('interrupted writes of the term never overwrite the only durable slot, seed %i (E1)', async (seed) => {
     const machine = new Machine(seed)
     const { member, log } = await open(machine)
     log.append(block(machine, 1, 1, 'entry'))
@@ -89,7 +89,7 @@ describe('storage bugs that the simulator found', () => {
     expect((await open(machine)).member.hardState.currentTerm).toBe(7)
   })
 
-  it.each(seeds)('C7: a power cut during a truncation loses none of the remaining entries, seed %i', async (seed) => {
+  it.each(seeds)('a power cut during a truncation loses none of the remaining entries, seed %i (C7)', async (seed) => {
     const machine = new Machine(seed)
     const { log } = await open(machine)
     for (let index = 1; index <= 20; index++) log.append(block(machine, index, 1, `entry ${index}`))
@@ -102,7 +102,7 @@ describe('storage bugs that the simulator found', () => {
     expect((await machine.done(found.read(14, 1))).map(textOf)).toEqual(['entry 14'])
   })
 
-  it.each(seeds)('R8: a sync that started before a truncation does not cover later entries, seed %i', async (seed) => {
+  it.each(seeds)('a sync that started before a truncation does not cover later entries, seed %i (R8)', async (seed) => {
     const machine = new Machine(seed)
     // The cache is so small that all synced entries are read from the disk.
     const { log } = await open(machine, 0)
@@ -117,7 +117,7 @@ describe('storage bugs that the simulator found', () => {
     }
   })
 
-  it.each(seeds)('D5: a mark whose sync failed leaves no gap before later entries, seed %i', async (seed) => {
+  it.each(seeds)('a mark whose sync failed leaves no gap before later entries, seed %i (D5)', async (seed) => {
     const machine = new Machine(seed)
     const { log } = await open(machine)
     // The length makes the mark end at the end of a sector, so that no later write includes it.
@@ -134,7 +134,7 @@ describe('storage bugs that the simulator found', () => {
     expect((await open(machine)).log.lastIndex).toBe(2)
   })
 
-  it('R7: writes wait for what must be durable before them, but reads do not', async () => {
+  it('writes wait for what must be durable before them, but reads do not (R7)', async () => {
     const machine = new Machine(1)
     const { log } = await open(machine)
     log.append(block(machine, 1, 1, 'old'))

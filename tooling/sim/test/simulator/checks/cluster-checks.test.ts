@@ -49,12 +49,12 @@ describe('the checks, on a correct cluster', () => {
 })
 
 describe('the checks of elections', () => {
-  it('I1: report a second leader of a term', () => {
+  it('report a second leader of a term (I1)', () => {
     expect(violationAfter((cluster) => cluster.server(3).is({ currentTerm: 1, lastIndex: 0, role: 'leader' }))).toBe('I1')
     expect(violationAfter((cluster) => cluster.server(3).sends(2, appendEntries({ term: 1 })))).toBe('I1')
   })
 
-  it('I1: report a leader without the votes of a majority in its term', () => {
+  it('report a leader without the votes of a majority in its term (I1)', () => {
     expect(
       violationAfter((cluster) => {
         const two = cluster
@@ -66,7 +66,7 @@ describe('the checks of elections', () => {
     ).toBe('I1')
   })
 
-  it('I1: report a leader that needs the vote of a wiped member', () => {
+  it('report a leader that needs the vote of a wiped member (I1)', () => {
     expect(
       violationAfter((cluster) => {
         const three = cluster.server(3)
@@ -77,7 +77,7 @@ describe('the checks of elections', () => {
     ).toBe('I1')
   })
 
-  it('I2: report a second vote in a term', () => {
+  it('report a second vote in a term (I2)', () => {
     expect(
       violationAfter((cluster) => {
         const two = cluster.server(2).votes(2, 1).sends(1, { type: 'RequestVoteResponse', term: 2, granted: true })
@@ -86,7 +86,7 @@ describe('the checks of elections', () => {
     ).toBe('I2')
   })
 
-  it('I3: report a vote that is not on the disk', () => {
+  it('report a vote that is not on the disk (I3)', () => {
     expect(violationAfter((cluster) => cluster.server(3).sends(1, { type: 'RequestVoteResponse', term: 2, granted: true }))).toBe(
       'I3',
     )
@@ -102,7 +102,7 @@ describe('the checks of elections', () => {
     ).toBe('I3')
   })
 
-  it('I3: report a server that starts without the vote on its disk', () => {
+  it('report a server that starts without the vote on its disk (I3)', () => {
     expect(
       violationAfter((cluster) => {
         const two = cluster.server(2)
@@ -113,7 +113,7 @@ describe('the checks of elections', () => {
     ).toBe('I3')
   })
 
-  it('I4: report a term that decreases, also across a restart, and one that is lower than that of the last entry', () => {
+  it('report a term that decreases, also across a restart, and one that is lower than that of the last entry (I4)', () => {
     expect(violationAfter((cluster) => cluster.server(2).is({ currentTerm: 0 }))).toBe('I4')
     expect(violationAfter((cluster) => cluster.server(3).is({ currentTerm: 1, lastTerm: 2 }))).toBe('I4')
     expect(
@@ -126,7 +126,7 @@ describe('the checks of elections', () => {
     ).toBe('I4')
   })
 
-  it('I7: report a leader that misses a committed entry', () => {
+  it('report a leader that misses a committed entry (I7)', () => {
     expect(
       violationAfter((cluster) => {
         cluster.server(2).votes(2, 3).sends(3, { type: 'RequestVoteResponse', term: 2, granted: true })
@@ -135,7 +135,7 @@ describe('the checks of elections', () => {
     ).toBe('I7')
   })
 
-  it('I7: require only entries that were committed in earlier terms', () => {
+  it('require only entries that were committed in earlier terms (I7)', () => {
     const cluster = correctCluster()
     const [one, two, three] = [cluster.server(1), cluster.server(2), cluster.server(3)]
     // Member 3 gets the votes for term 2 and is paused, while member 1 leads term 3 and commits there.
@@ -155,7 +155,7 @@ describe('the checks of elections', () => {
     expect(cluster.broken).toEqual(['I7'])
   })
 
-  it('I15: report a leader that has had no contact with a majority for too long', () => {
+  it('report a leader that has had no contact with a majority for too long (I15)', () => {
     expect(
       violationAfter((cluster) => {
         cluster.now += 500
@@ -179,13 +179,13 @@ describe('the checks of elections', () => {
 })
 
 describe('the checks of replication', () => {
-  it('I5: report two different entries with one index and term, and equal entries after different ones', () => {
+  it('report two different entries with one index and term, and equal entries after different ones (I5)', () => {
     expect(violationAfter((cluster) => cluster.server(3).writes([commands(1, 1, 'other')]))).toBe('I5')
     expect(violationAfter((cluster) => cluster.server(3).writes([commands(1, 2, 'x'), commands(2, 1, 'b', 'c')]))).toBe('I5')
     expect(violationAfter((cluster) => cluster.server(3).writes([first]).writes([second]))).toBeUndefined()
   })
 
-  it('I6: report a leader that removes entries, and a write that leaves a gap', () => {
+  it('report a leader that removes entries, and a write that leaves a gap (I6)', () => {
     expect(
       violationAfter((cluster) =>
         cluster
@@ -198,7 +198,7 @@ describe('the checks of replication', () => {
     expect(violationAfter((cluster) => cluster.server(3).writes([second]))).toBe('I6')
   })
 
-  it('I8: report a leader that commits an entry without a majority, or an entry of an earlier term', () => {
+  it('report a leader that commits an entry without a majority, or an entry of an earlier term (I8)', () => {
     const third = commands(4, 1, 'd')
     expect(violationAfter((cluster) => cluster.server(1).stores(third).is({ commitIndex: 4 }))).toBe('I8')
     expect(
@@ -210,7 +210,7 @@ describe('the checks of replication', () => {
     ).toBe('I8')
   })
 
-  it('I9: report a commit index that decreases, and one that covers other entries than the committed ones', () => {
+  it('report a commit index that decreases, and one that covers other entries than the committed ones (I9)', () => {
     expect(violationAfter((cluster) => cluster.server(2).is({ commitIndex: 2, lastApplied: 2 }))).toBe('I9')
     expect(
       violationAfter((cluster) => {
@@ -220,7 +220,7 @@ describe('the checks of replication', () => {
     ).toBe('I9')
   })
 
-  it('I10: report a follower that commits more than its requests have proven', () => {
+  it('report a follower that commits more than its requests have proven (I10)', () => {
     expect(
       violationAfter((cluster) =>
         cluster
@@ -238,12 +238,12 @@ describe('the checks of replication', () => {
     ).toBeUndefined()
   })
 
-  it('I11: report indexes that contradict each other', () => {
+  it('report indexes that contradict each other (I11)', () => {
     expect(violationAfter((cluster) => cluster.server(1).is({ lastApplied: 4 }))).toBe('I11')
     expect(violationAfter((cluster) => cluster.server(1).is({ commitIndex: 4 }))).toBe('I11')
   })
 
-  it('I12: report an acknowledgement of an entry that is not durable, by a server or to a client', () => {
+  it('report an acknowledgement of an entry that is not durable, by a server or to a client (I12)', () => {
     const third = commands(4, 1, 'd')
     expect(violationAfter((cluster) => cluster.server(2).writes([third]).is({}).sends(1, acknowledgement(1, 4)))).toBe('I12')
     expect(violationAfter((cluster) => cluster.server(2).stores(third).is({}).sends(1, acknowledgement(2, 4)))).toBe('I12')
@@ -264,7 +264,7 @@ describe('the checks of replication', () => {
     ).toBe('I12')
   })
 
-  it('I13: report a leader that counts an entry which is not durable at the follower', () => {
+  it('report a leader that counts an entry which is not durable at the follower (I13)', () => {
     expect(
       violationAfter((cluster) => {
         cluster.server(1).core.matches.set(3, 1)
@@ -280,7 +280,7 @@ describe('the checks of replication', () => {
     ).toBeUndefined()
   })
 
-  it('I13: report a leader that counts an acknowledgement of an older term', () => {
+  it('report a leader that counts an acknowledgement of an older term (I13)', () => {
     expect(
       violationAfter((cluster) => {
         cluster.elect(2)
@@ -291,7 +291,7 @@ describe('the checks of replication', () => {
     ).toBe('I13')
   })
 
-  it('I13: accept a late answer to a deposed leader about entries that the follower has removed since', () => {
+  it('accept a late answer to a deposed leader about entries that the follower has removed since (I13)', () => {
     const third = commands(4, 1, 'd')
     expect(
       violationAfter((cluster) => {
@@ -312,7 +312,7 @@ describe('the checks of replication', () => {
     ).toBe('I13')
   })
 
-  it('I14: report the removal of a committed entry, and the replacement of an entry by the same one', () => {
+  it('report the removal of a committed entry, and the replacement of an entry by the same one (I14)', () => {
     expect(violationAfter((cluster) => cluster.server(2).writes([], 3))).toBe('I14')
     expect(
       violationAfter((cluster) => {
@@ -324,7 +324,7 @@ describe('the checks of replication', () => {
 })
 
 describe('the checks of state machines', () => {
-  it('I21: report different states, entries out of order, and entries that were never committed', () => {
+  it('report different states, entries out of order, and entries that were never committed (I21)', () => {
     expect(
       violationAfter((cluster) =>
         cluster

@@ -51,7 +51,7 @@ describe('EventChecks', () => {
   it.each([
     ['another content', 5, 4],
     ['another index', 6, 3],
-  ])('I21: find %s', (_, index, content) => {
+  ])('find %s (I21)', (_, index, content) => {
     const { publish, broken } = start()
     publish(1, 5, 3)
     publish(2, index, content)

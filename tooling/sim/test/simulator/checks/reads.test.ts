@@ -35,7 +35,7 @@ class Scene {
 }
 
 describe('the checks of reads', () => {
-  it('I34: report a server that has not heard the leader within the allowed staleness', () => {
+  it('report a server that has not heard the leader within the allowed staleness (I34)', () => {
     const scene = new Scene()
     expect(scene.answers(2, 'SERIALIZABLE', 5)).toEqual(['I34'])
     scene.hears(2, 5)
@@ -47,7 +47,7 @@ describe('the checks of reads', () => {
     expect(scene.answers(2, 'SERIALIZABLE', 5, Infinity)).toEqual([])
   })
 
-  it('I34: report a server that has not applied the committed entries, and ignore leaders of older terms', () => {
+  it('report a server that has not applied the committed entries, and ignore leaders of older terms (I34)', () => {
     const scene = new Scene()
     scene.hears(2, 5)
     expect(scene.answers(2, 'SERIALIZABLE', 4)).toEqual(['I34'])
@@ -56,28 +56,28 @@ describe('the checks of reads', () => {
     expect(scene.answers(3, 'SERIALIZABLE', 5)).toEqual(['I34'])
   })
 
-  it('I34: forget what a server heard before a restart', () => {
+  it('forget what a server heard before a restart (I34)', () => {
     const scene = new Scene()
     scene.hears(2, 5)
     scene.checks.ended(scene.views[1]!)
     expect(scene.answers(2, 'SERIALIZABLE', 5)).toEqual(['I34'])
   })
 
-  it('I34: report a leader that has not applied its committed entries', () => {
+  it('report a leader that has not applied its committed entries (I34)', () => {
     const scene = new Scene()
     scene.cores[0]!.commitIndex = 7
     expect(scene.answers(1, 'SERIALIZABLE', 6)).toEqual(['I34'])
     expect(scene.answers(1, 'SERIALIZABLE', 7)).toEqual([])
   })
 
-  it('I35: report a read under a lease while another server leads a later term', () => {
+  it('report a read under a lease while another server leads a later term (I35)', () => {
     const scene = new Scene()
     expect(scene.answers(1, 'LINEARIZABLE_LEASE', 7)).toEqual([])
     Object.assign(scene.cores[1]!, { role: 'leader', currentTerm: 2 })
     expect(scene.answers(1, 'LINEARIZABLE_LEASE', 7)).toEqual(['I35'])
   })
 
-  it('I35: report a read under a lease that misses an acknowledged entry', () => {
+  it('report a read under a lease that misses an acknowledged entry (I35)', () => {
     const scene = new Scene()
     scene.checks.acknowledged(8)
     expect(scene.answers(1, 'LINEARIZABLE_LEASE', 7)).toEqual(['I35'])

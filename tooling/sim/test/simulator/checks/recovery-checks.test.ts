@@ -11,12 +11,12 @@ describe('the checks of recovery', () => {
       two.starts(terms)
     }
 
-  it('I48: report an entry that no server wrote, and one that differs from the durable one', () => {
+  it('report an entry that no server wrote, and one that differs from the durable one (I48)', () => {
     expect(violationAfter(restarted([1, 1, 1, 7]))).toBe('I48')
     expect(violationAfter(restarted([1, 1, 2]))).toBe('I48')
   })
 
-  it('I5: report a log that no server ever had, although each of its entries existed', () => {
+  it('report a log that no server ever had, although each of its entries existed (I5)', () => {
     expect(
       violationAfter((cluster) => {
         const three = cluster.server(3).writes([commands(1, 2, 'x')])
@@ -26,12 +26,12 @@ describe('the checks of recovery', () => {
     ).toBe('I5')
   })
 
-  it('I49: report missing durable entries', () => {
+  it('report missing durable entries (I49)', () => {
     expect(violationAfter(restarted([1, 1]))).toBe('I49')
     expect(violationAfter(restarted([]))).toBe('I49')
   })
 
-  it('I49: report corruption that a server does not notice when it opens its disk', () => {
+  it('report corruption that a server does not notice when it opens its disk (I49)', () => {
     expect(
       violationAfter((cluster) => {
         cluster.corrupt.add(2)

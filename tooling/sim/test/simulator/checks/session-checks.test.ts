@@ -15,7 +15,7 @@ describe('the checks of sessions', () => {
   const renewal = sessionBlock(5, 1, { kind: 'keepAlive', session: 4, acknowledgedSequence: 0, eventIndex: 0 })
   const expiry = (lastRenewal: number, index = 6): Block => sessionBlock(index, 1, { kind: 'expire', session: 4, lastRenewal })
 
-  it('I40: report the end of a session that was renewed after the renewal which the expiry names', () => {
+  it('report the end of a session that was renewed after the renewal which the expiry names (I40)', () => {
     const applied = (cluster: WatchedCluster, lastRenewal: number, isOpen: boolean): void => {
       const one = cluster.server(1)
       for (const block of [registered, renewal, expiry(lastRenewal)]) cluster.replicate(block)
@@ -29,7 +29,7 @@ describe('the checks of sessions', () => {
     expect(violationAfter((cluster) => applied(cluster, 5, false))).toBeUndefined()
   })
 
-  it('I39, I40: a client that registers again renews its session', () => {
+  it('a client that registers again renews its session (I39, I40)', () => {
     const again = sessionBlock(5, 1, {
       kind: 'register',
       client: new Uint8Array(16),
@@ -49,7 +49,7 @@ describe('the checks of sessions', () => {
     expect(violationAfter((cluster) => applied(cluster, false))).toBe('I40')
   })
 
-  it('I39: report a session that still exists after another one has replaced it', () => {
+  it('report a session that still exists after another one has replaced it (I39)', () => {
     const successor = sessionBlock(5, 1, {
       kind: 'register',
       client: new Uint8Array(16).fill(1),
@@ -69,7 +69,7 @@ describe('the checks of sessions', () => {
     expect(violationAfter((cluster) => replaced(cluster, true))).toBe('I39')
   })
 
-  it('I39: report a server that keeps a session which an operator has ended, or ends it at another entry', () => {
+  it('report a server that keeps a session which an operator has ended, or ends it at another entry (I39)', () => {
     const decision = sessionBlock(5, 1, { kind: 'end', session: 4 })
     const ends = (cluster: WatchedCluster, endedAt: number | undefined): void => {
       for (const block of [registered, decision]) cluster.replicate(block)
@@ -92,7 +92,7 @@ describe('the checks of sessions', () => {
     expect(violationAfter((cluster) => ends(cluster, undefined))).toBe('I39')
   })
 
-  it('I40: report a leader that ends a session after a pause, before it has heard another server', () => {
+  it('report a leader that ends a session after a pause, before it has heard another server (I40)', () => {
     const ends = (cluster: WatchedCluster, isHeard: boolean, role: Role = 'leader'): void => {
       const one = cluster.server(1).is({ lastApplied: 3 })
       cluster.now += 600

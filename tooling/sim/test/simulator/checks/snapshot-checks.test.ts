@@ -33,19 +33,19 @@ describe('the checks of snapshots', () => {
     expect(cluster.texts).toEqual([])
   })
 
-  it('I10: report a snapshot that no leader has sent', () => {
+  it('report a snapshot that no leader has sent (I10)', () => {
     expect(violationAfter((cluster) => cluster.server(3).votes(1, 1).keeps(last).installs(last, 12))).toBe('I10')
   })
 
-  it('I12: report an answer to a snapshot that is not durable', () => {
+  it('report an answer to a snapshot that is not durable (I12)', () => {
     expect(violationAfter((cluster) => follower(cluster).installs(last, 12).resets(last).sends(1, installed))).toBe('I12')
   })
 
-  it('I14: report a log with committed entries that is dropped for an older snapshot', () => {
+  it('report a log with committed entries that is dropped for an older snapshot (I14)', () => {
     expect(violationAfter((cluster) => cluster.server(2).resets({ index: 2, term: 1 }))).toBe('I14')
   })
 
-  it('I18: report a server that follows another configuration than its log has', () => {
+  it('report a server that follows another configuration than its log has (I18)', () => {
     expect(
       violationAfter((cluster) => {
         const { servers } = cluster.server(2).core.configuration
@@ -54,7 +54,7 @@ describe('the checks of snapshots', () => {
     ).toBe('I18')
   })
 
-  it('I23: report a snapshot with another state than the log leads to', () => {
+  it('report a snapshot with another state than the log leads to (I23)', () => {
     expect(violationAfter((cluster) => follower(cluster).keeps(last).installs(last, 99))).toBe('I23')
     expect(
       violationAfter((cluster) => {
@@ -66,14 +66,14 @@ describe('the checks of snapshots', () => {
     ).toBe('I23')
   })
 
-  it('I24: report a snapshot of entries that are not committed, and one that takes a server back', () => {
+  it('report a snapshot of entries that are not committed, and one that takes a server back (I24)', () => {
     const other = { index: 3, term: 7 }
     expect(violationAfter((cluster) => cluster.server(3).receives(1, request(other)).installs(other, 12))).toBe('I24')
     const older = { index: 1, term: 1 }
     expect(violationAfter((cluster) => cluster.server(2).receives(1, request(older)).installs(older, 11))).toBe('I24')
   })
 
-  it('I24: report entries that go without a durable snapshot in their place', () => {
+  it('report entries that go without a durable snapshot in their place (I24)', () => {
     const compacted =
       (snapshot: LogPosition | undefined) =>
       (cluster: WatchedCluster): void => {

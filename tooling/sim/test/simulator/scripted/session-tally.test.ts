@@ -23,12 +23,12 @@ describe('SessionTally', () => {
     ).toBeUndefined()
   })
 
-  it('I30: reports an acknowledged command without an effect, and more effects than commands', () => {
+  it('reports an acknowledged command without an effect, and more effects than commands (I30)', () => {
     expect(tally().compare(new Map())).toMatchObject({ invariant: 'I30', text: expect.stringContaining('only 0 did') })
     expect(tally().compare(new Map([[5, 4]]))).toMatchObject({ invariant: 'I30' })
   })
 
-  it('I41: reports a denied command that took effect', () => {
+  it('reports a denied command that took effect (I41)', () => {
     expect(tally().compare(new Map([[5, 3]]))).toMatchObject({
       invariant: 'I41',
       text: expect.stringContaining('1 of these were reported as not applied'),
