@@ -107,22 +107,22 @@ importers:
   packages/all:
     dependencies:
       '@copycat/client':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../client
       '@copycat/core':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../core
       '@copycat/define-resource':
         specifier: workspace:^
         version: link:../define-resource
+      '@copycat/open':
+        specifier: workspace:*
+        version: link:../open
       '@copycat/protocol':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../protocol
-      '@copycat/raft':
-        specifier: workspace:*
-        version: link:../raft
       '@copycat/replica':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../replica
       '@copycat/resource-manager':
         specifier: workspace:^
@@ -146,11 +146,8 @@ importers:
         specifier: workspace:^
         version: link:../state-machine
       '@copycat/storage':
-        specifier: workspace:*
-        version: link:../storage
-      '@copycat/transport':
         specifier: workspace:^
-        version: link:../transport
+        version: link:../storage
       '@copycat/transport-local':
         specifier: workspace:^
         version: link:../transport-local
@@ -158,7 +155,7 @@ importers:
         specifier: workspace:^
         version: link:../transport-tcp
       '@copycat/utils':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../utils
     devDependencies:
       '@copycat-tooling/build-config':
@@ -170,6 +167,9 @@ importers:
       '@copycat/executor':
         specifier: workspace:*
         version: link:../executor
+      '@copycat/raft':
+        specifier: workspace:*
+        version: link:../raft
       '@copycat/testing':
         specifier: workspace:^
         version: link:../testing
@@ -282,7 +282,7 @@ importers:
   packages/cli:
     dependencies:
       '@copycat/all':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../all
       '@copycat/bullmq':
         specifier: workspace:^
@@ -299,6 +299,9 @@ importers:
       '@copycat/metrics':
         specifier: workspace:^
         version: link:../metrics
+      '@copycat/open':
+        specifier: workspace:*
+        version: link:../open
       '@copycat/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -636,6 +639,9 @@ importers:
       '@copycat/metrics':
         specifier: workspace:*
         version: link:../metrics
+      '@copycat/open':
+        specifier: workspace:*
+        version: link:../open
       '@copycat/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -778,6 +784,9 @@ importers:
       '@copycat/core':
         specifier: workspace:*
         version: link:../core
+      '@copycat/open':
+        specifier: workspace:*
+        version: link:../open
       '@copycat/resources-collections':
         specifier: workspace:*
         version: link:../resources-collections
@@ -1026,6 +1035,58 @@ importers:
       yaml:
         specifier: 2.9.1
         version: 2.9.1
+
+  packages/open:
+    dependencies:
+      '@copycat/client':
+        specifier: workspace:*
+        version: link:../client
+      '@copycat/core':
+        specifier: workspace:*
+        version: link:../core
+      '@copycat/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@copycat/raft':
+        specifier: workspace:*
+        version: link:../raft
+      '@copycat/replica':
+        specifier: workspace:*
+        version: link:../replica
+      '@copycat/storage':
+        specifier: workspace:*
+        version: link:../storage
+      '@copycat/transport':
+        specifier: workspace:^
+        version: link:../transport
+      '@copycat/transport-tcp':
+        specifier: workspace:^
+        version: link:../transport-tcp
+      '@copycat/utils':
+        specifier: workspace:*
+        version: link:../utils
+    devDependencies:
+      '@copycat-tooling/build-config':
+        specifier: workspace:*
+        version: link:../../tooling/build-config
+      '@copycat-tooling/vitest-config':
+        specifier: workspace:*
+        version: link:../../tooling/vitest-config
+      '@copycat/define-resource':
+        specifier: workspace:^
+        version: link:../define-resource
+      '@copycat/resources-collections':
+        specifier: workspace:^
+        version: link:../resources-collections
+      '@copycat/state-machine':
+        specifier: workspace:^
+        version: link:../state-machine
+      tsup:
+        specifier: 'catalog:'
+        version: 8.5.1(@microsoft/api-extractor@7.61.0(@types/node@20.19.43))(jiti@2.7.0)(postcss@8.5.33)(supports-color@7.2.0)(tsx@4.23.15)(typescript@6.0.3)(yaml@2.9.1)
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
 
   packages/protocol:
     dependencies:

@@ -8,9 +8,8 @@
  * @packageDocumentation
  */
 export { allResources } from './all-resources.ts'
-export type { CopycatInstance } from './open/copycat-instance.ts'
-export { openCopycat } from './open/open-copycat.ts'
-export type { OpenCopycatOptions } from './open/options.ts'
+export { openCopycat } from './open-copycat.ts'
+export type { CopycatInstance, OpenCopycatOptions } from '@copycat/open'
 export { RaftClient } from '@copycat/client'
 export type { RaftClientOptions, RaftSession, SessionLease, SessionState } from '@copycat/client'
 export {

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os'
-import { type SharedDirectory, unreachableReason } from '@copycat/all/internal'
+import { type SharedDirectory, unreachableReason } from '@copycat/open/internal'
 import { AdminClient } from '@copycat/client'
 import { CopycatClient } from '@copycat/core'
 import { claimedName } from '@copycat/protocol/internal'

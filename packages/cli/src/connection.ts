@@ -11,7 +11,7 @@ import {
   secretsOf,
   type Settings,
   SharedDirectory,
-} from '@copycat/all/internal'
+} from '@copycat/open/internal'
 import type { MemberAddress } from '@copycat/protocol'
 import { formatAddress } from '@copycat/protocol/internal'
 import type { Transport } from '@copycat/transport'

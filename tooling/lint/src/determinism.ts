@@ -2,8 +2,8 @@ import type { Linter } from 'eslint'
 
 /** The only files of the product that access clocks, timers, random numbers, sockets and files. */
 const doors = [
-  'packages/all/src/environment/*.ts',
-  'packages/all/src/open/*.ts',
+  'packages/open/src/environment/*.ts',
+  'packages/open/src/open/*.ts',
   'packages/buffer-mapped/src/mapped-file.ts',
   'packages/buffer/src/file/open-file.ts',
   'packages/bullmq/src/create-backend.ts',

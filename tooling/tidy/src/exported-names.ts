@@ -14,6 +14,8 @@ export function checkExportedNames(workspace: Workspace): Finding[] {
     const index = sources.find((file) => file.path === `packages/${folder}/src/index.ts`)
     if (index === undefined) continue
     for (const { name, line } of ownExports(index)) {
+      // This is the function of `open`, with the built-in resources as a default.
+      if (folder === 'all' && name === 'openCopycat') continue
       const owner = firstOwners.get(name)
       if (owner === undefined) firstOwners.set(name, folder)
       else findings.push(fault(`${index.path}:${line}`, `exports ${name}, as ${owner} does: give one of them another name`))

@@ -3,7 +3,7 @@ import type { Finding } from './finding.ts'
 import type { Package, Workspace } from './workspace.ts'
 
 /** Only packages that run a replica ask for a patch release: older ones let clients flood its hash tables (SECURITY.md). */
-const replicaPackages = new Set(['raft', 'replica', 'all', 'cli'])
+const replicaPackages = new Set(['raft', 'replica', 'open', 'all', 'cli'])
 const engines = { replica: '^20.20.2 || ^22.22.2 || ^24.14.1 || >=25.8.2', other: '>=20' }
 
 /** Checks the parts that every package must have. */

@@ -11,6 +11,7 @@ export const packagesPagePath = 'packages/docs/manual/introduction/packages.md'
 /** The packages that people install, in the order of the page. All others are building blocks. */
 const installed: readonly string[] = [
   'all',
+  'open',
   'testing',
   'cli',
   'metrics',

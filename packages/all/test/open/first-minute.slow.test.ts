@@ -2,8 +2,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { build } from 'esbuild'
+import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { freePorts, Program } from './processes.ts'
+import { Program } from './processes.ts'
 import { deployed, useProjects } from './project.ts'
 
 const newProject = useProjects()

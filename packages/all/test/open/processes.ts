@@ -2,23 +2,10 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
 import { mkdtempSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { build } from 'esbuild'
 import { expect, onTestFinished } from 'vitest'
-
-/** Ports below those that the system gives to outgoing connections, so that they stay free while their process is down. */
-export async function freePorts(count: number): Promise<number[]> {
-  const ports = new Set<number>()
-  while (ports.size < count) {
-    const port = randomInt(10_000, 20_000)
-    const server = createServer().listen(port, '127.0.0.1')
-    if (await once(server, 'listening').catch(() => undefined)) ports.add(port)
-    await new Promise((closed) => server.close(closed))
-  }
-  return [...ports]
-}
 
 /**
  * Installs the sources of `@copycat/all` in a folder, as one bundle with the program of the worker thread beside it. Processes

@@ -1,4 +1,4 @@
-import { readSettings } from '@copycat/all/internal'
+import { readSettings } from '@copycat/open/internal'
 import { recoverBackup } from '@copycat/raft/recovery'
 import { ResourceManager } from '@copycat/resource-manager'
 import { type DirectoryReport, salvageDirectory } from '@copycat/storage/internal'

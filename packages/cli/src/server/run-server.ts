@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { CopycatReplica, livenessHandler, type Logger, readinessHandler, Storage, TcpTransport } from '@copycat/all'
-import { checkDirectoryMember, SharedDirectory, withSource } from '@copycat/all/internal'
+import { checkDirectoryMember, SharedDirectory, withSource } from '@copycat/open/internal'
 import type { Health } from '@copycat/protocol'
 import { CopycatError } from '@copycat/utils'
 import type { Cli } from '../cli.ts'

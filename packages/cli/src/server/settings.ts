@@ -11,7 +11,7 @@ import {
   secretsOf,
   type Settings,
   withGeneratedSecret,
-} from '@copycat/all/internal'
+} from '@copycat/open/internal'
 import { definedOptions } from '@copycat/utils'
 import { type ConnectionOptions, connectionSettings, textOf, tlsOptions } from '../connection.ts'
 import { ExitCode } from '../exit-code.ts'

@@ -13,7 +13,7 @@ import {
   TcpTransport,
   type TcpTransportOptions,
 } from '@copycat/all'
-import { readSettings } from '@copycat/all/internal'
+import { readSettings } from '@copycat/open/internal'
 
 type Settings = Required<Pick<TcpTransportOptions, 'secrets'> & Pick<CopycatReplicaOptions, 'permissions'>>
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import path from 'node:path'
-import { placementOf, readSettings } from '@copycat/all/internal'
+import { placementOf, readSettings } from '@copycat/open/internal'
 import { Deployment, StatefulSet } from 'kubernetes-models/apps/v1'
 import { PodDisruptionBudget } from 'kubernetes-models/policy/v1'
 import { ConfigMap, type IContainer, Service } from 'kubernetes-models/v1'

@@ -6,8 +6,8 @@ import { type Executor, StateMachine } from '@copycat/state-machine'
 import { silentLogger } from '@copycat/utils'
 import { temporaryFiles } from '@copycat-tooling/vitest-config/temporary-files'
 import { afterEach, expect, it, vi } from 'vitest'
-import { type CopycatInstance, openCopycat } from '../../src/index.ts'
-import { freePorts } from './processes.ts'
+import { type CopycatInstance, openCopycat } from '../src/index.ts'
+import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 
 const newPath = temporaryFiles()
 

@@ -2,18 +2,15 @@
 import { type ConnectionStrategy, leaderFirst } from '@copycat/client'
 import { silentLogger } from '@copycat/utils'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import {
-  type Copycat,
-  CopycatClient,
-  CopycatReplica,
-  DistributedMap,
-  type Member,
-  openCopycat,
-  Storage,
-  TcpTransport,
-} from '../../src/index.ts'
-import type { Instance } from '../../src/open/instance.ts'
-import { freePorts } from './processes.ts'
+import { type Copycat, CopycatClient } from '@copycat/core'
+import type { Member } from '@copycat/protocol'
+import { CopycatReplica } from '@copycat/replica'
+import { DistributedMap } from '@copycat/resources-collections'
+import { Storage } from '@copycat/storage'
+import { TcpTransport } from '@copycat/transport-tcp'
+import { openCopycat } from '../src/index.ts'
+import type { Instance } from '../src/open/instance.ts'
+import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 
 /** Opens Copycat, and returns it with the client that handles its calls. */
 type Open = (members: readonly Member[]) => Promise<readonly [Copycat, CopycatClient]>

@@ -5,15 +5,11 @@ import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { AdminClient } from '@copycat/client'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import {
-  type CopycatInstance,
-  defineResource,
-  DistributedMap,
-  openCopycat,
-  type OpenCopycatOptions,
-  type ResourceType,
-} from '../../src/index.ts'
-import { freePorts } from './processes.ts'
+import type { ResourceType } from '@copycat/core'
+import { defineResource } from '@copycat/define-resource'
+import { DistributedMap } from '@copycat/resources-collections'
+import { type CopycatInstance, openCopycat, type OpenCopycatOptions } from '../src/index.ts'
+import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 
 interface Project {
   readonly dataDir: string
@@ -32,7 +28,15 @@ function newProject(): Project {
     rmSync(dataDir, { recursive: true, force: true })
   })
   const open = async (options: OpenCopycatOptions = {}): Promise<CopycatInstance> => {
-    opened.push(await openCopycat({ dataDir, logger: Object.fromEntries(levels), handleSignals: false, ...options }))
+    opened.push(
+      await openCopycat({
+        dataDir,
+        resources: [DistributedMap],
+        logger: Object.fromEntries(levels),
+        handleSignals: false,
+        ...options,
+      }),
+    )
     return opened.at(-1)!
   }
   return { dataDir, lines, open }
@@ -96,7 +100,7 @@ describe('openCopycat', () => {
 
     const registry = Reflect.get(globalThis, Symbol.for('copycat.instances')) as Map<string, { version: string }>
     registry.get(dataDir)!.version = '0.0.1'
-    await expect(open({ resources: [seatsWith(() => 1)] })).rejects.toThrow(/@copycat\/all must be 0\.0\.1/)
+    await expect(open({ resources: [seatsWith(() => 1)] })).rejects.toThrow(/@copycat\/open must be 0\.0\.1/)
   })
 
   it('says what to do when the data of the local cluster needs a type that is gone', async () => {

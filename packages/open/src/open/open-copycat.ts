@@ -1,3 +1,4 @@
+import type { ResourceType } from '@copycat/core'
 import { copycatVersion } from '@copycat/raft/internal'
 import { ConfigurationError, withoutAsyncContext } from '@copycat/utils'
 import { placementOf, temporaryPlacementOf } from '../environment/placement.ts'
@@ -23,7 +24,7 @@ interface Registered {
 const registryKey = Symbol.for('copycat.instances')
 
 /**
- * Opens Copycat with all built-in resources, TCP and files. The environment decides what the process becomes:
+ * Opens Copycat with the resource types in `resources`. The environment decides what the process becomes:
  *
  * - With no variables set, it is a cluster of one in the project's directory `.copycat`. This is not allowed in production.
  * - Under vitest, Jest or `node --test`, each test file gets a cluster in memory instead, which lasts until it is closed.
@@ -35,20 +36,28 @@ const registryKey = Symbol.for('copycat.instances')
  * A second call for the same cluster returns the same object, even from another bundle or after a hot reload.
  *
  * @example
- * const copycat = await openCopycat()
+ * const copycat = await openCopycat({ resources: [DistributedJobQueue] })
  * const mails = await copycat.create('/mails', DistributedJobQueue)
  *
  * @throws (rejects) {ConfigurationError} naming the variable or option, or when an earlier call had different options; and as
  * `CopycatReplica.open` and `CopycatClient.open` do.
  */
-export async function openCopycat(options: OpenCopycatOptions = {}): Promise<CopycatInstance> {
-  const request = requestOf(options)
+export function openCopycat(options: OpenCopycatOptions = {}): Promise<CopycatInstance> {
+  return openWithResources([], options)
+}
+
+/** Like {@link openCopycat}, for a package that supplies resource types which the application does not have to list. */
+export async function openWithResources(
+  defaultResources: readonly ResourceType[],
+  options: OpenCopycatOptions,
+): Promise<CopycatInstance> {
+  const request = requestOf(options, defaultResources)
   const registry = ((globalThis as { [registryKey]?: Map<string, Registered> })[registryKey] ??= new Map<string, Registered>())
   const key = clusterKey(request)
   let known = registry.get(key)
   if (known !== undefined && known.version !== copycatVersion) {
     const rule = `must be ${known.version}, the version this process already opened the cluster with: install only one version`
-    throw new ConfigurationError('@copycat/all', copycatVersion, rule)
+    throw new ConfigurationError('@copycat/open', copycatVersion, rule)
   }
   // An instance that is being closed still holds the directory and the port, so wait for it.
   for (; known?.instance.closed !== undefined; known = registry.get(key)) {
@@ -66,7 +75,7 @@ export async function openCopycat(options: OpenCopycatOptions = {}): Promise<Cop
   return instance
 }
 
-function requestOf(options: OpenCopycatOptions): Request {
+function requestOf(options: OpenCopycatOptions, defaultResources: readonly ResourceType[]): Request {
   const { env } = process
   checkOpenOptions(options)
   // The build would bootstrap a cluster on the build machine, or run jobs there, and would bake their data into static pages.
@@ -78,7 +87,7 @@ function requestOf(options: OpenCopycatOptions): Request {
   }
   const settings = readSettings(options, env)
   const placement = temporaryPlacementOf(settings, env) ?? placementOf(settings, { env, role: options.role })
-  return { options, settings, placement }
+  return { options, settings, placement, defaultResources }
 }
 
 function register(request: Request, registry: Map<string, Registered>, key: string): Instance {

@@ -1,10 +1,13 @@
 import { chownSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { DistributedMap } from '@copycat/resources-collections'
 import { CopycatError, silentLogger } from '@copycat/utils'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { SharedDirectory } from '../../src/environment/shared-directory.ts'
-import { CopycatClient, type CopycatInstance, openCopycat, type OpenCopycatOptions, TcpTransport } from '../../src/index.ts'
+import { SharedDirectory } from '../src/environment/shared-directory.ts'
+import { CopycatClient } from '@copycat/core'
+import { TcpTransport } from '@copycat/transport-tcp'
+import { type CopycatInstance, openCopycat, type OpenCopycatOptions } from '../src/index.ts'
 
 function newFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'copycat-strangers-'))
@@ -13,7 +16,13 @@ function newFolder(): string {
 }
 
 async function open(dataDir: string, options: OpenCopycatOptions = {}): Promise<CopycatInstance> {
-  const copycat = await openCopycat({ dataDir, logger: silentLogger, handleSignals: false, ...options })
+  const copycat = await openCopycat({
+    dataDir,
+    resources: [DistributedMap],
+    logger: silentLogger,
+    handleSignals: false,
+    ...options,
+  })
   onTestFinished(() => copycat.close())
   return copycat
 }

@@ -13,3 +13,5 @@ export type { Placement } from './environment/placement.ts'
 export { readSettings, secretsOf, withGeneratedSecret, withSource } from './environment/settings.ts'
 export type { Environment, GivenSettings, Settings } from './environment/settings.ts'
 export { SharedDirectory } from './environment/shared-directory.ts'
+// For `@copycat/all`, which supplies the built-in resources.
+export { openWithResources } from './open/open-copycat.ts'

@@ -3,10 +3,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { AdminClient } from '@copycat/client'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { findLocalDirectory } from '../../src/environment/local-cluster.ts'
-import { placementOf, temporaryPlacementOf } from '../../src/environment/placement.ts'
-import { readSettings } from '../../src/environment/settings.ts'
-import { DistributedMap, openCopycat } from '../../src/index.ts'
+import { findLocalDirectory } from '../src/environment/local-cluster.ts'
+import { placementOf, temporaryPlacementOf } from '../src/environment/placement.ts'
+import { readSettings } from '../src/environment/settings.ts'
+import { DistributedMap } from '@copycat/resources-collections'
+import { openCopycat } from '../src/index.ts'
 
 describe('under a test runner', () => {
   it.each([
@@ -29,7 +30,7 @@ describe('under a test runner', () => {
 
   it.each(['auto', 'client'] as const)('the role %s has a cluster until the last close, and leaves no file', async (role) => {
     const logger = { info: vi.fn(), warn: vi.fn() }
-    const options = { role, logger, handleSignals: false }
+    const options = { role, resources: [DistributedMap], logger, handleSignals: false }
     const [first, second] = [await openCopycat(options), await openCopycat(options)]
     await first.create('/a', DistributedMap)
     await using admin = new AdminClient(first.connection)

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { parseMembers } from '../../src/environment/member-list.ts'
+import { parseMembers } from '../src/environment/member-list.ts'
 import {
   ensureLocalCluster,
   type Environment,
@@ -10,7 +10,7 @@ import {
   placementOf,
   readSettings,
   secretsOf,
-} from '../../src/internal.ts'
+} from '../src/internal.ts'
 
 const shop = { COPYCAT_MEMBERS: 'shop-{0..2}.shop', COPYCAT_SECRET: 'x'.repeat(32), COPYCAT_DATA_DIR: '/nowhere' }
 

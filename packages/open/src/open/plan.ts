@@ -6,7 +6,6 @@ import { type AnyReplicaOptions, loadResources } from '@copycat/replica/internal
 import { Storage } from '@copycat/storage'
 import { TcpTransport } from '@copycat/transport-tcp'
 import { ConfigurationError, definedOptions, loggerOf, type LoggerTarget, warningLogger } from '@copycat/utils'
-import { allResources } from '../all-resources.ts'
 import { createIgnoredDirectory, ensureLocalCluster, localMember, readLocalCluster } from '../environment/local-cluster.ts'
 import { LocalClusterTransport } from '../environment/local-cluster-transport.ts'
 import { isLoopback } from '../environment/member-list.ts'
@@ -20,6 +19,8 @@ export interface Request {
   readonly options: OpenCopycatOptions
   readonly settings: Settings
   readonly placement: Placement | TemporaryPlacement
+  /** The types that a member runs in addition to those in `options`. */
+  readonly defaultResources: readonly ResourceType[]
 }
 
 /** The transport and the options from which this process opens its client or member. */
@@ -80,7 +81,7 @@ export async function planOf(request: Request): Promise<Plan> {
     ignoreHashesBefore,
     transport,
     storage: new Storage(directory === undefined ? { level: 'MEMORY' } : { directory: directory.path }),
-    resources: await resourcesOf(options),
+    resources: await resourcesOf(request),
     openTimeout: options.openTimeout ?? Infinity,
   }) as AnyReplicaOptions
   if (directory !== undefined) await createIgnoredDirectory(directory.path)
@@ -116,9 +117,12 @@ function transportOf(
   })
 }
 
-async function resourcesOf({ resources = [], thread }: OpenCopycatOptions): Promise<readonly (ResourceType | URL)[]> {
+async function resourcesOf({
+  options: { resources = [], thread },
+  defaultResources,
+}: Request): Promise<readonly (ResourceType | URL)[]> {
   const own = thread === 'worker' ? resources : await loadResources(resources)
-  return [...new Set([...allResources, ...own])]
+  return [...new Set([...defaultResources, ...own])]
 }
 
 /**

@@ -23,8 +23,8 @@ export interface OpenCopycatOptions
     Pick<CopycatReplicaOptions, 'permissions' | 'maxMemoryBytes' | 'upgradeAfter' | 'checkDeterminism'>,
     Pick<TcpTransportOptions, 'tls' | 'secrets' | 'insecure'> {
   /**
-   * The application's own resource types. The built-in ones are always included. A URL names a module, and all the types and
-   * lists of types that it exports are used. `thread: 'worker'` needs URLs. @default []
+   * The resource types that a member runs, to which `@copycat/all` adds the built-in ones. A URL names a module, and all the types
+   * and lists of types that it exports are used. `thread: 'worker'` needs URLs for types that are not built in. @default []
    */
   readonly resources?: readonly (ResourceType | URL)[]
   /** With `client`, this process never runs a member, not even as a standby. Use it for scripts. @default 'auto' */

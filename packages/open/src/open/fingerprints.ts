@@ -31,14 +31,19 @@ export function clusterKey({ placement }: Request): string {
 }
 
 /** A fingerprint of each option and variable, by the name of the option. */
-export function optionFingerprints({ options, settings: { sources: _, ...settings }, placement }: Request): Map<string, string> {
+export function optionFingerprints({
+  options,
+  settings: { sources: _, ...settings },
+  placement,
+  defaultResources,
+}: Request): Map<string, string> {
   const given = Object.entries(options).filter(([name, value]) => value !== undefined && !uncompared.includes(name))
   const all = {
     ...defaults,
     ...Object.fromEntries(given),
     ...settings,
     dataDir: 'dataDir' in placement ? placement.dataDir : undefined,
-    resources: (options.resources ?? []).map(resourceKey).toSorted(),
+    resources: [...defaultResources, ...(options.resources ?? [])].map(resourceKey).toSorted(),
   }
   const withoutCode = (_key: string, value: unknown): unknown => (typeof value === 'function' ? 'function' : value)
   return new Map(Object.entries(all).map(([name, value]) => [name, hashOf(JSON.stringify([value], withoutCode))]))
