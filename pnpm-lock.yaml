@@ -115,6 +115,9 @@ importers:
       '@copycat/define-resource':
         specifier: workspace:^
         version: link:../define-resource
+      '@copycat/kit':
+        specifier: workspace:^
+        version: link:../kit
       '@copycat/open':
         specifier: workspace:*
         version: link:../open
@@ -241,6 +244,9 @@ importers:
       '@copycat/core':
         specifier: workspace:^
         version: link:../core
+      '@copycat/kit':
+        specifier: workspace:^
+        version: link:../kit
       '@copycat/protocol':
         specifier: workspace:^
         version: link:../protocol
@@ -308,6 +314,9 @@ importers:
       '@copycat/raft':
         specifier: workspace:*
         version: link:../raft
+      '@copycat/raft-types':
+        specifier: workspace:^
+        version: link:../raft-types
       '@copycat/resource-manager':
         specifier: workspace:*
         version: link:../resource-manager
@@ -394,6 +403,9 @@ importers:
       '@copycat/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@copycat/raft-types':
+        specifier: workspace:^
+        version: link:../raft-types
       '@copycat/replicated-state':
         specifier: workspace:*
         version: link:../replicated-state
@@ -422,6 +434,9 @@ importers:
 
   packages/consensus:
     dependencies:
+      '@copycat/raft-types':
+        specifier: workspace:^
+        version: link:../raft-types
       '@copycat/utils':
         specifier: workspace:*
         version: link:../utils
@@ -542,6 +557,12 @@ importers:
       '@copycat/core':
         specifier: workspace:*
         version: link:../core
+      '@copycat/defined-state':
+        specifier: workspace:^
+        version: link:../defined-state
+      '@copycat/kit':
+        specifier: workspace:^
+        version: link:../kit
       '@copycat/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -589,6 +610,46 @@ importers:
         specifier: 4.6.7
         version: 4.6.7
 
+  packages/defined-state:
+    dependencies:
+      '@copycat/buffer':
+        specifier: workspace:*
+        version: link:../buffer
+      '@copycat/core':
+        specifier: workspace:^
+        version: link:../core
+      '@copycat/kit':
+        specifier: workspace:^
+        version: link:../kit
+      '@copycat/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@copycat/serializer':
+        specifier: workspace:^
+        version: link:../serializer
+      '@copycat/state-machine':
+        specifier: workspace:*
+        version: link:../state-machine
+      '@copycat/utils':
+        specifier: workspace:^
+        version: link:../utils
+    devDependencies:
+      '@copycat-tooling/build-config':
+        specifier: workspace:*
+        version: link:../../tooling/build-config
+      '@copycat-tooling/vitest-config':
+        specifier: workspace:*
+        version: link:../../tooling/vitest-config
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      tsup:
+        specifier: 'catalog:'
+        version: 8.5.1(@microsoft/api-extractor@7.61.0(@types/node@20.19.43))(jiti@2.7.0)(postcss@8.5.33)(supports-color@7.2.0)(tsx@4.23.15)(typescript@6.0.3)(yaml@2.9.1)
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
+
   packages/docs:
     dependencies:
       '@copycat-tooling/build-config':
@@ -627,6 +688,9 @@ importers:
       '@copycat/define-resource':
         specifier: workspace:*
         version: link:../define-resource
+      '@copycat/defined-state':
+        specifier: workspace:*
+        version: link:../defined-state
       '@copycat/executor':
         specifier: workspace:*
         version: link:../executor
@@ -636,6 +700,9 @@ importers:
       '@copycat/keyv':
         specifier: workspace:*
         version: link:../keyv
+      '@copycat/kit':
+        specifier: workspace:*
+        version: link:../kit
       '@copycat/metrics':
         specifier: workspace:*
         version: link:../metrics
@@ -648,6 +715,9 @@ importers:
       '@copycat/raft':
         specifier: workspace:*
         version: link:../raft
+      '@copycat/raft-types':
+        specifier: workspace:*
+        version: link:../raft-types
       '@copycat/replica':
         specifier: workspace:*
         version: link:../replica
@@ -963,6 +1033,46 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
 
+  packages/kit:
+    dependencies:
+      '@copycat/buffer':
+        specifier: workspace:^
+        version: link:../buffer
+      '@copycat/core':
+        specifier: workspace:*
+        version: link:../core
+      '@copycat/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@copycat/serializer':
+        specifier: workspace:^
+        version: link:../serializer
+      '@copycat/state-machine':
+        specifier: workspace:*
+        version: link:../state-machine
+      '@copycat/utils':
+        specifier: workspace:^
+        version: link:../utils
+    devDependencies:
+      '@copycat-tooling/build-config':
+        specifier: workspace:*
+        version: link:../../tooling/build-config
+      '@copycat-tooling/vitest-config':
+        specifier: workspace:*
+        version: link:../../tooling/vitest-config
+      '@copycat/executor':
+        specifier: workspace:*
+        version: link:../executor
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      tsup:
+        specifier: 'catalog:'
+        version: 8.5.1(@microsoft/api-extractor@7.61.0(@types/node@20.19.43))(jiti@2.7.0)(postcss@8.5.33)(supports-color@7.2.0)(tsx@4.23.15)(typescript@6.0.3)(yaml@2.9.1)
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
+
   packages/metrics:
     dependencies:
       '@copycat/resources-jobs':
@@ -1093,6 +1203,9 @@ importers:
       '@copycat/buffer':
         specifier: workspace:*
         version: link:../buffer
+      '@copycat/raft-types':
+        specifier: workspace:^
+        version: link:../raft-types
       '@copycat/serializer':
         specifier: workspace:^
         version: link:../serializer
@@ -1133,6 +1246,9 @@ importers:
       '@copycat/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@copycat/raft-types':
+        specifier: workspace:^
+        version: link:../raft-types
       '@copycat/replicated-state':
         specifier: workspace:*
         version: link:../replicated-state
@@ -1186,6 +1302,25 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
 
+  packages/raft-types:
+    dependencies:
+      '@copycat/utils':
+        specifier: workspace:^
+        version: link:../utils
+    devDependencies:
+      '@copycat-tooling/build-config':
+        specifier: workspace:*
+        version: link:../../tooling/build-config
+      '@copycat-tooling/vitest-config':
+        specifier: workspace:*
+        version: link:../../tooling/vitest-config
+      tsup:
+        specifier: 'catalog:'
+        version: 8.5.1(@microsoft/api-extractor@7.61.0(@types/node@20.19.43))(jiti@2.7.0)(postcss@8.5.33)(supports-color@7.2.0)(tsx@4.23.15)(typescript@6.0.3)(yaml@2.9.1)
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
+
   packages/replica:
     dependencies:
       '@copycat/buffer':
@@ -1206,6 +1341,9 @@ importers:
       '@copycat/raft':
         specifier: workspace:*
         version: link:../raft
+      '@copycat/raft-types':
+        specifier: workspace:^
+        version: link:../raft-types
       '@copycat/replicated-state':
         specifier: workspace:*
         version: link:../replicated-state
@@ -1237,6 +1375,9 @@ importers:
       '@copycat/client-service':
         specifier: workspace:*
         version: link:../client-service
+      '@copycat/kit':
+        specifier: workspace:*
+        version: link:../kit
       '@copycat/resources-atomic':
         specifier: workspace:^
         version: link:../resources-atomic
@@ -1273,6 +1414,9 @@ importers:
       '@copycat/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@copycat/raft-types':
+        specifier: workspace:^
+        version: link:../raft-types
       '@copycat/state-machine':
         specifier: workspace:*
         version: link:../state-machine
@@ -1313,9 +1457,15 @@ importers:
       '@copycat/core':
         specifier: workspace:*
         version: link:../core
+      '@copycat/defined-state':
+        specifier: workspace:^
+        version: link:../defined-state
       '@copycat/executor':
         specifier: workspace:*
         version: link:../executor
+      '@copycat/kit':
+        specifier: workspace:^
+        version: link:../kit
       '@copycat/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -1335,6 +1485,9 @@ importers:
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
+      '@copycat/raft-types':
+        specifier: workspace:*
+        version: link:../raft-types
       '@copycat/replicated-state':
         specifier: workspace:*
         version: link:../replicated-state
@@ -1353,6 +1506,9 @@ importers:
       '@copycat/core':
         specifier: workspace:^
         version: link:../core
+      '@copycat/kit':
+        specifier: workspace:^
+        version: link:../kit
       '@copycat/protocol':
         specifier: workspace:^
         version: link:../protocol
@@ -1396,6 +1552,9 @@ importers:
       '@copycat/core':
         specifier: workspace:^
         version: link:../core
+      '@copycat/kit':
+        specifier: workspace:^
+        version: link:../kit
       '@copycat/protocol':
         specifier: workspace:^
         version: link:../protocol
@@ -1436,6 +1595,9 @@ importers:
       '@copycat/core':
         specifier: workspace:^
         version: link:../core
+      '@copycat/kit':
+        specifier: workspace:^
+        version: link:../kit
       '@copycat/protocol':
         specifier: workspace:^
         version: link:../protocol
@@ -1479,6 +1641,9 @@ importers:
       '@copycat/core':
         specifier: workspace:^
         version: link:../core
+      '@copycat/kit':
+        specifier: workspace:^
+        version: link:../kit
       '@copycat/protocol':
         specifier: workspace:^
         version: link:../protocol
@@ -1621,6 +1786,9 @@ importers:
       '@copycat/buffer':
         specifier: workspace:*
         version: link:../buffer
+      '@copycat/raft-types':
+        specifier: workspace:^
+        version: link:../raft-types
       '@copycat/utils':
         specifier: workspace:*
         version: link:../utils
@@ -1674,6 +1842,9 @@ importers:
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
+      '@copycat/kit':
+        specifier: workspace:*
+        version: link:../kit
       '@copycat/protocol':
         specifier: workspace:^
         version: link:../protocol
@@ -1978,6 +2149,9 @@ importers:
       '@copycat/core':
         specifier: workspace:*
         version: link:../../packages/core
+      '@copycat/kit':
+        specifier: workspace:*
+        version: link:../../packages/kit
       '@copycat/metrics':
         specifier: workspace:*
         version: link:../../packages/metrics
@@ -2110,6 +2284,9 @@ importers:
       '@copycat/consensus':
         specifier: workspace:*
         version: link:../../packages/consensus
+      '@copycat/raft-types':
+        specifier: workspace:*
+        version: link:../../packages/raft-types
       '@copycat/utils':
         specifier: workspace:*
         version: link:../../packages/utils
@@ -2270,6 +2447,9 @@ importers:
       '@copycat/raft':
         specifier: workspace:*
         version: link:../../packages/raft
+      '@copycat/raft-types':
+        specifier: workspace:*
+        version: link:../../packages/raft-types
       '@copycat/replicated-state':
         specifier: workspace:*
         version: link:../../packages/replicated-state

@@ -18,7 +18,6 @@ export {
   LockLostError,
   inTransaction,
   isResourcePath,
-  LocalCopy,
   PersistenceMode,
   Resource,
   ResourceClient,
@@ -27,8 +26,8 @@ export {
   ResourceHeldError,
   ResourceTypeError,
   StaleCopyError,
-  Subscribers,
 } from '@copycat/core'
+export { LocalCopy, Subscribers } from '@copycat/kit'
 export type { ResultOf } from '@copycat/protocol'
 export { defineResource, event, table } from '@copycat/define-resource'
 export type {
@@ -44,12 +43,9 @@ export type {
 export { ResourceManager } from '@copycat/resource-manager'
 export type {
   CallOptions,
-  ChangeType,
   Copycat,
   EventRequest,
   ListenerOptions,
-  LocalChange,
-  LocalOptions,
   OperationClient,
   OperationOptions,
   ReadOptions,
@@ -64,6 +60,7 @@ export type {
   DecodeFailure,
   WriteOptions,
 } from '@copycat/core'
+export type { ChangeType, LocalChange, LocalOptions } from '@copycat/kit'
 export type { ResourceManagerOptions } from '@copycat/resource-manager'
 export {
   ApplicationError,

@@ -1,4 +1,4 @@
-import type { AcknowledgedEntry, Incarnation } from '@copycat/utils/internal'
+import type { AcknowledgedEntry, Incarnation } from '@copycat/raft-types'
 import type { RaftState } from './raft-state.ts'
 
 /**

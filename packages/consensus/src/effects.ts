@@ -1,5 +1,5 @@
-import type { LogIndex, MemberId } from '@copycat/utils'
-import type { AcknowledgedEntry, HardState, Incarnation, LogPosition, Term } from '@copycat/utils/internal'
+import type { LogIndex, MemberId, Term } from '@copycat/utils'
+import type { AcknowledgedEntry, HardState, Incarnation, LogPosition } from '@copycat/raft-types'
 import type { BlockRange, InstallSnapshotRequest, RaftMessage } from './messages.ts'
 
 /** The id of a `persist` effect. Ids ascend from 1. */

@@ -1,4 +1,4 @@
-import type { Configuration } from '@copycat/utils/internal'
+import type { Configuration } from '@copycat/raft-types'
 import { cover } from '@copycat/utils/instruments'
 import type { RaftState } from './raft-state.ts'
 import type { Progress } from './progress/progress.ts'

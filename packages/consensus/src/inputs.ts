@@ -1,5 +1,5 @@
 import type { LogIndex, MemberId } from '@copycat/utils'
-import type { BlockKind, ClusterSettings, Incarnation, LoggedConfiguration, LogPosition, Server } from '@copycat/utils/internal'
+import type { BlockKind, ClusterSettings, Incarnation, LoggedConfiguration, LogPosition, Server } from '@copycat/raft-types'
 import type { KnownMember } from './configuration/configurations.ts'
 import type { Epoch, PersistId } from './effects.ts'
 import type { InstallSnapshotRequest, RaftMessage } from './messages.ts'

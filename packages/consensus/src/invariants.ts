@@ -1,6 +1,5 @@
-import { assert } from '@copycat/utils'
-import type { LogIndex } from '@copycat/utils'
-import type { Incarnation, Term } from '@copycat/utils/internal'
+import { assert, type LogIndex, type Term } from '@copycat/utils'
+import type { Incarnation } from '@copycat/raft-types'
 import type { Epoch, Role } from './effects.ts'
 import type { RaftState } from './raft-state.ts'
 

@@ -1,4 +1,4 @@
-import type { AcknowledgedEntry } from '@copycat/utils/internal'
+import type { AcknowledgedEntry } from '@copycat/raft-types'
 import { cover } from '@copycat/utils/instruments'
 import { isLater } from './log/raft-log.ts'
 import type { RaftMessage } from './messages.ts'

@@ -1,5 +1,5 @@
-import type { LogIndex } from '@copycat/utils'
-import type { AcknowledgedEntry, BlockKind, Configuration, Term } from '@copycat/utils/internal'
+import type { LogIndex, Term } from '@copycat/utils'
+import type { AcknowledgedEntry, BlockKind, Configuration } from '@copycat/raft-types'
 
 /** A block as the core knows it: its place in the log, never its bytes. */
 export interface BlockRange {

@@ -1,12 +1,5 @@
 import type { LogIndex, MemberId } from '@copycat/utils'
-import type {
-  AcknowledgedEntry,
-  HardState,
-  Incarnation,
-  LoggedConfiguration,
-  LogPosition,
-  TermRun,
-} from '@copycat/utils/internal'
+import type { AcknowledgedEntry, HardState, Incarnation, LoggedConfiguration, LogPosition, TermRun } from '@copycat/raft-types'
 
 /** What a core starts from. All options except `trace` are required, because the server has the defaults. */
 export interface RaftCoreOptions {

@@ -1,6 +1,5 @@
-import { assert } from '@copycat/utils'
-import type { LogIndex, MemberId } from '@copycat/utils'
-import type { AcknowledgedEntry, Configuration, Incarnation, Server, Term } from '@copycat/utils/internal'
+import { assert, type LogIndex, type MemberId, type Term } from '@copycat/utils'
+import type { AcknowledgedEntry, Configuration, Incarnation, Server } from '@copycat/raft-types'
 import type { Effect, Role } from './effects.ts'
 import { finishChange } from './finish-change.ts'
 import { handleApplied } from './handlers/applied.ts'

@@ -1,14 +1,5 @@
-import { assert } from '@copycat/utils'
-import type {
-  AcknowledgedEntry,
-  HardState,
-  Incarnation,
-  LoggedConfiguration,
-  LogPosition,
-  Server,
-  Term,
-} from '@copycat/utils/internal'
-import type { LogIndex, MemberId } from '@copycat/utils'
+import { assert, type LogIndex, type MemberId, type Term } from '@copycat/utils'
+import type { AcknowledgedEntry, HardState, Incarnation, LoggedConfiguration, LogPosition, Server } from '@copycat/raft-types'
 import { cover } from '@copycat/utils/instruments'
 import { finishedServers, isChanging } from './configuration/change.ts'
 import { Configurations, type KnownMember } from './configuration/configurations.ts'

@@ -1,4 +1,5 @@
-import type { Incarnation, LogPosition, Term } from '@copycat/utils/internal'
+import type { Incarnation, LogPosition } from '@copycat/raft-types'
+import type { Term } from '@copycat/utils'
 import { isLater } from './log/raft-log.ts'
 import type { AckReport } from './messages.ts'
 

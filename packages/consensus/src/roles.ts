@@ -1,6 +1,5 @@
-import { assert } from '@copycat/utils'
-import type { MemberId } from '@copycat/utils'
-import type { Incarnation, Term } from '@copycat/utils/internal'
+import { assert, type MemberId, type Term } from '@copycat/utils'
+import type { Incarnation } from '@copycat/raft-types'
 import { withoutVoter } from './configuration/change.ts'
 import type { BlockRange } from './messages.ts'
 import type { RaftState } from './raft-state.ts'

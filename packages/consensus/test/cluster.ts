@@ -1,6 +1,5 @@
-import { assert } from '@copycat/utils'
-import type { Configuration, HardState, LoggedConfiguration, Term } from '@copycat/utils/internal'
-import type { LogIndex, MemberId } from '@copycat/utils'
+import { assert, type LogIndex, type MemberId, type Term } from '@copycat/utils'
+import type { Configuration, HardState, LoggedConfiguration } from '@copycat/raft-types'
 import { RaftCore } from '../src/index.ts'
 import type { Effect, Input } from '../src/index.ts'
 import type { BlockRange, RaftMessage } from '../src/messages.ts'

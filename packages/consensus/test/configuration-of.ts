@@ -1,5 +1,5 @@
 import type { MemberId } from '@copycat/utils'
-import type { Configuration, Incarnation, Server } from '@copycat/utils/internal'
+import type { Configuration, Incarnation, Server } from '@copycat/raft-types'
 
 /** A configuration of these voters and learners. */
 export function configurationOf(voters: readonly MemberId[], learners: readonly MemberId[] = [], leases = false): Configuration {

@@ -1,6 +1,5 @@
-import { assert } from '@copycat/utils'
-import type { AcknowledgedEntry, Configuration, HardState, LoggedConfiguration, LogPosition, Term } from '@copycat/utils/internal'
-import type { LogIndex } from '@copycat/utils'
+import { assert, type LogIndex, type Term } from '@copycat/utils'
+import type { AcknowledgedEntry, Configuration, HardState, LoggedConfiguration, LogPosition } from '@copycat/raft-types'
 import type { PersistEffect } from '../src/effects.ts'
 
 /** An entry is told apart by index, term and origin: `value` is unique per proposal. */

@@ -1,5 +1,5 @@
-import type { LogIndex, MemberId } from '@copycat/utils'
-import type { LogPosition, Term } from '@copycat/utils/internal'
+import type { LogIndex, MemberId, Term } from '@copycat/utils'
+import type { LogPosition } from '@copycat/raft-types'
 import { RaftCore } from '../src/index.ts'
 import { configurationOf, incarnationOf } from './configuration-of.ts'
 import type { Effect, Input, RaftCoreOptions } from '../src/index.ts'

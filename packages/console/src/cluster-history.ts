@@ -1,5 +1,4 @@
-import type { MemberId } from '@copycat/utils'
-import type { Term } from '@copycat/utils/internal'
+import type { MemberId, Term } from '@copycat/utils'
 import type { ClusterView } from './cluster-view.ts'
 
 /** How busy the cluster was at a moment. */

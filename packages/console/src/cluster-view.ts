@@ -2,8 +2,7 @@ import type { MemberReportResult } from '@copycat/client'
 import type { ClusterMember, MemberReport } from '@copycat/protocol'
 import type { SlowCommand } from '@copycat/protocol/internal'
 import { formatAddress } from '@copycat/protocol/internal'
-import type { LogIndex, MemberId } from '@copycat/utils'
-import type { Term } from '@copycat/utils/internal'
+import type { LogIndex, MemberId, Term } from '@copycat/utils'
 
 /** Maximum number of slow commands in a {@link ClusterView}. */
 const maxSlow = 20

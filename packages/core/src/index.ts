@@ -9,17 +9,12 @@
  *
  * @packageDocumentation
  */
-export type { DecodeErrorOptions, DecodeFailure } from './codecs/value-decoder.ts'
+export type { DecodeErrorOptions, DecodeFailure } from './decode-failure.ts'
 export { CopycatClient } from './copycat-client.ts'
 export type { Copycat } from './copycat.ts'
 export { LockLostError, ResourceDeletedError, ResourceHeldError, ResourceTypeError, StaleCopyError } from './errors.ts'
 export type { EventRequest, WaitOptions } from './waiting/event-wait.ts'
 export { EventType } from './events/event-type.ts'
-export type { ChangeType } from './kit/change.ts'
-export type { LocalChange } from './kit/copied-entries.ts'
-export type { LocalOptions } from './kit/copy-sync.ts'
-export { LocalCopy } from './kit/local-copy.ts'
-export { Subscribers } from './kit/subscribers.ts'
 export type { CallOptions, ListenerOptions, OperationClient, OperationOptions, ReadOptions } from './operation-client.ts'
 export { PersistenceMode } from './persistence.ts'
 export type { RetentionOptions, WriteOptions } from './persistence.ts'

@@ -2,7 +2,7 @@ import type { BufferOutput } from '@copycat/buffer'
 import type { SessionLease } from '@copycat/client'
 import type { Consistency } from '@copycat/protocol'
 import type { Channel, Listener, SessionId, Timer } from '@copycat/utils'
-import type { DecodeErrorOptions } from './codecs/value-decoder.ts'
+import type { DecodeErrorOptions } from './decode-failure.ts'
 
 /** Options for every call. */
 export interface CallOptions {

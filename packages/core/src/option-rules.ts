@@ -4,7 +4,6 @@ import {
   checkCallback,
   checkDuration,
   checkInteger,
-  checkOptions,
   checkSignal,
   ConfigurationError,
   type OptionRule,
@@ -47,30 +46,6 @@ export const writeRules: OptionRules<WriteOptions> = Object.freeze({ ...callRule
 /** Options of deleting a resource. */
 export const deleteRules: OptionRules<DeleteOptions> = Object.freeze({ ...callRules, force: checkBoolean })
 
-/**
- * Checks the options of a call that removes everything, unless an option narrows it. Here `undefined` does not count as absent,
- * because a variable that is missing by mistake would widen the call.
- * @param narrowing the rules of the options that select what is removed.
- * @throws {ConfigurationError}
- */
-export function checkClearOptions(
-  options: object | undefined,
-  narrowing: Readonly<Record<string, OptionRule | true>> = {},
-): void {
-  const rules = { ...callRules, ...narrowing }
-  checkOptions(options, rules)
-  if (options === undefined) return
-  for (const option of [...Object.keys(options), ...Object.keys(narrowing)]) {
-    if (Object.hasOwn(callRules, option) || !(option in options) || Reflect.get(options, option) !== undefined) continue
-    throw new ConfigurationError(
-      option,
-      undefined,
-      'must not be undefined',
-      `option ${option} is undefined, so the call could remove more than intended: give it a value, or leave it out`,
-    )
-  }
-}
-
 /** Options of listening to a resource. */
 export const listenerRules: OptionRules<ListenerOptions> = Object.freeze({
   ...callRules,
@@ -78,12 +53,6 @@ export const listenerRules: OptionRules<ListenerOptions> = Object.freeze({
   onDelete: checkCallback,
   onDecodeError: checkCallback,
 })
-
-/** Checks what a caller passes to a method that listens. @throws {ConfigurationError} */
-export function checkListening(listener: unknown, options: ListenerOptions | undefined): void {
-  checkCallback('listener', listener)
-  checkOptions(options, listenerRules)
-}
 
 /** Options that `withOptions` can set as defaults for all calls of a resource. */
 export const defaultRules: OptionRules<ReadOptions & WriteOptions> = Object.freeze({ ...readRules, ...writeRules })

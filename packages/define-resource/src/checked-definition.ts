@@ -1,5 +1,5 @@
 import { Resource } from '@copycat/core'
-import { encodeState } from '@copycat/core/internal'
+import { encodeState } from '@copycat/defined-state'
 import { TooLargeError } from '@copycat/protocol'
 import { checkCallback, checkInteger, checkOptions, ConfigurationError } from '@copycat/utils'
 import { type AnyDefinition, type AnyHandler, type InputSchema, tableMark } from './definition.ts'

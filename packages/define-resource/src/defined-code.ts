@@ -9,7 +9,7 @@ import {
   migrateOperation,
   rowCountKey,
   versionKey,
-} from '@copycat/core/internal'
+} from '@copycat/defined-state'
 import { UnknownOperationError } from '@copycat/protocol/internal'
 import type { CheckedDefinition } from './checked-definition.ts'
 import { DefinedDraft, type RunnableDefinition } from './defined-draft.ts'

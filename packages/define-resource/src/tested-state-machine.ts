@@ -1,4 +1,4 @@
-import { decodeValue, DefinedStateMachine, type Draft, noTimeLimit } from '@copycat/core/internal'
+import { decodeValue, DefinedStateMachine, type Draft, noTimeLimit } from '@copycat/defined-state'
 import type { Commit, Executor } from '@copycat/state-machine'
 import type { SessionId } from '@copycat/utils'
 import type { DefinedCode } from './defined-code.ts'

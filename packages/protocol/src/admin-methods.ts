@@ -1,5 +1,6 @@
-import type { ClusterLimits, LogIndex, MemberId, SessionId } from '@copycat/utils'
-import type { ClientUsage, Term } from '@copycat/utils/internal'
+import type { ClusterLimits } from '@copycat/raft-types'
+import type { LogIndex, MemberId, SessionId, Term } from '@copycat/utils'
+import type { ClientUsage } from '@copycat/utils/internal'
 import type { SessionOrigin } from './client-origin.ts'
 import { ProtocolError } from './errors.ts'
 import type { Health } from './health.ts'

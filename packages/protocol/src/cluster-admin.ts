@@ -1,5 +1,5 @@
-import type { ClusterLimits, MemberId, SessionId } from '@copycat/utils'
-import type { ClientLimits } from '@copycat/utils/internal'
+import type { ClientLimits, MemberId, SessionId } from '@copycat/utils'
+import type { ClusterLimits } from '@copycat/raft-types'
 import type { Member } from './member.ts'
 import type {
   MemberReport,

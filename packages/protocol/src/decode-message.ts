@@ -1,5 +1,5 @@
 import { ProtocolError } from './errors.ts'
-import { decodeField, type FieldCodec } from './fields/field-codecs.ts'
+import { decodeField, type FieldCodec } from './codecs/field-codecs.ts'
 
 /**
  * Decodes a message with a declarative field codec. Frequent messages have faster handwritten codecs instead.

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { countField, decodeField, encodeField, type FieldCodec, listField, textField } from '../src/fields/field-codecs.ts'
+import { countField, decodeField, encodeField, type FieldCodec, listField, textField } from '../src/codecs/field-codecs.ts'
 
 describe('encodeField', () => {
   it('returns bytes that later calls leave alone', () => {

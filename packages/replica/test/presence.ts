@@ -1,4 +1,5 @@
-import { EventType, Resource, Subscribers } from '@copycat/core'
+import { EventType, Resource } from '@copycat/core'
+import { Subscribers } from '@copycat/kit'
 import { Command, Query } from '@copycat/protocol'
 import { type ClientSession, type Executor, StateMachine } from '@copycat/state-machine'
 import type { Listener } from '@copycat/utils'

@@ -1,6 +1,6 @@
 import { recordEnd } from '@copycat/protocol/internal'
 import type { LogIndex } from '@copycat/utils'
-import type { Block } from '@copycat/utils/internal'
+import type { Block } from '@copycat/raft-types'
 
 /** The position in a partly applied block at which the next turn of the event loop continues. */
 export interface BlockCursor {

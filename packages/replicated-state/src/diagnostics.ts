@@ -1,6 +1,6 @@
 import type { SlowCommand } from '@copycat/protocol/internal'
 import type { LogIndex, MemberId, SessionId } from '@copycat/utils'
-import type { Block } from '@copycat/utils/internal'
+import type { Block } from '@copycat/raft-types'
 
 /** What a replicated state publishes on `raftChannel`. Subscribers must not change the objects. */
 export type ReplicatedStateEvent =

@@ -5,7 +5,7 @@ import { decodeError, encodeError, type OperationResult } from '@copycat/protoco
 import type { SnapshotInstallation } from '@copycat/state-machine'
 import { type ClockOffset, maxSnapshotChunkBytes } from '@copycat/state-machine/internal'
 import { CopycatError, type LogIndex } from '@copycat/utils'
-import type { LoggedConfiguration } from '@copycat/utils/internal'
+import type { LoggedConfiguration } from '@copycat/raft-types'
 import { decodeConfiguration, encodeConfiguration } from './entries/configuration.ts'
 import { readOrigin, writeOrigin } from './entries/origin.ts'
 import { Session } from './sessions/session.ts'

@@ -1,6 +1,7 @@
 // A complete custom resource with a command, a query and an event. Types are inferred from the definitions to the caller.
 
-import { EventType, type ListenerOptions, Resource, Subscribers } from '@copycat/core'
+import { EventType, type ListenerOptions, Resource } from '@copycat/core'
+import { Subscribers } from '@copycat/kit'
 import { Command, Query } from '@copycat/protocol'
 import { type ClientSession, type Executor, StateMachine } from '@copycat/state-machine'
 import type { Listener } from '@copycat/utils'

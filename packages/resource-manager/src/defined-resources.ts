@@ -5,23 +5,25 @@ import {
   type Call,
   type DefinedStateMachine,
   type DefinitionCode,
-  ManagerTag,
   migrateOperation,
-  opaqueBytes,
+  type HandlerOutcome,
+  readOutcome,
+  Restore,
+  type TimeLimit,
+} from '@copycat/defined-state'
+import {
+  ManagerTag,
   operationHeaderBytes,
   operationResource,
-  type Outcome,
   type Part,
-  readOutcome,
   type ResourceId,
   resourceTypeKey,
-  Restore,
   Subscribe,
-  type TimeLimit,
   Unsubscribe,
 } from '@copycat/core/internal'
+import { opaqueBytes, OpaqueReader } from '@copycat/protocol/codecs'
 import type { EncodedResult } from '@copycat/protocol'
-import { decodeError, isWireName, OpaqueReader, UnknownOperationError, UnknownResourceError } from '@copycat/protocol/internal'
+import { decodeError, isWireName, UnknownOperationError, UnknownResourceError } from '@copycat/protocol/internal'
 import type { Serializer } from '@copycat/serializer'
 import type { Position } from '@copycat/state-machine'
 import type { AccessNeeded, StateMachineHost } from '@copycat/state-machine/internal'
@@ -236,7 +238,7 @@ export class DefinedResources {
     return this.surroundings.host()?.defersHandlers?.(key, own, needed) === true
   }
 
-  private change(resource: ManagedResource, outcome: Outcome, position: Position, session: SessionId): void {
+  private change(resource: ManagedResource, outcome: HandlerOutcome, position: Position, session: SessionId): void {
     const executor = this.resources.forChange(resource)
     const machine = executor.machine as DefinedStateMachine
     executor.runHook('an outcome', position, () => machine.apply(outcome, outcome.stamp))
@@ -264,6 +266,6 @@ export function nameAt(bytes: Uint8Array, at: number, end: number): string {
   return nameEnd > end ? '' : latin1FromBytes(bytes, at + 1, nameEnd)
 }
 
-function errorOf({ result }: Outcome): CopycatError {
+function errorOf({ result }: HandlerOutcome): CopycatError {
   return decodeError(opaqueBytes(result!))
 }

@@ -1,5 +1,5 @@
 import type { ResourceId } from '@copycat/core/internal'
-import { type Changes, type DefinedStateMachine, Layer, type StateView } from '@copycat/core/internal'
+import { type Changes, type DefinedStateMachine, Layer, type StateView } from '@copycat/defined-state'
 import { cover } from '@copycat/utils/instruments'
 
 /** For this many milliseconds after a resource has lost an outcome, its commands wait while a mixed transaction is undecided. */

@@ -1,4 +1,5 @@
-import { type FireTimer, HandlerTimeoutError, noTimeLimit, type Part, type TimeLimit } from '@copycat/core/internal'
+import { type FireTimer, HandlerTimeoutError, noTimeLimit, type TimeLimit } from '@copycat/defined-state'
+import type { Part } from '@copycat/core/internal'
 import { type CommandId, hashBytes, type StateMachineHost } from '@copycat/state-machine/internal'
 import { backoffDelay } from '@copycat/utils/flow'
 import type { ManagedResource } from './table/managed-resource.ts'

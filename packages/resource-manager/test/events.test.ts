@@ -1,6 +1,7 @@
 import { takeWarnings } from '@copycat-tooling/vitest-config/warnings'
 import type { BufferOutput } from '@copycat/buffer'
-import { EventType, type ListenerOptions, Resource, ResourceClient, Subscribers } from '@copycat/core'
+import { EventType, type ListenerOptions, Resource, ResourceClient } from '@copycat/core'
+import { Subscribers } from '@copycat/kit'
 import { OverloadedError, Command, Query } from '@copycat/protocol'
 import { Serializer } from '@copycat/serializer'
 import { type ClientSession, type Executor, StateMachine } from '@copycat/state-machine'

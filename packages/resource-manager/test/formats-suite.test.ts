@@ -1,4 +1,4 @@
-import { countField, countResult, defineCommand, type FieldCodec } from '@copycat/core/kit'
+import { countField, countResult, defineCommand, type FieldCodec } from '@copycat/kit'
 import { type Executor, StateMachine } from '@copycat/state-machine'
 import { describe, expect, it } from 'vitest'
 import { encodeFormats, type Formats, testFormats } from '../src/conformance/index.ts'

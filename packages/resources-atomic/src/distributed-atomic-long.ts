@@ -1,5 +1,5 @@
 import { type CallOptions, type ReadOptions, Resource, type TransactionParts } from '@copycat/core'
-import { callRules, readRules } from '@copycat/core/kit'
+import { callRules, readRules } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
 import { checkOptions, ConfigurationError, type InstanceTest, shareClass } from '@copycat/utils'
 import { Add, CompareAndSetLong, GetLong, SetLong } from './long-operations.ts'

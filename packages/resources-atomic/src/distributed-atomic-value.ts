@@ -1,8 +1,6 @@
 import {
   type CallOptions,
-  type ChangeType,
   type ListenerOptions,
-  type LocalOptions,
   type ReadOptions,
   Resource,
   type RetentionOptions,
@@ -12,10 +10,12 @@ import {
 import {
   booleanResult,
   changed,
+  type ChangeType,
   checkedRetention,
   checkListening,
   CopySync,
   decodedOptional,
+  type LocalOptions,
   opaqueBytes,
   OpaqueReader,
   type PublishedChange,
@@ -26,7 +26,7 @@ import {
   updateRetentionOf,
   ValueDecoder,
   writeRules,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import type { Command, Query } from '@copycat/protocol'
 import type { StateMachine } from '@copycat/state-machine'
 import {

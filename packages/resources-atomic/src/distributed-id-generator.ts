@@ -1,5 +1,5 @@
 import { type CallOptions, Resource } from '@copycat/core'
-import { callRules, type CommandType, countField, countResult, defineCommand, notifyDeletion } from '@copycat/core/kit'
+import { callRules, type CommandType, countField, countResult, defineCommand, notifyDeletion } from '@copycat/kit'
 import { type Executor, SnapshotList, type Snapshottable, StateMachine } from '@copycat/state-machine'
 import {
   checkInteger,

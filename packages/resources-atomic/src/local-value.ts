@@ -1,13 +1,15 @@
-import { type ChangeType, LocalCopy, type ReadOptions } from '@copycat/core'
 import {
   changed,
+  type ChangeType,
   type CopySource,
   type EntryUpdate,
+  LocalCopy,
   opaqueBytes,
   undecodable,
   type ValueDecoder,
   type Versioned,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
+import type { ReadOptions } from '@copycat/core'
 import type { LogIndex } from '@copycat/utils'
 
 /** A local copy stores entries by id. An atomic value is a single entry, with this id. */

@@ -9,7 +9,7 @@ import {
   plainResult,
   type QueryType,
   type ResultCodec,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 
 const longResult: ResultCodec<bigint> = plainResult()
 

@@ -1,4 +1,4 @@
-import type { CommitOf } from '@copycat/core/kit'
+import type { CommitOf } from '@copycat/kit'
 import type { Command } from '@copycat/protocol'
 import { cannotFail, type Executor, SnapshotList, type Snapshottable, StateMachine } from '@copycat/state-machine'
 import { Add, CompareAndSetLong, GetLong, SetLong } from './long-operations.ts'

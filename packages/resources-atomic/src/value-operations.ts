@@ -18,7 +18,7 @@ import {
   updateRetentionField,
   type Versioned,
   versionedResult,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import type { LogIndex } from '@copycat/utils'
 
 /** A value to store, and how long it stays. */

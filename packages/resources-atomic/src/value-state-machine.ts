@@ -1,4 +1,3 @@
-import { Subscribers } from '@copycat/core'
 import {
   changed,
   type CommitOf,
@@ -6,9 +5,10 @@ import {
   publishedChange,
   type StoredChange,
   StoredValues,
+  Subscribers,
   type Versioned,
   writtenChange,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import type { Command, StateSummary } from '@copycat/protocol'
 import {
   cannotFail,

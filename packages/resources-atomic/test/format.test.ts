@@ -1,4 +1,4 @@
-import type { Retention } from '@copycat/core/kit'
+import type { Retention } from '@copycat/kit'
 import { EndSubscriptions, Expire, Resume, Subscribe, Unsubscribe } from '@copycat/resource-manager/testing'
 import type { Operation } from '@copycat/protocol'
 import { describeFormats } from '@copycat/resource-manager/test/format'

@@ -1,4 +1,4 @@
-import { permanent } from '@copycat/core/kit'
+import { permanent } from '@copycat/kit'
 import { StateMachineTester } from '@copycat/executor/testing'
 import { checkMalformedOperations, type MalformedOperations, rawOperation } from '@copycat/resource-manager/testing'
 import { describe, expect, it } from 'vitest'

@@ -1,5 +1,5 @@
-import type { CallOptions, LocalOptions } from '@copycat/core'
-import { checkClearOptions, ValueDecoder } from '@copycat/core/kit'
+import type { CallOptions } from '@copycat/core'
+import { checkClearOptions, type LocalOptions, ValueDecoder } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
 import { checkOptions, type InstanceTest, shareClass } from '@copycat/utils'
 import { LocalMap } from './map/local-collections.ts'

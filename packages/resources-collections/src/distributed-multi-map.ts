@@ -1,6 +1,5 @@
 import {
   type CallOptions,
-  type ChangeType,
   type ListenerOptions,
   type ReadOptions,
   Resource,
@@ -10,6 +9,7 @@ import {
 import {
   callRules,
   changed,
+  type ChangeType,
   checkClearOptions,
   checkListening,
   type Decoded,
@@ -21,7 +21,7 @@ import {
   undecodable,
   ValueDecoder,
   writeRules,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
 import { checkIterable, checkOptions, type InstanceTest, type Listener, type LogIndex, shareClass } from '@copycat/utils'
 import { Clear, ContainsKey, PutIfAbsent, RemoveKey, Size } from './map/map-operations.ts'

@@ -1,5 +1,5 @@
 import { type CallOptions, type ReadOptions, Resource, type TransactionParts, type WaitOptions } from '@copycat/core'
-import { callRules, decodedOptional, readRules } from '@copycat/core/kit'
+import { callRules, decodedOptional, readRules } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
 import { checkOptions, CopycatError, copyError, type InstanceTest, shareClass } from '@copycat/utils'
 import { AwaitItem, ClearQueue, IsWaiting, Offer, Peek, Poll, QueueSize, StopWaiting, Take } from './queue/queue-operations.ts'

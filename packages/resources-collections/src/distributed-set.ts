@@ -1,7 +1,6 @@
 import {
   type CallOptions,
   type ListenerOptions,
-  type LocalOptions,
   type ReadOptions,
   Resource,
   type TransactionParts,
@@ -13,12 +12,13 @@ import {
   checkClearOptions,
   checkListening,
   CopySync,
+  type LocalOptions,
   readRules,
   retentionOf,
   undecodable,
   ValueDecoder,
   writeRules,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
 import { checkOptions, type InstanceTest, type Listener, shareClass } from '@copycat/utils'
 import { collectionSource, LocalSet } from './map/local-collections.ts'

@@ -1,6 +1,6 @@
 import { utf8FromBytes } from '@copycat/buffer'
-import type { CallOptions, LocalOptions } from '@copycat/core'
-import { callRules, checkClearOptions, localRules } from '@copycat/core/kit'
+import type { CallOptions } from '@copycat/core'
+import { callRules, checkClearOptions, type LocalOptions, localRules } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
 import { checkIterable, checkOptions, ConfigurationError, type InstanceTest, shareClass } from '@copycat/utils'
 import {

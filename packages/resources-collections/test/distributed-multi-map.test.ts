@@ -1,5 +1,5 @@
 import type { WriteOptions } from '@copycat/core'
-import { permanent } from '@copycat/core/kit'
+import { permanent } from '@copycat/kit'
 import { createFixture, Subscribe } from '@copycat/resource-manager/testing'
 import { testStateMachine } from '@copycat/resource-manager/test/conformance'
 import { StateMachineTester } from '@copycat/executor/testing'

@@ -1,4 +1,4 @@
-import { permanent } from '@copycat/core/kit'
+import { permanent } from '@copycat/kit'
 import { checkMalformedOperations, type MalformedOperations, rawOperation } from '@copycat/resource-manager/testing'
 import { describe, it } from 'vitest'
 import { DistributedMap, DistributedMultiMap, DistributedQueue } from '../src/index.ts'

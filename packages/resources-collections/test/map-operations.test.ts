@@ -1,5 +1,5 @@
 import { HeapBuffer } from '@copycat/buffer'
-import { permanent } from '@copycat/core/kit'
+import { permanent } from '@copycat/kit'
 import { StateMachineExecutor } from '@copycat/executor'
 import { StateMachineTester } from '@copycat/executor/testing'
 import { type Operation, operationTypeOf, Query, writeOperation } from '@copycat/protocol'

@@ -1,5 +1,5 @@
 import { type CallOptions, type ListenerOptions, type ReadOptions, Resource, type WriteOptions } from '@copycat/core'
-import { readRules } from '@copycat/core/kit'
+import { readRules } from '@copycat/kit'
 import { Consistency } from '@copycat/protocol'
 import { ConfigurationError, Listeners, type OptionRules } from '@copycat/utils'
 

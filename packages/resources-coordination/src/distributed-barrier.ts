@@ -14,7 +14,7 @@ import {
   optionalCountResult,
   plainResult,
   type QueryType,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import type { StateSummary } from '@copycat/protocol'
 import {
   type ClientSession,

@@ -12,7 +12,7 @@ import {
   noResult,
   notifyDeletion,
   type QueryType,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import type { StateSummary } from '@copycat/protocol'
 import {
   type ClientSession,

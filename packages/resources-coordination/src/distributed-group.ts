@@ -1,11 +1,4 @@
-import {
-  type CallOptions,
-  type EventType,
-  type ListenerOptions,
-  type LocalOptions,
-  Subscribers,
-  type DecodeErrorOptions,
-} from '@copycat/core'
+import type { CallOptions, DecodeErrorOptions, EventType, ListenerOptions } from '@copycat/core'
 import {
   booleanResult,
   bytesField,
@@ -20,16 +13,18 @@ import {
   defineQuery,
   deletion,
   IncrementalLoop,
+  type LocalOptions,
   noField,
   opaqueBytes,
   opaqueText,
   plainResult,
   type QueryType,
   RequestTable,
+  Subscribers,
   undecodable,
   usersOf,
   ValueDecoder,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import type { StateSummary } from '@copycat/protocol'
 import {
   type ClientSession,

@@ -1,5 +1,5 @@
 import type { CallOptions, ListenerOptions } from '@copycat/core'
-import { callRules, checkListening, undecodable, ValueDecoder } from '@copycat/core/kit'
+import { callRules, checkListening, undecodable, ValueDecoder } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
 import {
   bindAsyncContext,

@@ -1,4 +1,4 @@
-import { callRules } from '@copycat/core/kit'
+import { callRules } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
 import { checkOptions, type InstanceTest, shareClass } from '@copycat/utils'
 import { PermitStateMachine } from './permits/permit-state-machine.ts'

@@ -1,5 +1,5 @@
 import type { CallOptions } from '@copycat/core'
-import { callRules } from '@copycat/core/kit'
+import { callRules } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
 import { checkInteger, checkOptions, type InstanceTest, shareClass } from '@copycat/utils'
 import { type StrongReadOptions, strongReadRules } from './coordination-resource.ts'

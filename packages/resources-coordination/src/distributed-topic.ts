@@ -1,4 +1,4 @@
-import { type CallOptions, EventType, type ListenerOptions, Subscribers, type TransactionParts } from '@copycat/core'
+import { type CallOptions, EventType, type ListenerOptions, type TransactionParts } from '@copycat/core'
 import {
   callRules,
   checkListening,
@@ -8,8 +8,9 @@ import {
   type Opaque,
   opaqueBytes,
   restField,
+  Subscribers,
   ValueDecoder,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import type { StateSummary } from '@copycat/protocol'
 import {
   cannotFail,

@@ -1,5 +1,5 @@
-import { EventType, LocalCopy, type ReadOptions } from '@copycat/core'
-import { type CopySource, type Decoded, type EntryUpdate, undecodable, type ValueDecoder } from '@copycat/core/kit'
+import { EventType, type ReadOptions } from '@copycat/core'
+import { type CopySource, type Decoded, type EntryUpdate, LocalCopy, undecodable, type ValueDecoder } from '@copycat/kit'
 import type { LogIndex, SessionId } from '@copycat/utils'
 
 /** A member in events and results. Servers do not decode its metadata. */

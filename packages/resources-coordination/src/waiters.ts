@@ -1,4 +1,4 @@
-import { RequestTable, IncrementalLoop } from '@copycat/core/kit'
+import { RequestTable, IncrementalLoop } from '@copycat/kit'
 import {
   type Executor,
   type SnapshotInstallation,

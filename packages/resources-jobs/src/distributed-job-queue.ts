@@ -1,5 +1,5 @@
 import { type CallOptions, type ReadOptions, Resource, type TransactionParts, type WaitOptions } from '@copycat/core'
-import { callRules, decodeField, readRules } from '@copycat/core/kit'
+import { callRules, decodeField, readRules } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
 import { checkIterable, checkOptions, ConfigurationError, CopycatError, type InstanceTest, shareClass } from '@copycat/utils'
 import type { JobPrecondition } from './client/attempt.ts'

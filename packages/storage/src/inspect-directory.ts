@@ -1,5 +1,5 @@
 import type { Context, LogIndex } from '@copycat/utils'
-import type { AcknowledgedEntry, Block, HardState, LogPosition } from '@copycat/utils/internal'
+import type { AcknowledgedEntry, Block, HardState, LogPosition } from '@copycat/raft-types'
 import type { Checksum } from './checksum.ts'
 import { onDisk, StorageCorruptionError } from './errors.ts'
 import type { TornWrite } from './log/log.ts'

@@ -1,5 +1,5 @@
 import { type Context, silentLogger } from '@copycat/utils'
-import type { LogPosition } from '@copycat/utils/internal'
+import type { LogPosition } from '@copycat/raft-types'
 import type { Checksum } from './checksum.ts'
 import { publishFile } from './durable-files.ts'
 import { onDisk, StorageCorruptionError } from './errors.ts'

@@ -1,10 +1,10 @@
 import { MemoryFileSystem, Storage } from '@copycat/storage'
-import type { Block, HardState, LogPosition, Term } from '@copycat/utils/internal'
+import type { Block, HardState, LogPosition } from '@copycat/raft-types'
+import { type LogIndex, silentLogger, SystemContext, type Term } from '@copycat/utils'
 import type { Log } from '../src/log/log.ts'
 import type { MemberStorage } from '../src/member/member-storage.ts'
 import type { StoredSnapshot } from '../src/snapshot/snapshot-store.ts'
 import type { LogOwner } from '@copycat/storage/internal'
-import { type LogIndex, silentLogger, SystemContext } from '@copycat/utils'
 import { tuned } from '@copycat/utils/flow'
 import { expect } from 'vitest'
 

@@ -1,4 +1,4 @@
-import { noResult } from '@copycat/core/kit'
+import { noResult } from '@copycat/kit'
 import { Command, type OperationCodec } from '@copycat/protocol'
 import type { MemoryStatus } from '@copycat/protocol/internal'
 import { DistributedMap } from '@copycat/resources-collections'

@@ -7,11 +7,5 @@ export type Term = number
 /** The permanent id of a cluster member: a positive integer, never an address. */
 export type MemberId = number
 
-/**
- * Identifies one data directory of a member: 16 random lower-case hexadecimal digits, chosen when it is created. A member that
- * lost its directory comes back as another incarnation, which has none of the votes and entries of the earlier one.
- */
-export type Incarnation = string
-
 /** Names a session: the log index of its registration. */
 export type SessionId = number

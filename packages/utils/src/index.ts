@@ -1,6 +1,6 @@
 /**
  * What all packages of Copycat share: the {@link Context} (the only source of time, timers and randomness), errors that say
- * whether a call may be sent again, the types of Raft, builders, listeners, lifecycles, loggers and checks of options.
+ * whether a call may be sent again, builders, listeners, lifecycles, loggers and checks of options.
  *
  * @example
  * const context = new SystemContext()
@@ -13,11 +13,11 @@ export { bindAsyncContext, ContextFreeAbortController, withoutAsyncContext } fro
 export { optionsBuilder } from './builder.ts'
 export type { OptionsBuilder } from './builder.ts'
 export { checksumTable } from './checksum.ts'
-export type { ClusterLimits } from './configuration.ts'
+export type { ClientLimits } from './client-limits.ts'
 export type { Channel, Context, Random, Timer } from './context.ts'
 export { AbortedError, assert, ClosedError, ConfigurationError, CopycatError, copyError, TimeoutError } from './errors.ts'
 export type { CopycatErrorOptions, Outcome } from './errors.ts'
-export type { LogIndex, MemberId, SessionId } from './identifiers.ts'
+export type { LogIndex, MemberId, SessionId, Term } from './identifiers.ts'
 export { joinBytes } from './join-bytes.ts'
 export { Lifecycle } from './lifecycle.ts'
 export { listenerOf, Listeners } from './listeners.ts'

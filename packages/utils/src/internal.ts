@@ -2,17 +2,13 @@
 export { AbortListeners } from './abort-listeners.ts'
 export type { Builder } from './builder.ts'
 export { bytesText } from './bytes-text.ts'
-export type { ClientLimits, ClusterSettings, Configuration, LimitedClient, LoggedConfiguration, Server } from './configuration.ts'
 export { InvariantError } from './errors.ts'
 export { requestMemoryLimits } from './flow/request-memory-limits.ts'
 export type { SliceMeasurement } from './flow/time-slice.ts'
 export { truncateValue } from './format-value.ts'
-export type { HardState } from './hard-state.ts'
 export { Heap } from './heap.ts'
-export type { Incarnation, Term } from './identifiers.ts'
 export { listenerChannel, listenerLogger } from './listeners.ts'
 export type { ListenerFailure } from './listeners.ts'
-export type { AcknowledgedEntry, Block, BlockKind, LogPosition, TermRun } from './log-entries.ts'
 export { escapeControls } from './logger.ts'
 export type {
   ClientUsage,

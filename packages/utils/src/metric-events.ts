@@ -1,4 +1,4 @@
-import type { ClientLimits } from './configuration.ts'
+import type { ClientLimits } from './client-limits.ts'
 import type { MemberId, Term } from './identifiers.ts'
 
 /** Name of the diagnostics channel on which servers publish {@link MetricEvent}s. Without a subscriber, nothing is measured. */

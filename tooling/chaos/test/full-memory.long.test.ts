@@ -1,5 +1,5 @@
 import { CopycatClient } from '@copycat/core'
-import { noResult } from '@copycat/core/kit'
+import { noResult } from '@copycat/kit'
 import { Command, type OperationCodec } from '@copycat/protocol'
 import { DistributedMap } from '@copycat/resources-collections'
 import { DistributedLock } from '@copycat/resources-coordination'

@@ -1,5 +1,4 @@
-import type { MemberId } from '@copycat/utils'
-import type { Term } from '@copycat/utils/internal'
+import type { MemberId, Term } from '@copycat/utils'
 import type { LogId, Logs } from './logs.ts'
 
 /** What one event shows of a server, as far as a promise of Raft speaks of it. */

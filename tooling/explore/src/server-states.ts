@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto'
-import type { LogIndex, MemberId } from '@copycat/utils'
-import type { Term } from '@copycat/utils/internal'
+import type { LogIndex, MemberId, Term } from '@copycat/utils'
 import { Cluster, Disk, type Envelope, Server } from '@copycat/consensus/testing'
 import { finishedServers, type RaftMessage, type Role } from '@copycat/consensus/internal'
 import { type LogId, Logs } from './logs.ts'

@@ -1,6 +1,6 @@
 import type { ClusterOptions } from '@copycat/consensus/testing'
 import type { MemberId } from '@copycat/utils'
-import type { Incarnation, Server } from '@copycat/utils/internal'
+import type { Incarnation, Server } from '@copycat/raft-types'
 import { electionTimeout } from './state-key.ts'
 
 /** What happens to a server by itself. A message may arrive at any time, any number of times, or never. */

@@ -142,7 +142,7 @@ export const resources: readonly Mutant[] = [
     profile: ['resources'],
     edits: [
       {
-        file: 'core/src/kit/stored-values.ts',
+        file: 'kit/src/stored-values.ts',
         replace: 'previous !== undefined && retention.keepsTtl === true',
         by: 'previous?.due !== undefined || (previous !== undefined && retention.keepsTtl === true)',
       },

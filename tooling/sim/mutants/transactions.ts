@@ -2,7 +2,7 @@ import type { Mutant } from './mutant.ts'
 
 const executor = 'resource-manager/src/transaction-executor.ts'
 const call = 'core/src/transaction/transaction-call.ts'
-const keeper = 'core/src/kit/copy-sync.ts'
+const keeper = 'kit/src/copy-sync.ts'
 const refusal = 'if (unmet >= 0) return countResult.encodeResult(unmet)'
 
 /** Bugs of transactions and local copies. */

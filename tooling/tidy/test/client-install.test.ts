@@ -16,6 +16,19 @@ it('a client with all resources and transports installs no package that only ser
   const chosen = [...resources, 'transport-tcp', 'transport-ws']
   const others = new Set(chosen.flatMap(installedWith).filter((folder) => !chosen.includes(folder)))
   expect(others).toEqual(
-    new Set(['buffer', 'client', 'core', 'protocol', 'serializer', 'state-machine', 'transport', 'transport-stream', 'utils']),
+    new Set([
+      'buffer',
+      'client',
+      'core',
+      'defined-state',
+      'kit',
+      'protocol',
+      'raft-types',
+      'serializer',
+      'state-machine',
+      'transport',
+      'transport-stream',
+      'utils',
+    ]),
   )
 })

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events'
 import type { Transaction } from '@copycat/core'
-import { numberAt, numberKeyLength } from '@copycat/core/kit'
+import { numberAt, numberKeyLength } from '@copycat/kit'
 import { TooLargeError } from '@copycat/protocol'
 import { ConfigurationError, CopycatError } from '@copycat/utils'
 import type {

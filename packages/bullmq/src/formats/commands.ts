@@ -13,7 +13,7 @@ import {
   type ScheduledCommandType,
   signedField,
   textField,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import { always, type CommandType, command, idField, limitedText, limits, numberField, reserve, tokenField } from './fields.ts'
 import {
   dataField,

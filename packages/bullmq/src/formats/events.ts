@@ -1,4 +1,4 @@
-import { countField, type FieldCodec, recordField, textField } from '@copycat/core/kit'
+import { countField, type FieldCodec, recordField, textField } from '@copycat/kit'
 
 /** Consecutive events of one queue, all caused by the same command. */
 export interface EventBatch {

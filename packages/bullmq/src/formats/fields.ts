@@ -1,4 +1,4 @@
-import { defineCommand, defineQuery, type FieldCodec, type Fields, rangeField, recordField } from '@copycat/core/kit'
+import { defineCommand, defineQuery, type FieldCodec, type Fields, rangeField, recordField } from '@copycat/kit'
 import { type Command, type Operation, type OperationType, type Query, TooLargeError } from '@copycat/protocol'
 
 /** What one command or one job may hold. Lengths of texts are UTF-16 code units. */

@@ -9,7 +9,7 @@ import {
   recordField,
   signedField,
   textField,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import { type EventBatch, eventBatchField } from './events.ts'
 import { type QueryType, idField, limitedText, limits, numberField, query } from './fields.ts'
 import {

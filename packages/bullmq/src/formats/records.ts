@@ -8,7 +8,7 @@ import {
   optionalField,
   recordField,
   textField,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import { idField, jobIdField, limitedText, limits, numberField, queueField, tokenField } from './fields.ts'
 
 export const jobStates = ['waiting', 'prioritized', 'delayed', 'active', 'completed', 'failed', 'waiting-children'] as const

@@ -10,7 +10,7 @@ import {
   rangeField,
   recordField,
   signedField,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import {
   type Address,
   always,

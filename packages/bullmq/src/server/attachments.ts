@@ -1,4 +1,4 @@
-import { NumberMap, numberKey, numberKeyLength } from '@copycat/core/kit'
+import { NumberMap, numberKey, numberKeyLength } from '@copycat/kit'
 import { hashText, type Snapshottable, type VersionedMap } from '@copycat/state-machine'
 import { limits } from '../formats/fields.ts'
 import { blankJob, type ChildKind, type NewJob, newJobField, type StoredJob } from '../formats/records.ts'

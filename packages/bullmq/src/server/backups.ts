@@ -1,4 +1,4 @@
-import { numberKey, numberKeyLength } from '@copycat/core/kit'
+import { numberKey, numberKeyLength } from '@copycat/kit'
 import type { Command } from '@copycat/protocol'
 import { Pause, type Restoration, Restore, SetMeta } from '../formats/commands.ts'
 import { limits } from '../formats/fields.ts'

@@ -1,4 +1,4 @@
-import { countField, type IncrementalLoop, numberKey, RequestTable, type SessionRequest, versionedMapOf } from '@copycat/core/kit'
+import { countField, type IncrementalLoop, numberKey, RequestTable, type SessionRequest, versionedMapOf } from '@copycat/kit'
 import type { Snapshottable, VersionedMap } from '@copycat/state-machine'
 import type { SessionId } from '@copycat/utils'
 import { endOf, keyOf, textTable } from './store/tables.ts'

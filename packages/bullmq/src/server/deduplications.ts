@@ -1,4 +1,4 @@
-import { countField, numberAt, numberKey, recordField, textField, versionedMapOf } from '@copycat/core/kit'
+import { countField, numberAt, numberKey, recordField, textField, versionedMapOf } from '@copycat/kit'
 import type { Snapshottable, VersionedMap } from '@copycat/state-machine'
 import type { DeduplicationRule, NewJob, StoredJob } from '../formats/records.ts'
 import type { Attachments } from './attachments.ts'

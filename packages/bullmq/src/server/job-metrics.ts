@@ -1,4 +1,4 @@
-import { versionedMapOf } from '@copycat/core/kit'
+import { versionedMapOf } from '@copycat/kit'
 import type { Executor, VersionedMap } from '@copycat/state-machine'
 import { type JobState, type Metrics, metricsField } from '../formats/records.ts'
 import { keyOf } from './store/tables.ts'

@@ -1,4 +1,4 @@
-import { numberKey } from '@copycat/core/kit'
+import { numberKey } from '@copycat/kit'
 import type { Commit, Executor, VersionedMap } from '@copycat/state-machine'
 import { type Address, type CallType, limits } from '../formats/fields.ts'
 import * as queries from '../formats/queries.ts'

@@ -1,4 +1,4 @@
-import { choiceField, countField, numberKey, recordField, textField, versionedMapOf } from '@copycat/core/kit'
+import { choiceField, countField, numberKey, recordField, textField, versionedMapOf } from '@copycat/kit'
 import type { Snapshottable } from '@copycat/state-machine'
 import type { Cleaned, Cleaning, Obliteration } from '../formats/commands.ts'
 import { limits } from '../formats/fields.ts'

@@ -1,4 +1,4 @@
-import { numberKey, versionedMapOf } from '@copycat/core/kit'
+import { numberKey, versionedMapOf } from '@copycat/kit'
 import type { Snapshottable, VersionedMap } from '@copycat/state-machine'
 import type { Advance, Advanced, Iteration, Scheduled, Upsert } from '../formats/commands.ts'
 import { limits } from '../formats/fields.ts'

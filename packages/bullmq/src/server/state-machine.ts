@@ -1,5 +1,5 @@
 import { LockLostError } from '@copycat/core'
-import { IncrementalLoop, usersOf } from '@copycat/core/kit'
+import { IncrementalLoop, usersOf } from '@copycat/kit'
 import { ApplicationError, type Command, type StateSummary } from '@copycat/protocol'
 import {
   type ClientSession,

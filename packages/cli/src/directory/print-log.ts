@@ -1,7 +1,7 @@
 import type { ClientOrigin } from '@copycat/protocol/internal'
 import { type ListedEntry, listEntries, readSnapshotParts } from '@copycat/raft/internal'
 import { CommandNames } from '@copycat/resource-manager/internal'
-import type { Block } from '@copycat/utils/internal'
+import type { Block } from '@copycat/raft-types'
 import type { DirectoryReport, StoredSnapshot } from '@copycat/storage/internal'
 import type { SessionId } from '@copycat/utils'
 import type { Cli } from '../cli.ts'

@@ -1,5 +1,5 @@
-import type { CopycatError, LogIndex, MemberId } from '@copycat/utils'
-import type { Configuration, Term } from '@copycat/utils/internal'
+import type { CopycatError, LogIndex, MemberId, Term } from '@copycat/utils'
+import type { Configuration } from '@copycat/raft-types'
 
 /** The log of a member, as far as the client service appends to it and reads from it. */
 export interface ReplicatedLog {

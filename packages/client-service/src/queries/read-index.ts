@@ -1,7 +1,6 @@
 import { readSafeInteger, writeSafeInteger } from '@copycat/buffer/internal'
 import { ProtocolError } from '@copycat/protocol/internal'
-import type { LogIndex } from '@copycat/utils'
-import type { Term } from '@copycat/utils/internal'
+import type { LogIndex, Term } from '@copycat/utils'
 
 /**
  * Encodes a follower's request for a read index: its term as u64. For an empty request, the leader always confirms its leadership

@@ -1,6 +1,6 @@
 import { encodeSessionRecord, type SessionRegistry } from '@copycat/replicated-state/internal'
 import type { SessionId } from '@copycat/utils'
-import type { Incarnation } from '@copycat/utils/internal'
+import type { Incarnation } from '@copycat/raft-types'
 import type { LeaderLink } from '../interfaces/leader-link.ts'
 import type { EntryAppender } from '../interfaces/replicated-log.ts'
 import { type ConnectionReport, decodeConnectionReport, encodeConnectionReport } from './connection-report.ts'

@@ -1,14 +1,14 @@
 import type { SessionStatus } from '@copycat/protocol'
 import {
   countField,
-  decodeMessage,
   encodeField,
   type FieldCodec,
   listField,
   optionalField,
   recordField,
   textField,
-} from '@copycat/protocol/internal'
+} from '@copycat/protocol/codecs'
+import { decodeMessage } from '@copycat/protocol/internal'
 import type { SessionId } from '@copycat/utils'
 
 /** The most sessions in one answer, so that listing them does not block the leader. */

@@ -1,5 +1,5 @@
 import type { MemberId } from '@copycat/utils'
-import type { Configuration, Incarnation, Server } from '@copycat/utils/internal'
+import type { Configuration, Incarnation, Server } from '@copycat/raft-types'
 
 // Servers learn of a new configuration at different times. If the cluster went straight from the old voters to the new ones, a
 // majority of the old and a majority of the new could each elect a leader. So a change takes three configurations (§4.3):

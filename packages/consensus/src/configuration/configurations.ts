@@ -1,5 +1,5 @@
 import { assert } from '@copycat/utils'
-import type { Incarnation, LoggedConfiguration, Server } from '@copycat/utils/internal'
+import type { Incarnation, LoggedConfiguration, Server } from '@copycat/raft-types'
 import type { LogIndex, MemberId } from '@copycat/utils'
 
 /** A member, and the incarnation with which it first connected. */

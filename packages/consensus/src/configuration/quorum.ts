@@ -1,6 +1,6 @@
 import { assert } from '@copycat/utils'
 import type { LogIndex } from '@copycat/utils'
-import type { Incarnation } from '@copycat/utils/internal'
+import type { Incarnation } from '@copycat/raft-types'
 
 /** The size of a majority of `count` voters: more than half, so that any two majorities share a voter (§3.2). */
 export function majority(count: number): number {

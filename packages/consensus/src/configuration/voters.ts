@@ -1,5 +1,5 @@
 import { assert } from '@copycat/utils'
-import type { Configuration, Incarnation } from '@copycat/utils/internal'
+import type { Configuration, Incarnation } from '@copycat/raft-types'
 import { hasVoteQuorum, quorumMatchIndex } from './quorum.ts'
 import { finishedServers } from './change.ts'
 

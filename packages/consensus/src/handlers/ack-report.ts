@@ -1,4 +1,4 @@
-import type { Incarnation } from '@copycat/utils/internal'
+import type { Incarnation } from '@copycat/raft-types'
 import type { AckReport } from '../messages.ts'
 import type { RaftState } from '../raft-state.ts'
 import { checkForLostEntries } from '../lost-write-detection.ts'

@@ -1,6 +1,6 @@
 import { assert } from '@copycat/utils'
 import type { LogIndex } from '@copycat/utils'
-import type { Incarnation } from '@copycat/utils/internal'
+import type { Incarnation } from '@copycat/raft-types'
 import { cover } from '@copycat/utils/instruments'
 import type { AppendEntriesRequest, BlockRange } from '../messages.ts'
 import type { RaftState } from '../raft-state.ts'

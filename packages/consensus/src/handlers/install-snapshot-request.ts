@@ -1,5 +1,5 @@
 import { assert } from '@copycat/utils'
-import type { Incarnation } from '@copycat/utils/internal'
+import type { Incarnation } from '@copycat/raft-types'
 import { cover } from '@copycat/utils/instruments'
 import type { Input } from '../inputs.ts'
 import type { InstallSnapshotRequest } from '../messages.ts'

@@ -1,4 +1,4 @@
-import type { Incarnation } from '@copycat/utils/internal'
+import type { Incarnation } from '@copycat/raft-types'
 import { cover } from '@copycat/utils/instruments'
 import type { RequestVoteResponse } from '../messages.ts'
 import type { RaftState } from '../raft-state.ts'

@@ -1,4 +1,4 @@
-import type { AcknowledgedEntry, Incarnation } from '@copycat/utils/internal'
+import type { AcknowledgedEntry, Incarnation } from '@copycat/raft-types'
 import { isLater } from './raft-log.ts'
 
 /**

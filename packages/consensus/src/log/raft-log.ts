@@ -1,6 +1,5 @@
-import { assert } from '@copycat/utils'
-import type { LogIndex } from '@copycat/utils'
-import type { LogPosition, Term, TermRun } from '@copycat/utils/internal'
+import { assert, type LogIndex, type Term } from '@copycat/utils'
+import type { LogPosition, TermRun } from '@copycat/raft-types'
 import type { BlockRange } from '../messages.ts'
 import { TermRuns } from './term-runs.ts'
 import { UnstableTail } from './unstable-tail.ts'

@@ -1,6 +1,5 @@
-import { assert } from '@copycat/utils'
-import type { LogIndex } from '@copycat/utils'
-import type { LogPosition, Term } from '@copycat/utils/internal'
+import { assert, type LogIndex, type Term } from '@copycat/utils'
+import type { LogPosition } from '@copycat/raft-types'
 import { cover } from '@copycat/utils/instruments'
 
 const beforeAll: LogPosition = Object.freeze({ index: 0, term: 0 })

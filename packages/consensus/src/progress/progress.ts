@@ -1,6 +1,6 @@
 import { assert } from '@copycat/utils'
 import type { LogIndex, MemberId } from '@copycat/utils'
-import type { Incarnation } from '@copycat/utils/internal'
+import type { Incarnation } from '@copycat/raft-types'
 import { buggify, cover } from '@copycat/utils/instruments'
 import type { KnownMember } from '../configuration/configurations.ts'
 import type { SentSnapshot } from '../inputs.ts'

@@ -1,4 +1,4 @@
-import type { Server } from '@copycat/utils/internal'
+import type { Server } from '@copycat/raft-types'
 import { describe, expect, it } from 'vitest'
 import { Cluster } from '../cluster.ts'
 import { configurationOf } from '../configuration-of.ts'

@@ -1,5 +1,5 @@
 import type { MemberId } from '@copycat/utils'
-import type { Server as ListedServer } from '@copycat/utils/internal'
+import type { Server as ListedServer } from '@copycat/raft-types'
 import { describe, expect, it } from 'vitest'
 import { finishedServers } from '../../src/configuration/change.ts'
 import { Cluster, type Server } from '../cluster.ts'

@@ -1,5 +1,5 @@
-import type { MemberId } from '@copycat/utils'
-import type { LogPosition, Term } from '@copycat/utils/internal'
+import type { MemberId, Term } from '@copycat/utils'
+import type { LogPosition } from '@copycat/raft-types'
 import { describe, expect, it } from 'vitest'
 import type { AckReport } from '../../src/messages.ts'
 import { Cluster, type Server } from '../cluster.ts'

@@ -1,6 +1,5 @@
-import { assert } from '@copycat/utils'
-import type { LogIndex, MemberId } from '@copycat/utils'
-import type { Configuration, Server as ServerEntry, Term } from '@copycat/utils/internal'
+import { assert, type LogIndex, type MemberId, type Term } from '@copycat/utils'
+import type { Configuration, Server as ServerEntry } from '@copycat/raft-types'
 import { finishedServers } from '../../src/configuration/change.ts'
 import type { RaftMessage } from '../../src/messages.ts'
 import type { Cluster, Server } from '../cluster.ts'

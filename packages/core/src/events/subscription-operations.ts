@@ -1,7 +1,5 @@
-import { countField, textField } from '@copycat/protocol/internal'
+import { type CommandType, countField, defineCommand, noResult, textField } from '@copycat/protocol/codecs'
 import { EventType } from './event-type.ts'
-import { type CommandType, defineCommand } from '../codecs/define-operation.ts'
-import { noResult } from '../codecs/result-codecs.ts'
 
 /** Published to the session when its subscription of this id begins. Only later events belong to the subscription. */
 export const subscribed: EventType<number> = new EventType<number>('\0subscribed')

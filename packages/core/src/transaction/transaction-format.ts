@@ -1,9 +1,8 @@
 import { type BufferOutput, varintLength } from '@copycat/buffer'
 import { type EncodedResult, TooLargeError } from '@copycat/protocol'
-import { OpaqueReader, UnknownOperationError } from '@copycat/protocol/internal'
+import { OpaqueReader, opaqueText, OpaqueWriter, writeSizedOpaque } from '@copycat/protocol/codecs'
+import { UnknownOperationError } from '@copycat/protocol/internal'
 import { ManagerTag, operationHeaderBytes } from '../manager-operations.ts'
-import { opaqueText, writeSizedOpaque } from '../codecs/opaque.ts'
-import { OpaqueWriter } from '../codecs/result-codecs.ts'
 
 // A transaction is its tag, a varint count of conditions, a varint count of commands, and then these parts. A part is a u32 of
 // its length and a whole operation of the resource manager, so that it can pass the same checks as one that comes alone. A

@@ -9,7 +9,7 @@ import { publishedFolders } from './pages.ts'
 
 /** A module that users import. */
 export interface PublicModule {
-  /** As in an import, such as `@copycat/core/kit`. */
+  /** As in an import, such as `@copycat/kit`. */
   readonly name: string
   /** Absolute path of its source file. */
   readonly source: string

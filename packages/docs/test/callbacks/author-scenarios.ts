@@ -1,7 +1,7 @@
 import { defineResource, event, type EventRequest, type ResourceContext } from '@copycat/all'
 import type { BufferOutput } from '@copycat/buffer'
 import type { ClientCore } from '@copycat/client/internal'
-import { ValueDecoder } from '@copycat/core/kit'
+import { ValueDecoder } from '@copycat/kit'
 import { OverloadedError, writeOperation } from '@copycat/protocol'
 import { Serializer } from '@copycat/serializer'
 import { listenerOf } from '@copycat/utils'

@@ -13,7 +13,7 @@ const served = new Set(
     'all',
     'client',
     'core',
-    'core/kit',
+    'kit',
     'replica',
     'raft',
     'testing',

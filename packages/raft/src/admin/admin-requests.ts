@@ -13,7 +13,6 @@ import type { Storage } from '@copycat/storage'
 import type { StoredSnapshot } from '@copycat/storage/internal'
 import {
   ClosedError,
-  type ClusterLimits,
   ConfigurationError,
   type Context,
   CopycatError,
@@ -22,9 +21,10 @@ import {
   type LogIndex,
   type MemberId,
   type SessionId,
+  type Term,
   TimeoutError,
 } from '@copycat/utils'
-import type { Term } from '@copycat/utils/internal'
+import type { ClusterLimits } from '@copycat/raft-types'
 import type { MemberChange, MemberListeners } from '../membership/member-listeners.ts'
 import type { BackupStatus } from '../recovery/backup-status.ts'
 import { decodeMembershipAnswer, encodeMembershipRequest, type MembershipRequest } from '../wire/membership.ts'

@@ -1,7 +1,7 @@
 import { type ClusterMember, ClusterAdmin, type SessionStatus } from '@copycat/protocol'
 import type { AdminCall, MembershipOptions } from '@copycat/protocol/internal'
-import { checkInteger, type ClusterLimits, type Listener, type MemberId, type SessionId } from '@copycat/utils'
-import type { Term } from '@copycat/utils/internal'
+import { checkInteger, type Listener, type MemberId, type SessionId, type Term } from '@copycat/utils'
+import type { ClusterLimits } from '@copycat/raft-types'
 import type { MemberChange } from '../membership/member-listeners.ts'
 import type { BackupStatus } from '../recovery/backup-status.ts'
 

@@ -1,9 +1,9 @@
 import type { Health, MemberReport } from '@copycat/protocol'
 import type { MemoryStatus, SlowCommand } from '@copycat/protocol/internal'
+import type { ClientUsage } from '@copycat/utils/internal'
+import type { LogIndex, MemberId, Term } from '@copycat/utils'
 import type { Cluster } from './cluster.ts'
 import type { Role } from '@copycat/consensus/internal'
-import type { LogIndex, MemberId } from '@copycat/utils'
-import type { ClientUsage, Term } from '@copycat/utils/internal'
 
 /** The current Raft role or lifecycle state of a server. `starting` means that it does not know its cluster yet. @inline */
 export type ServerState = Role | 'starting' | 'closed' | 'failed'

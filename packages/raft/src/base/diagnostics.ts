@@ -2,7 +2,7 @@ import type { QueriesAnswered } from '@copycat/client-service/internal'
 import type { RaftCore } from '@copycat/consensus'
 import type { PersistEffect, RaftMessage } from '@copycat/consensus/internal'
 import type { ReplicatedStateEvent } from '@copycat/replicated-state/internal'
-import type { Block, Incarnation, LogPosition } from '@copycat/utils/internal'
+import type { Block, Incarnation, LogPosition } from '@copycat/raft-types'
 import type { Log } from '@copycat/storage/internal'
 import type { MemberId } from '@copycat/utils'
 

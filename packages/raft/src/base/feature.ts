@@ -1,6 +1,6 @@
 import type { Alarm, RequestHandler, ServiceRequest } from '@copycat/client-service/internal'
 import type { RoleEffect } from '@copycat/consensus/internal'
-import type { Configuration, Incarnation } from '@copycat/utils/internal'
+import type { Configuration, Incarnation } from '@copycat/raft-types'
 
 /** The kinds of requests that clients, other members and operators send to a leader. */
 export type LeaderRequest = ServiceRequest | 'membership'

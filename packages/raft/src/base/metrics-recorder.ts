@@ -1,17 +1,19 @@
 import type { RaftCore } from '@copycat/consensus'
 import { decodeResponse, isOk } from '@copycat/protocol/internal'
-import type { Block, DurationMetrics, Term } from '@copycat/utils/internal'
-import type { Respond } from '@copycat/transport'
+import type { Block } from '@copycat/raft-types'
+import type { DurationMetrics } from '@copycat/utils/internal'
 import {
   type Channel,
   type Context,
   type CopycatError,
   joinBytes,
   type LogIndex,
+  type MemberId,
   type MetricEvent,
   metricsChannel,
-  type MemberId,
+  type Term,
 } from '@copycat/utils'
+import type { Respond } from '@copycat/transport'
 
 /** A {@link MetricEvent} without `cluster` and `member`. The conditional type applies `Omit` to each member of the union. */
 type MetricPayload<M = MetricEvent> = M extends MetricEvent ? Omit<M, 'cluster' | 'member'> : never

@@ -7,10 +7,8 @@ import type { StateMachine } from '@copycat/state-machine'
 import type { StateMachineRuntime } from '@copycat/state-machine/internal'
 import type { Storage } from '@copycat/storage'
 import type { Transport } from '@copycat/transport'
+import type { ClusterLimits } from '@copycat/raft-types'
 import {
-  type ClusterLimits,
-  type LoggerTarget,
-  loggerOf,
   checkBoolean,
   checkDuration,
   checkInteger,
@@ -19,6 +17,8 @@ import {
   type Context,
   definedOptions,
   type Logger,
+  loggerOf,
+  type LoggerTarget,
   type MemberId,
   type OptionRules,
   SystemContext,

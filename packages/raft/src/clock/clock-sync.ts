@@ -1,7 +1,7 @@
 import type { ReplicatedState } from '@copycat/replicated-state'
 import { encodeClockChange } from '@copycat/replicated-state/internal'
 import type { Context, Timer } from '@copycat/utils'
-import type { Incarnation } from '@copycat/utils/internal'
+import type { Incarnation } from '@copycat/raft-types'
 import { isUnsetClock } from '../base/unset-clock.ts'
 import type { Driver } from '../replication/driver.ts'
 

@@ -1,7 +1,7 @@
 import type { HealthProblem } from '@copycat/protocol'
 import type { BootstrapRecord } from '@copycat/storage/internal'
 import type { MemberId } from '@copycat/utils'
-import type { Configuration, Server } from '@copycat/utils/internal'
+import type { Configuration, Server } from '@copycat/raft-types'
 import type { ResolvedRaftServerOptions } from '../base/options.ts'
 import { uniqueIdOf } from '../peers/handshake.ts'
 

@@ -1,7 +1,7 @@
 import { finishedServers, isChanging } from '@copycat/consensus/internal'
 import type { Member } from '@copycat/protocol'
 import { type Listener, Listeners, type Logger } from '@copycat/utils'
-import type { Configuration, Incarnation, Server } from '@copycat/utils/internal'
+import type { Configuration, Incarnation, Server } from '@copycat/raft-types'
 
 /** A change of a member's status. @inline */
 export interface MemberChange {

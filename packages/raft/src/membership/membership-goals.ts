@@ -1,5 +1,5 @@
 import { ConfigurationError } from '@copycat/utils'
-import type { Configuration, Server } from '@copycat/utils/internal'
+import type { Configuration, Server } from '@copycat/raft-types'
 import type { RoleRequest } from '../wire/membership.ts'
 
 /**

@@ -1,8 +1,8 @@
 import { NotLeaderError } from '@copycat/protocol'
 import { IndeterminateError } from '@copycat/protocol/internal'
 import { limitsOf } from '@copycat/replicated-state/internal'
-import { type ClusterLimits, ConfigurationError, type CopycatError, type LogIndex } from '@copycat/utils'
-import type { ClientLimits, ClusterSettings } from '@copycat/utils/internal'
+import { type ClientLimits, ConfigurationError, type CopycatError, type LogIndex } from '@copycat/utils'
+import type { ClusterLimits, ClusterSettings } from '@copycat/raft-types'
 import type { Driver } from '../replication/driver.ts'
 
 /** The most clients that can have individual limits. The list is repeated in every configuration entry. */

@@ -2,7 +2,7 @@ import type { Member } from '@copycat/protocol'
 import { decodeConfiguration } from '@copycat/replicated-state'
 import type { BootstrapRecord, Log } from '@copycat/storage/internal'
 import type { LogIndex } from '@copycat/utils'
-import type { Configuration, LoggedConfiguration } from '@copycat/utils/internal'
+import type { Configuration, LoggedConfiguration } from '@copycat/raft-types'
 
 /**
  * The first configuration of a cluster: every initial member is a voter, and lease reads are disabled.

@@ -1,5 +1,5 @@
 import type { Connection } from '@copycat/transport'
-import type { Incarnation } from '@copycat/utils/internal'
+import type { Incarnation } from '@copycat/raft-types'
 import { cover } from '@copycat/utils/instruments'
 
 /** Counts the connections with each server, in both directions. A server counts as disconnected when the last one closes. */

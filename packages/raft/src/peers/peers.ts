@@ -5,7 +5,7 @@ import { type ClusterView, encodeFailure, encodeOk, ProtocolError } from '@copyc
 import type { BootstrapRecord, InitialMember } from '@copycat/storage/internal'
 import type { Connection, Parts, Respond } from '@copycat/transport'
 import { ClosedError, CopycatError, type MemberId } from '@copycat/utils'
-import type { Configuration, Incarnation } from '@copycat/utils/internal'
+import type { Configuration, Incarnation } from '@copycat/raft-types'
 import { cover } from '@copycat/utils/instruments'
 import { IdentityError, WrongMemberError } from '../base/errors.ts'
 import { anyAddresses, type ResolvedRaftServerOptions } from '../base/options.ts'

@@ -1,7 +1,7 @@
 import type { RaftCore } from '@copycat/consensus'
 import type { DiskPressure, Log, MemberStorage } from '@copycat/storage/internal'
 import type { Context, MemberId } from '@copycat/utils'
-import type { Incarnation } from '@copycat/utils/internal'
+import type { Incarnation } from '@copycat/raft-types'
 import { cover } from '@copycat/utils/instruments'
 import type { Peers } from '../peers/peers.ts'
 import { decodeDiskReport, type DiskReport, pressureLevels, encodeDiskReport } from '../wire/disk-report.ts'

@@ -1,5 +1,6 @@
 import { clusterLimitNames, defaultLimits } from '@copycat/replicated-state/internal'
-import type { ClusterLimits, Logger } from '@copycat/utils'
+import type { ClusterLimits } from '@copycat/raft-types'
+import type { Logger } from '@copycat/utils'
 
 /**
  * Warns when the limits in a member's options differ from the cluster's replicated limits, because those options have no effect.

@@ -18,9 +18,9 @@ import {
   type SessionRecord,
 } from '@copycat/replicated-state/internal'
 import { runToEnd } from '@copycat/state-machine'
-import type { Block, BlockKind, Configuration, Term } from '@copycat/utils/internal'
+import type { Block, BlockKind, Configuration } from '@copycat/raft-types'
+import type { LogIndex, SessionId, Term } from '@copycat/utils'
 import type { StoredSnapshot } from '@copycat/storage/internal'
-import type { LogIndex, SessionId } from '@copycat/utils'
 import { readChunks } from '../snapshots/load-snapshot.ts'
 
 /** An entry of the log, described so that an operator can read it. */

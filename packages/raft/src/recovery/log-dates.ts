@@ -1,7 +1,7 @@
 import { HeapBuffer } from '@copycat/buffer'
 import { type ClockChange, clockChangeOf, readHeader } from '@copycat/replicated-state/internal'
 import type { Position } from '@copycat/state-machine'
-import type { Block } from '@copycat/utils/internal'
+import type { Block } from '@copycat/raft-types'
 import type { LogIndex } from '@copycat/utils'
 
 /** Finds the time of day of log entries without applying them, for tools that read the directory of a member. */

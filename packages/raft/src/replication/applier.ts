@@ -1,6 +1,6 @@
 import { recordEnd } from '@copycat/protocol/internal'
 import type { ReplicatedState } from '@copycat/replicated-state'
-import type { Block } from '@copycat/utils/internal'
+import type { Block } from '@copycat/raft-types'
 import type { Log } from '@copycat/storage/internal'
 import type { Context, LogIndex } from '@copycat/utils'
 import { buggify, cover } from '@copycat/utils/instruments'

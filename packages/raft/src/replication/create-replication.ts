@@ -1,5 +1,6 @@
 import type { RaftCore } from '@copycat/consensus'
-import { type LoggedConfiguration, raftChannel } from '@copycat/utils/internal'
+import type { LoggedConfiguration } from '@copycat/raft-types'
+import { raftChannel } from '@copycat/utils/internal'
 import type { RaftEvent } from '../base/diagnostics.ts'
 import type { Feature } from '../base/feature.ts'
 import { MetricsRecorder } from '../base/metrics-recorder.ts'

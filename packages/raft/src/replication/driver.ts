@@ -13,7 +13,7 @@ import type {
   SendSnapshotEffect,
 } from '@copycat/consensus/internal'
 import { decodeConfiguration, encodeConfiguration } from '@copycat/replicated-state'
-import type { Block } from '@copycat/utils/internal'
+import type { Block, Incarnation } from '@copycat/raft-types'
 import type { Log } from '@copycat/storage/internal'
 import { cutBlock } from '@copycat/storage/internal'
 import {
@@ -26,7 +26,7 @@ import {
   type MemberId,
   type Timer,
 } from '@copycat/utils'
-import { type Incarnation, InvariantError, raftChannel } from '@copycat/utils/internal'
+import { InvariantError, raftChannel } from '@copycat/utils/internal'
 import { buggify, cover } from '@copycat/utils/instruments'
 import type { RaftEvent } from '../base/diagnostics.ts'
 import type { Peers } from '../peers/peers.ts'

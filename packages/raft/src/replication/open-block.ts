@@ -1,4 +1,4 @@
-import type { Block } from '@copycat/utils/internal'
+import type { Block } from '@copycat/raft-types'
 import { maxBlockBytes } from '@copycat/storage/internal'
 import { retainBytes } from '@copycat/transport'
 import { type Context, joinBytes, type LogIndex } from '@copycat/utils'

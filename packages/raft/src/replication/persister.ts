@@ -1,5 +1,5 @@
 import type { PersistEffect } from '@copycat/consensus/internal'
-import type { Block, HardState } from '@copycat/utils/internal'
+import type { Block, HardState } from '@copycat/raft-types'
 import type { Log, MemberStorage } from '@copycat/storage/internal'
 import type { Context } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'

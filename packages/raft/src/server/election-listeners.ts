@@ -1,5 +1,4 @@
-import { type Listener, Listeners, type Logger, type MemberId } from '@copycat/utils'
-import type { Term } from '@copycat/utils/internal'
+import { type Listener, Listeners, type Logger, type MemberId, type Term } from '@copycat/utils'
 
 /** An election that a member has won. @inline */
 export interface LeaderElectedEvent {

@@ -1,7 +1,7 @@
 import type { ReceiveSnapshotEffect } from '@copycat/consensus/internal'
 import type { SnapshotReceiver as SnapshotFile, SnapshotStore, StoredSnapshot } from '@copycat/storage/internal'
 import { type Context, CopycatError, type Logger } from '@copycat/utils'
-import type { LogPosition } from '@copycat/utils/internal'
+import type { LogPosition } from '@copycat/raft-types'
 import { cover } from '@copycat/utils/instruments'
 import type { FilledInstallSnapshot } from '../wire/raft-message.ts'
 import type { Driver } from '../replication/driver.ts'

@@ -1,6 +1,7 @@
 import type { AckReport } from '@copycat/consensus/internal'
-import { countField, decodeMessage, encodeField, flagField, listField, recordField, textField } from '@copycat/protocol/internal'
-import type { AcknowledgedEntry } from '@copycat/utils/internal'
+import { countField, encodeField, flagField, listField, recordField, textField } from '@copycat/protocol/codecs'
+import { decodeMessage } from '@copycat/protocol/internal'
+import type { AcknowledgedEntry } from '@copycat/raft-types'
 
 const ackReport = recordField<Omit<AckReport, 'type'>>({
   term: countField,

@@ -1,6 +1,6 @@
 import type { DiskPressure } from '@copycat/storage/internal'
 import type { LogIndex } from '@copycat/utils'
-import { choiceField, countField, decodeField, encodeField, recordField } from '@copycat/protocol/internal'
+import { choiceField, countField, decodeField, encodeField, recordField } from '@copycat/protocol/codecs'
 
 /** The levels of free space, from worst to best. A message carries the position in this list. */
 export const pressureLevels: readonly DiskPressure[] = ['full', 'low-space', 'none']

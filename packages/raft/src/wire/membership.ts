@@ -2,7 +2,6 @@ import type { Member } from '@copycat/protocol'
 import {
   choiceField,
   countField,
-  decodeMessage,
   encodeField,
   type FieldCodec,
   flagField,
@@ -10,9 +9,10 @@ import {
   rangeField,
   recordField,
   textField,
-} from '@copycat/protocol/internal'
+} from '@copycat/protocol/codecs'
+import { decodeMessage } from '@copycat/protocol/internal'
 import type { MemberId } from '@copycat/utils'
-import type { Incarnation, LogPosition, Server } from '@copycat/utils/internal'
+import type { Incarnation, LogPosition, Server } from '@copycat/raft-types'
 
 /** Asks to make a server a member. It comes from an operator, or from that server itself. */
 export interface JoinRequest {

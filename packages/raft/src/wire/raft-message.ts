@@ -1,7 +1,7 @@
 import { MalformedBytesError } from '@copycat/buffer'
 import type { AppendEntriesRequest, InstallSnapshotRequest, RaftMessage } from '@copycat/consensus/internal'
 import { ProtocolError } from '@copycat/protocol/internal'
-import type { Block, BlockKind } from '@copycat/utils/internal'
+import type { Block, BlockKind } from '@copycat/raft-types'
 import { assert } from '@copycat/utils'
 import { decodeAckReport, encodeAckReport } from './ack-report.ts'
 import { ServerMessageType } from './server-message-type.ts'

@@ -1,4 +1,4 @@
-import type { Server } from '@copycat/utils/internal'
+import type { Server } from '@copycat/raft-types'
 import { silentLogger } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { MembershipChanges } from '../../src/membership/membership-changes.ts'

@@ -1,4 +1,4 @@
-import type { Configuration, Server } from '@copycat/utils/internal'
+import type { Configuration, Server } from '@copycat/raft-types'
 import { describe, expect, it } from 'vitest'
 import { areSame, withPromotionDeferred, withRole } from '../../src/membership/membership-goals.ts'
 

@@ -1,5 +1,5 @@
 import type { DiskPressure, DiskStatus } from '@copycat/storage/internal'
-import type { Server } from '@copycat/utils/internal'
+import type { Server } from '@copycat/raft-types'
 import { describe, expect, it } from 'vitest'
 import { DiskSpaceReports, pressureOfMajority } from '../../src/quotas/disk-space-reports.ts'
 import { pressureLevels } from '../../src/wire/disk-report.ts'

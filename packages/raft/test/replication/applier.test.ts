@@ -2,7 +2,7 @@ import { finishRecord, recordHeaderBytes, writeRecordHeader } from '@copycat/pro
 import { ReplicatedState } from '@copycat/replicated-state'
 import { encodeSessionRecord } from '@copycat/replicated-state/internal'
 import type { StateMachineRuntime } from '@copycat/state-machine/internal'
-import type { Block } from '@copycat/utils/internal'
+import type { Block } from '@copycat/raft-types'
 import type { Log } from '@copycat/storage/internal'
 import { type Context, type LogIndex, silentLogger, SystemContext } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'

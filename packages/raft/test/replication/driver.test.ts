@@ -1,7 +1,7 @@
 import type { Effect, Input } from '@copycat/consensus'
 import type { Role } from '@copycat/consensus/internal'
 import { StorageCorruptionError } from '@copycat/storage'
-import type { Block } from '@copycat/utils/internal'
+import type { Block } from '@copycat/raft-types'
 import { silentLogger, SystemContext } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { Driver } from '../../src/replication/driver.ts'

@@ -1,5 +1,5 @@
 import { HeapBuffer } from '@copycat/buffer'
-import type { Block } from '@copycat/utils/internal'
+import type { Block } from '@copycat/raft-types'
 
 /** A new offset of the time of day from logged time, in milliseconds. It is the body of a `tick` block: f64 from, f64 to. */
 export interface ClockChange {

@@ -1,5 +1,5 @@
-import { checkInteger, type ClusterLimits, type OptionRule, type OptionRules } from '@copycat/utils'
-import type { ClientLimits } from '@copycat/utils/internal'
+import { checkInteger, type ClientLimits, type OptionRule, type OptionRules } from '@copycat/utils'
+import type { ClusterLimits } from '@copycat/raft-types'
 
 const mebibyte = 1024 * 1024
 

@@ -1,7 +1,7 @@
 import { HeapBuffer } from '@copycat/buffer'
 import { ProtocolError } from '@copycat/protocol/internal'
-import type { ClusterLimits } from '@copycat/utils'
-import type { ClientLimits, Configuration, LimitedClient, Server } from '@copycat/utils/internal'
+import type { ClientLimits } from '@copycat/utils'
+import type { ClusterLimits, Configuration, LimitedClient, Server } from '@copycat/raft-types'
 import { clientLimitRules, clusterLimitNames } from './cluster-limits.ts'
 
 /** The maximum size of an encoded configuration, in bytes. */

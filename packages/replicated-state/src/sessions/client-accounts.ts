@@ -1,6 +1,7 @@
 import { QuotaError } from '@copycat/protocol'
-import type { ClusterLimits } from '@copycat/utils'
-import { type ClientLimits, fairShare, type LimitedClient } from '@copycat/utils/internal'
+import type { ClientLimits } from '@copycat/utils'
+import type { ClusterLimits, LimitedClient } from '@copycat/raft-types'
+import { fairShare } from '@copycat/utils/internal'
 
 /** The kinds of per-client quotas: the number of sessions, and the bytes of unacknowledged results and of events. */
 export type QuotaKind = 'sessions' | 'results' | 'events'

@@ -1,4 +1,4 @@
-import type { Configuration } from '@copycat/utils/internal'
+import type { Configuration } from '@copycat/raft-types'
 import { describe, expect, it } from 'vitest'
 import { defaultLimits } from '../../src/entries/cluster-limits.ts'
 import { decodeConfiguration, encodeConfiguration } from '../../src/entries/configuration.ts'

@@ -1,4 +1,4 @@
-import type { Block, Configuration } from '@copycat/utils/internal'
+import type { Block, Configuration } from '@copycat/raft-types'
 import { describeGolden, type Sample, sample } from '@copycat-tooling/vitest-config/golden'
 import { clockChangeOf, encodeClockChange } from '../../src/entries/clock-change.ts'
 import { decodeConfiguration, encodeConfiguration } from '../../src/entries/configuration.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { HeapBuffer } from '@copycat/buffer'
-import { type Opaque, opaqueBytes, opaqueText } from '@copycat/core/kit'
+import { type Opaque, opaqueBytes, opaqueText } from '@copycat/kit'
 import { StateMachineExecutor } from '@copycat/executor'
 import type { TestRunner } from '@copycat/executor/internal'
 import { StateMachineTester, type TestSession } from '@copycat/executor/testing'

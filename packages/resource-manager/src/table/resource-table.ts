@@ -1,5 +1,6 @@
 import type { ResourceType } from '@copycat/core'
-import { type DefinedStateMachine, type ResourceId, resourceTypeKey } from '@copycat/core/internal'
+import type { DefinedStateMachine } from '@copycat/defined-state'
+import { type ResourceId, resourceTypeKey } from '@copycat/core/internal'
 import type { StateMachineExecutor } from '@copycat/executor'
 import type { HealthProblem, StateSummary } from '@copycat/protocol'
 import { forEachInSlices, type SnapshotInstallation, memoryOf } from '@copycat/state-machine'

@@ -9,8 +9,9 @@
  *
  * @packageDocumentation
  */
-// The operations that helpers of `@copycat/core/kit` register in a state machine. Format and malformed-input tests need them.
-export { EndSubscriptions, Expire, Resume, Subscribe, Unsubscribe } from '@copycat/core/internal'
+// The operations that helpers of `@copycat/kit` register in a state machine. Format and malformed-input tests need them.
+export { EndSubscriptions, Expire, Resume } from '@copycat/kit'
+export { Subscribe, Unsubscribe } from '@copycat/core/internal'
 export { checkMalformedOperations, rawOperation } from './malformed-operations.ts'
 export type { MalformedOperations } from './malformed-operations.ts'
 export { createFixture } from './resource-fixture.ts'

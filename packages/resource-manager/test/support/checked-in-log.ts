@@ -6,7 +6,7 @@ import { ResourceManager } from '@copycat/resource-manager'
 import type { StateMachine } from '@copycat/state-machine'
 import { hashFormat } from '@copycat/state-machine/internal'
 import { CopycatError, silentLogger, SystemContext } from '@copycat/utils'
-import type { BlockKind } from '@copycat/utils/internal'
+import type { BlockKind } from '@copycat/raft-types'
 import { expect } from 'vitest'
 
 /** A log entry in a file: its kind, its logged time, and its body in base64. The first entry has the index 1. */

@@ -11,7 +11,7 @@ import { encodeControlRecord, encodeSessionRecord } from '@copycat/replicated-st
 import { Serializer } from '@copycat/serializer'
 import { hashFormat } from '@copycat/state-machine/internal'
 import type { SessionId } from '@copycat/utils'
-import type { BlockKind } from '@copycat/utils/internal'
+import type { BlockKind } from '@copycat/raft-types'
 import { SeededRandom } from '@copycat/utils/testing'
 import { it } from 'vitest'
 import {

@@ -1,4 +1,4 @@
-import type { StoredChange } from '@copycat/core/kit'
+import type { StoredChange } from '@copycat/kit'
 import { hashNumber, mixHash, SnapshotList, type Snapshottable } from '@copycat/state-machine'
 import type { LogIndex } from '@copycat/utils'
 

@@ -1,15 +1,15 @@
-import { LocalCopy } from '@copycat/core'
 import {
   changed,
   type CopiedEntry,
-  type CopySync,
   type CopySource,
+  type CopySync,
   type Decoded,
   type DecodedEntry,
   type EntryUpdate,
+  LocalCopy,
   opaqueText,
   type PublishedChange,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import type { SendQuery } from './map-pages.ts'
 import type { Selection } from './map-selection.ts'
 

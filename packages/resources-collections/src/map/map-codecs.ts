@@ -1,5 +1,5 @@
 import { varintLength } from '@copycat/buffer'
-import { OpaqueReader, OpaqueWriter } from '@copycat/core/kit'
+import { OpaqueReader, OpaqueWriter } from '@copycat/kit'
 import { type EncodedResult, ResultTooLargeError } from '@copycat/protocol'
 
 /**

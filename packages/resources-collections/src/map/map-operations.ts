@@ -24,7 +24,7 @@ import {
   updateRetentionField,
   type Versioned,
   versionedResult,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import type { LogIndex } from '@copycat/utils'
 import { encodeOptionals } from './map-codecs.ts'
 import { contentField, type Page, type PageRequest, pageResult } from './map-page.ts'

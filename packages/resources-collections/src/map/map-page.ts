@@ -9,7 +9,7 @@ import {
   sizedLength,
   type StoredValue,
   type StoredValues,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import type { EncodedResult } from '@copycat/protocol'
 
 /** What a page contains of each entry. `versions`: the version in decimal digits, the key and the value. */

@@ -1,5 +1,5 @@
 import type { ReadOptions, DecodeErrorOptions } from '@copycat/core'
-import { type Decoded, readRules, undecodable } from '@copycat/core/kit'
+import { type Decoded, readRules, undecodable } from '@copycat/kit'
 import type { Query } from '@copycat/protocol'
 import { checkCallback, checkInteger, checkOptions, definedOptions, type OptionRules } from '@copycat/utils'
 import { ReadPage } from './map-operations.ts'

@@ -2,7 +2,6 @@ import {
   type CallOptions,
   type DecodeErrorOptions,
   type ListenerOptions,
-  type LocalOptions,
   type ReadOptions,
   Resource,
   ResourceDeletedError,
@@ -17,6 +16,7 @@ import {
   CopySync,
   type Decoded,
   decodedOptional,
+  type LocalOptions,
   OpaqueReader,
   opaqueText,
   type PublishedChange,
@@ -27,7 +27,7 @@ import {
   updateRetentionOf,
   ValueDecoder,
   writeRules,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import type { Command, Query } from '@copycat/protocol'
 import { checkInteger, checkOptions, CopycatError, type Listener, type LogIndex, type OptionRules } from '@copycat/utils'
 import { collectionSource } from './local-collections.ts'

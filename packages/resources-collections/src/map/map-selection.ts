@@ -1,5 +1,5 @@
 import type { ReadOptions } from '@copycat/core'
-import { opaqueBytes, opaqueText, type PublishedChange } from '@copycat/core/kit'
+import { opaqueBytes, opaqueText, type PublishedChange } from '@copycat/kit'
 import { GetVersioned } from './map-operations.ts'
 import { readPages, type SendQuery } from './map-pages.ts'
 

@@ -1,4 +1,3 @@
-import { Subscribers } from '@copycat/core'
 import {
   changed,
   type CommitOf,
@@ -8,9 +7,10 @@ import {
   type StoredChange,
   type StoredValue,
   StoredValues,
+  Subscribers,
   type Versioned,
   writtenChange,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import { ApplicationError, type Command, type StateSummary } from '@copycat/protocol'
 import {
   cannotFail,

@@ -1,5 +1,5 @@
-import type { ChangeType, DecodeErrorOptions } from '@copycat/core'
-import { KeyTable, opaqueText, type PublishedChange } from '@copycat/core/kit'
+import { type ChangeType, KeyTable, opaqueText, type PublishedChange } from '@copycat/kit'
+import type { DecodeErrorOptions } from '@copycat/core'
 import {
   AbortedError,
   checkBoolean,

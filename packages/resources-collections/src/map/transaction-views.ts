@@ -1,5 +1,5 @@
 import type { RetentionOptions, TransactionParts } from '@copycat/core'
-import { checkedRetention, opaqueBytes, opaqueText } from '@copycat/core/kit'
+import { checkedRetention, opaqueBytes, opaqueText } from '@copycat/kit'
 import type { Serializer } from '@copycat/serializer'
 import { ContainsKey, GetVersioned, Put, PutIfAbsent, RemoveKey, Size } from './map-operations.ts'
 

@@ -11,7 +11,7 @@ import {
   restField,
   type ResultCodec,
   type StoredValues,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 
 /** One step of a search scans at most this many entries, or this many bytes of keys and values. */
 const maxStepEntries = 10_000

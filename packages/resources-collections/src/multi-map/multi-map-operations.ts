@@ -13,7 +13,7 @@ import {
   type ResultCodec,
   type Retention,
   retentionField,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 
 /** A list of pairs, in the format of `encodeOptionals`. */
 const pairsResult: ResultCodec<readonly string[]> = Object.freeze({

@@ -1,5 +1,5 @@
 import { readVarint, maxVarintBytes, varintLength, writeVarint } from '@copycat/buffer'
-import { KeyTable, opaqueText } from '@copycat/core/kit'
+import { KeyTable, opaqueText } from '@copycat/kit'
 import { ResultTooLargeError } from '@copycat/protocol'
 import type { Commit, Executor } from '@copycat/state-machine'
 import { joinBytes } from '@copycat/utils'

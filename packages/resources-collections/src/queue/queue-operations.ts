@@ -11,7 +11,7 @@ import {
   opaqueResult,
   type QueryType,
   restField,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 
 /** The flag of commands that only remove something, so that they also work while the resource is over quota. */
 const frees = { allowedOverQuota: true }

@@ -1,5 +1,5 @@
 import { isWellFormed, utf8Length, writeUtf8 } from '@copycat/buffer'
-import { opaqueText } from '@copycat/core/kit'
+import { opaqueText } from '@copycat/kit'
 import { checkBoolean, checkInteger, checkOptions, ConfigurationError, type OptionRules } from '@copycat/utils'
 import {
   type IterationOptions,

@@ -10,7 +10,7 @@ import {
   opaqueField,
   opaqueListField,
   type QueryType,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import { contentField, type Page, type PageContent, pageResult } from '../map/map-page.ts'
 
 /** The key range `from` <= key < `to`. The bounds are UTF-8 bytes, held in strings with one character per byte. */

@@ -1,4 +1,4 @@
-import { type CommitOf, opaqueText, type StoredValue } from '@copycat/core/kit'
+import { type CommitOf, opaqueText, type StoredValue } from '@copycat/kit'
 import { ApplicationError } from '@copycat/protocol'
 import type { Executor } from '@copycat/state-machine'
 import { addFields, type Page } from '../map/map-page.ts'

@@ -1,4 +1,5 @@
-import { EventType, Subscribers } from '@copycat/core'
+import { EventType } from '@copycat/core'
+import { Subscribers } from '@copycat/kit'
 import type { StateSummary } from '@copycat/protocol'
 import {
   type ClientSession,

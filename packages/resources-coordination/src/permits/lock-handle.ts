@@ -1,5 +1,5 @@
 import { type CallOptions, LockLostError, type OperationClient, type Guard, type Precondition } from '@copycat/core'
-import { callRules } from '@copycat/core/kit'
+import { callRules } from '@copycat/kit'
 import { checkOptions, ContextFreeAbortController, type Listener, type LogIndex, withoutAsyncContext } from '@copycat/utils'
 
 /**

@@ -16,7 +16,7 @@ import {
   restField,
   type ScheduledCommandType,
   signedField,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import type { LogIndex, SessionId } from '@copycat/utils'
 
 /** A request for permits. */

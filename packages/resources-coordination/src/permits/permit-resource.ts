@@ -1,4 +1,4 @@
-import { deletion } from '@copycat/core/kit'
+import { deletion } from '@copycat/kit'
 import { checkInteger, checkOptions, type Listener, type LogIndex, type SessionId, withoutAsyncContext } from '@copycat/utils'
 import { LockLostError, type WaitOptions } from '@copycat/core'
 import { CoordinationResource, type StrongReadOptions, strongReadRules } from '../coordination-resource.ts'

@@ -1,5 +1,5 @@
 import { EventType } from '@copycat/core'
-import { type CommitOf, IncrementalLoop, notifyDeletion, opaqueBytes, opaqueText, RequestTable, usersOf } from '@copycat/core/kit'
+import { type CommitOf, IncrementalLoop, notifyDeletion, opaqueBytes, opaqueText, RequestTable, usersOf } from '@copycat/kit'
 import type { StateSummary } from '@copycat/protocol'
 import {
   cannotFail,

@@ -1,5 +1,5 @@
 import type { CallOptions, ResourceContext } from '@copycat/core'
-import { callRules, deletion } from '@copycat/core/kit'
+import { callRules, deletion } from '@copycat/kit'
 import {
   AbortedError,
   checkInteger,

@@ -9,7 +9,7 @@ import {
   plainResult,
   type ScheduledCommandType,
   textField,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import type { LogIndex } from '@copycat/utils'
 import type { RateRule } from './slots.ts'
 

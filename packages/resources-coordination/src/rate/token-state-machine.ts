@@ -1,4 +1,4 @@
-import { type CommitOf, notifyDeletion } from '@copycat/core/kit'
+import { type CommitOf, notifyDeletion } from '@copycat/kit'
 import type { HealthProblem, StateSummary } from '@copycat/protocol'
 import {
   type Executor,

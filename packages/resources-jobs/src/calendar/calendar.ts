@@ -1,4 +1,4 @@
-import { countField, type FieldCodec, listField, rangeField, recordField, signedField } from '@copycat/core/kit'
+import { countField, type FieldCodec, listField, rangeField, recordField, signedField } from '@copycat/kit'
 
 /** From the timestamp `at` on, the time zone is `seconds` ahead of UTC. */
 export interface ZoneOffset {

@@ -1,6 +1,6 @@
 import { isWellFormed, utf8Length } from '@copycat/buffer'
 import type { CallOptions } from '@copycat/core'
-import { callRules, readRules } from '@copycat/core/kit'
+import { callRules, readRules } from '@copycat/kit'
 import {
   checkBoolean,
   checkCallback,

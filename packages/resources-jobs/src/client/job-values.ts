@@ -1,5 +1,5 @@
 import type { DecodeFailure, ResourceContext } from '@copycat/core'
-import { type FieldCodec, opaqueBytes, opaqueText, restField } from '@copycat/core/kit'
+import { type FieldCodec, opaqueBytes, opaqueText, restField } from '@copycat/kit'
 import { TooLargeError } from '@copycat/protocol'
 import { encodeBorrowed } from '../formats/fields.ts'
 import { isPostponed, type JobSpec, type StoredJob } from '../formats/job-records.ts'

@@ -1,6 +1,6 @@
 /** The packages whose frames can surround a handler, or the calls that it makes. */
 const linkedPackage =
-  /^(resources-\w+|all|buffer|client|core|define-resource|metrics|protocol|replica|serializer|utils)\/(src|dist)\//
+  /^(resources-\w+|all|buffer|client|core|define-resource|kit|metrics|protocol|replica|serializer|utils)\/(src|dist)\//
 
 /** Frames of installed packages of ours, and those with which Node.js calls a handler for us. */
 const ownFrame = /node_modules\/@copycat\/|node:(async_hooks|diagnostics_channel|internal\/(async_|process\/task_queues))/

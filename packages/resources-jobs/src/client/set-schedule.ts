@@ -1,5 +1,5 @@
 import type { ResourceContext } from '@copycat/core'
-import { encodeField, opaqueText } from '@copycat/core/kit'
+import { encodeField, opaqueText } from '@copycat/kit'
 import { zoneOffsets } from '../calendar/zone-offsets.ts'
 import type { JobSpec } from '../formats/job-records.ts'
 import {

@@ -1,5 +1,5 @@
 import { type CallOptions, LockLostError, type OperationClient, ResourceDeletedError } from '@copycat/core'
-import { decodeField, deletion, redacted } from '@copycat/core/kit'
+import { decodeField, deletion, redacted } from '@copycat/kit'
 import { ForbiddenError } from '@copycat/protocol'
 import {
   checkDuration,

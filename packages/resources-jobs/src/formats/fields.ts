@@ -1,5 +1,5 @@
 import { HeapBuffer, utf8FromBytes } from '@copycat/buffer'
-import { type FieldCodec, opaqueField, type OpaqueReader } from '@copycat/core/kit'
+import { type FieldCodec, opaqueField, type OpaqueReader } from '@copycat/kit'
 
 /** Limits of a job queue. They decide whether commands succeed, so they must be the same on all members. */
 export const limits = {

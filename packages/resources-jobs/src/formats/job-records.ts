@@ -11,7 +11,7 @@ import {
   rangeField,
   recordField,
   textField,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import type { SessionId } from '@copycat/utils'
 import type { JobState } from '../job-types.ts'
 import { limits, nameField, readAtMost, readText, unlimited } from './fields.ts'

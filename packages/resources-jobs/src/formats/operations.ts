@@ -17,7 +17,7 @@ import {
   rangeField,
   recordField,
   type ScheduledCommandType,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import type { AddedJob, JobCounts, JobState } from '../job-types.ts'
 import { limits, nameField, readAtMost, unlimited } from './fields.ts'
 import { inputField, type JobEnd, jobEndField, type JobInput, stateField, type StoredJob, storedJobField } from './job-records.ts'

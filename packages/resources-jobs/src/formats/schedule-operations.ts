@@ -14,7 +14,7 @@ import {
   type QueryType,
   recordField,
   type ScheduledCommandType,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import { type Calendar, calendarField } from '../calendar/calendar.ts'
 import { limits, nameField } from './fields.ts'
 import { type JobSpec, specField } from './job-records.ts'

@@ -1,4 +1,4 @@
-import { countField, type FieldCodec, type Fields, flagField, optionalField, rangeField, recordField } from '@copycat/core/kit'
+import { countField, type FieldCodec, type Fields, flagField, optionalField, rangeField, recordField } from '@copycat/kit'
 import type { JobRateLimit } from '../job-types.ts'
 import { limits, unlimited } from './fields.ts'
 

@@ -14,7 +14,7 @@ import {
   type QueryType,
   rangeField,
   recordField,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import type { SessionId } from '@copycat/utils'
 import type { JobState } from '../job-types.ts'
 import { limits, readAtMost, readText, shortOpaque } from './fields.ts'

@@ -1,4 +1,4 @@
-import { countField, type NumberMap, recordField, textField, versionedMapOf } from '@copycat/core/kit'
+import { countField, type NumberMap, recordField, textField, versionedMapOf } from '@copycat/kit'
 import type { Snapshottable } from '@copycat/state-machine'
 import type { JobRecord } from '../formats/job-records.ts'
 import { type HasTime, recordMap } from './tables.ts'

@@ -1,4 +1,4 @@
-import { type CommitOf, notifyDeletion } from '@copycat/core/kit'
+import { type CommitOf, notifyDeletion } from '@copycat/kit'
 import { ApplicationError, type Command, type HealthProblem, type StateSummary } from '@copycat/protocol'
 import {
   type ClientSession,

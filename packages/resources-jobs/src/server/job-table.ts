@@ -1,4 +1,4 @@
-import { NumberMap } from '@copycat/core/kit'
+import { NumberMap } from '@copycat/kit'
 import { hashNumber, hashText, mixHash, type Snapshottable } from '@copycat/state-machine'
 import {
   hasEnded,

@@ -1,4 +1,4 @@
-import { usersOf } from '@copycat/core/kit'
+import { usersOf } from '@copycat/kit'
 import type { StateSummary } from '@copycat/protocol'
 import { cannotFail } from '@copycat/state-machine'
 import { type JobRecord, jobStates, noSteps, type StoredJob } from '../formats/job-records.ts'

@@ -1,4 +1,4 @@
-import { countField, recordField, textField, versionedMapOf } from '@copycat/core/kit'
+import { countField, recordField, textField, versionedMapOf } from '@copycat/kit'
 import type { Snapshottable } from '@copycat/state-machine'
 import { unlimited } from '../formats/fields.ts'
 import type { JobRateLimit } from '../job-types.ts'

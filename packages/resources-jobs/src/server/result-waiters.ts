@@ -1,4 +1,4 @@
-import { countField, encodeField, type NumberMap, recordField, RequestTable } from '@copycat/core/kit'
+import { countField, encodeField, type NumberMap, recordField, RequestTable } from '@copycat/kit'
 import { QuotaError } from '@copycat/protocol'
 import type { ExecutorContext, Snapshottable } from '@copycat/state-machine'
 import type { SessionId } from '@copycat/utils'

@@ -1,4 +1,4 @@
-import { countField, numberKey, versionedMapOf } from '@copycat/core/kit'
+import { countField, numberKey, versionedMapOf } from '@copycat/kit'
 import type { Snapshottable } from '@copycat/state-machine'
 import { prefixOf } from './tables.ts'
 

@@ -1,4 +1,4 @@
-import { type CommitOf, encodeField, numberKey, textField, versionedMapOf } from '@copycat/core/kit'
+import { type CommitOf, encodeField, numberKey, textField, versionedMapOf } from '@copycat/kit'
 import { ApplicationError, type Command, type HealthProblem, QuotaError } from '@copycat/protocol'
 import { type DatedPosition, type Scheduled, SnapshotList, type Snapshottable } from '@copycat/state-machine'
 import { type Calendar, firstOccurrence, isValidCalendar, lastOccurrence, never } from '../calendar/calendar.ts'

@@ -1,4 +1,4 @@
-import { countField, type FieldCodec, hashRecord, numberKey, NumberMap } from '@copycat/core/kit'
+import { countField, type FieldCodec, hashRecord, numberKey, NumberMap } from '@copycat/kit'
 import { hashNumber } from '@copycat/state-machine'
 
 /** Encodes a name as a key prefix. Its length comes first, so that the prefix of one name never matches the keys of another. */

@@ -1,6 +1,6 @@
 import { readSafeInteger, writeSafeInteger } from '@copycat/buffer/internal'
 import type { LogIndex } from '@copycat/utils'
-import type { Block, BlockKind } from '@copycat/utils/internal'
+import type { Block, BlockKind } from '@copycat/raft-types'
 import type { Checksum } from '../checksum.ts'
 
 /** Bytes of a block's header. */

@@ -1,5 +1,5 @@
 import { assert, type LogIndex } from '@copycat/utils'
-import type { Block } from '@copycat/utils/internal'
+import type { Block } from '@copycat/raft-types'
 import { StorageError } from '../errors.ts'
 
 /**

@@ -1,5 +1,5 @@
-import { assert, type LogIndex } from '@copycat/utils'
-import type { Block, LogPosition, Term, TermRun } from '@copycat/utils/internal'
+import { assert, type LogIndex, type Term } from '@copycat/utils'
+import type { Block, LogPosition, TermRun } from '@copycat/raft-types'
 import type { RecentBlocks } from './recent-blocks.ts'
 import { TermHistory } from './term-history.ts'
 

@@ -1,5 +1,5 @@
 import { assert, type LogIndex } from '@copycat/utils'
-import type { Block } from '@copycat/utils/internal'
+import type { Block } from '@copycat/raft-types'
 import { cutBlock } from './cut-block.ts'
 import type { LogContents } from './log-contents.ts'
 import type { SegmentFiles } from './segment-files.ts'

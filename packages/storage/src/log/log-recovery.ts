@@ -1,6 +1,6 @@
+import type { Block, LogPosition } from '@copycat/raft-types'
+import type { LogIndex, Term } from '@copycat/utils'
 import type { Checksum } from '../checksum.ts'
-import type { LogIndex } from '@copycat/utils'
-import type { Block, LogPosition, Term } from '@copycat/utils/internal'
 import { buggify, cover } from '@copycat/utils/instruments'
 import { closedOnFailure } from '../closed-on-failure.ts'
 import { StorageCorruptionError, StorageMismatchError } from '../errors.ts'

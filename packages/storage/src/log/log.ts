@@ -1,5 +1,5 @@
-import type { LogIndex } from '@copycat/utils'
-import type { Block, LogPosition, Term, TermRun } from '@copycat/utils/internal'
+import type { LogIndex, Term } from '@copycat/utils'
+import type { Block, LogPosition, TermRun } from '@copycat/raft-types'
 import type { StorageFailedError } from '../errors.ts'
 
 /** An unfinished write at the end of the log, which was removed when the log was opened. */

@@ -1,5 +1,5 @@
 import type { LogIndex } from '@copycat/utils'
-import type { Block } from '@copycat/utils/internal'
+import type { Block } from '@copycat/raft-types'
 import { buggify } from '@copycat/utils/instruments'
 import { cutBlock } from './cut-block.ts'
 import { storedBytes } from './block-format.ts'

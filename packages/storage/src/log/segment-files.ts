@@ -1,6 +1,6 @@
+import type { LogPosition } from '@copycat/raft-types'
 import type { Checksum } from '../checksum.ts'
 import type { LogIndex } from '@copycat/utils'
-import type { LogPosition } from '@copycat/utils/internal'
 import { closedOnFailure } from '../closed-on-failure.ts'
 import { renameDurably } from '../durable-files.ts'
 import type { FileSystem } from '../file-system.ts'

@@ -1,6 +1,5 @@
 import { readSafeInteger, writeSafeInteger } from '@copycat/buffer/internal'
-import type { LogIndex, MemberId } from '@copycat/utils'
-import type { Term } from '@copycat/utils/internal'
+import type { LogIndex, MemberId, Term } from '@copycat/utils'
 import { type Checksum, textBytes } from '../checksum.ts'
 import { formatVersion } from '../format-version.ts'
 

@@ -1,5 +1,5 @@
-import type { LogIndex } from '@copycat/utils'
-import type { Block, LogPosition, Term } from '@copycat/utils/internal'
+import type { LogIndex, Term } from '@copycat/utils'
+import type { Block, LogPosition } from '@copycat/raft-types'
 import { buggify, cover } from '@copycat/utils/instruments'
 import type { LogContents } from './log-contents.ts'
 import type { Segment } from './segment.ts'

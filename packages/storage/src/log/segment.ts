@@ -1,6 +1,6 @@
+import type { Block } from '@copycat/raft-types'
+import type { LogIndex, Term } from '@copycat/utils'
 import type { Checksum } from '../checksum.ts'
-import type { LogIndex } from '@copycat/utils'
-import type { Block, Term } from '@copycat/utils/internal'
 import { onDisk, StorageCorruptionError } from '../errors.ts'
 import type { File } from '../file-system.ts'
 import { Readers } from '../readers.ts'

@@ -1,5 +1,5 @@
-import { assert, type Context, type Logger, type LogIndex } from '@copycat/utils'
-import type { Block, LogPosition, Term, TermRun } from '@copycat/utils/internal'
+import { assert, type Context, type Logger, type LogIndex, type Term } from '@copycat/utils'
+import type { Block, LogPosition, TermRun } from '@copycat/raft-types'
 import { cover } from '@copycat/utils/instruments'
 import { makeDirectoryDurably } from '../durable-files.ts'
 import type { Log, LogEvents, LogRecovery } from './log.ts'

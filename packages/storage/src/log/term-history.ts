@@ -1,5 +1,5 @@
-import { assert, type LogIndex } from '@copycat/utils'
-import type { LogPosition, Term, TermRun } from '@copycat/utils/internal'
+import { assert, type LogIndex, type Term } from '@copycat/utils'
+import type { LogPosition, TermRun } from '@copycat/raft-types'
 
 /** The terms of all log entries, run-length encoded, and the term of the entry before the first. */
 export class TermHistory {

@@ -1,5 +1,5 @@
-import { assert, type Context, type LogIndex, type Timer } from '@copycat/utils'
-import type { Block, LogPosition, Term } from '@copycat/utils/internal'
+import { assert, type Context, type LogIndex, type Term, type Timer } from '@copycat/utils'
+import type { Block, LogPosition } from '@copycat/raft-types'
 import { buggify, cover } from '@copycat/utils/instruments'
 import { StorageFailedError } from '../errors.ts'
 import { storedBytes } from './block-format.ts'

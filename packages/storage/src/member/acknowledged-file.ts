@@ -1,6 +1,6 @@
 import { HeapBuffer } from '@copycat/buffer'
 import type { Context } from '@copycat/utils'
-import type { AcknowledgedEntry } from '@copycat/utils/internal'
+import type { AcknowledgedEntry } from '@copycat/raft-types'
 import type { File, FileSystem } from '../file-system.ts'
 import { formatVersion } from '../format-version.ts'
 

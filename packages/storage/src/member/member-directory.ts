@@ -1,6 +1,6 @@
+import type { AcknowledgedEntry, HardState } from '@copycat/raft-types'
 import type { Checksum } from '../checksum.ts'
 import { assert, type Context, type Logger, type MemberId } from '@copycat/utils'
-import type { AcknowledgedEntry, HardState } from '@copycat/utils/internal'
 import { makeDirectoryDurably } from '../durable-files.ts'
 import { isOutOfSpace, onDisk, StorageCorruptionError, StorageMismatchError } from '../errors.ts'
 import type { FileLock, FileSystem } from '../file-system.ts'

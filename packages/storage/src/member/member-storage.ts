@@ -1,5 +1,5 @@
 import type { LogIndex, MemberId } from '@copycat/utils'
-import type { AcknowledgedEntry, HardState } from '@copycat/utils/internal'
+import type { AcknowledgedEntry, HardState } from '@copycat/raft-types'
 import type { Log, LogEvents } from '../log/log.ts'
 import type { SnapshotStore } from '../snapshot/snapshot-store.ts'
 import type { DiskPressure, DiskStatus } from './disk-needs.ts'

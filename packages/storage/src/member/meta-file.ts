@@ -1,5 +1,5 @@
 import type { Context, Logger, MemberId } from '@copycat/utils'
-import type { HardState } from '@copycat/utils/internal'
+import type { HardState } from '@copycat/raft-types'
 import { cover } from '@copycat/utils/instruments'
 import { StorageCorruptionError, StorageFailedError, StorageMismatchError } from '../errors.ts'
 import type { File, FileSystem } from '../file-system.ts'

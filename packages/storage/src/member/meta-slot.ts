@@ -1,6 +1,6 @@
 import { readSafeInteger, writeSafeInteger } from '@copycat/buffer/internal'
 import { assert, type MemberId } from '@copycat/utils'
-import type { HardState } from '@copycat/utils/internal'
+import type { HardState } from '@copycat/raft-types'
 import { checkFormatVersion, formatVersion } from '../format-version.ts'
 import type { Checksum } from '../checksum.ts'
 

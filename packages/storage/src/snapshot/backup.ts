@@ -1,4 +1,4 @@
-import type { LogPosition } from '@copycat/utils/internal'
+import type { LogPosition } from '@copycat/raft-types'
 import type { Checksum } from '../checksum.ts'
 import { closedOnFailure } from '../closed-on-failure.ts'
 import { publishFile } from '../durable-files.ts'

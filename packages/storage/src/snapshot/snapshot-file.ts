@@ -1,5 +1,4 @@
-import type { LogIndex } from '@copycat/utils'
-import type { Term } from '@copycat/utils/internal'
+import type { LogIndex, Term } from '@copycat/utils'
 import type { Checksum } from '../checksum.ts'
 import { onDisk, StorageCorruptionError, StorageFailedError } from '../errors.ts'
 import type { File } from '../file-system.ts'

@@ -1,5 +1,5 @@
 import type { LogIndex } from '@copycat/utils'
-import type { LogPosition } from '@copycat/utils/internal'
+import type { LogPosition } from '@copycat/raft-types'
 import { cover } from '@copycat/utils/instruments'
 import { closedOnFailure } from '../closed-on-failure.ts'
 import { makeDirectoryDurably, renameDurably } from '../durable-files.ts'

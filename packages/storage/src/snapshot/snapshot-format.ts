@@ -1,5 +1,5 @@
 import { readSafeInteger, writeSafeInteger } from '@copycat/buffer/internal'
-import type { LogPosition } from '@copycat/utils/internal'
+import type { LogPosition } from '@copycat/raft-types'
 import { type Checksum, textBytes } from '../checksum.ts'
 import { formatVersion } from '../format-version.ts'
 

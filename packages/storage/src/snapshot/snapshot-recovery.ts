@@ -1,5 +1,5 @@
 import type { LogIndex } from '@copycat/utils'
-import type { LogPosition } from '@copycat/utils/internal'
+import type { LogPosition } from '@copycat/raft-types'
 import { cover } from '@copycat/utils/instruments'
 import type { Checksum } from '../checksum.ts'
 import { StorageCorruptionError, StorageMismatchError } from '../errors.ts'

@@ -1,4 +1,4 @@
-import type { LogPosition } from '@copycat/utils/internal'
+import type { LogPosition } from '@copycat/raft-types'
 
 /** A complete snapshot of the replicated state. It has the effects of all entries up to its position. */
 export interface StoredSnapshot extends LogPosition {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import type { Block } from '@copycat/utils/internal'
+import type { Block } from '@copycat/raft-types'
 import { append, blockOf, checkEntries, type LogCase, synced, withLog } from './log-setup.ts'
 
 /** Cases about appending, reading and truncating. */

@@ -1,5 +1,5 @@
-import type { LogIndex } from '@copycat/utils'
-import type { Block, LogPosition, Term } from '@copycat/utils/internal'
+import type { LogIndex, Term } from '@copycat/utils'
+import type { Block, LogPosition } from '@copycat/raft-types'
 import assert from 'node:assert/strict'
 import { crc32 } from 'node:zlib'
 import type { Log } from '../../src/log/log.ts'

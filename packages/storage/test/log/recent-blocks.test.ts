@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib'
-import type { Block } from '@copycat/utils/internal'
+import type { Block } from '@copycat/raft-types'
 import { describe, expect, it } from 'vitest'
 import { RecentBlocks } from '../../src/log/recent-blocks.ts'
 

@@ -1,7 +1,7 @@
 import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it } from 'vitest'
 import { MemoryFileSystem, Storage } from '@copycat/storage'
-import type { Block } from '@copycat/utils/internal'
+import type { Block } from '@copycat/raft-types'
 import type { Log } from '../../src/log/log.ts'
 import type { MemoryFileSystemFaults } from '../../src/memory-file-system.ts'
 import type { MemberStorage } from '../../src/member/member-storage.ts'

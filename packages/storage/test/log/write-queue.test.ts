@@ -1,5 +1,5 @@
 import { MemoryFileSystem, Storage } from '@copycat/storage'
-import type { Block } from '@copycat/utils/internal'
+import type { Block } from '@copycat/raft-types'
 import type { Log } from '../../src/log/log.ts'
 import type { MemberStorage } from '../../src/member/member-storage.ts'
 import { silentLogger, SystemContext } from '@copycat/utils'

@@ -1,8 +1,8 @@
 import { MemoryFileSystem, Storage } from '@copycat/storage'
+import type { HardState } from '@copycat/raft-types'
 import type { MemoryFileSystemFaults } from '../../src/memory-file-system.ts'
 import type { MemberStorage } from '../../src/member/member-storage.ts'
 import { type Logger, type Random, silentLogger, SystemContext } from '@copycat/utils'
-import type { HardState } from '@copycat/utils/internal'
 import { describe, expect, it } from 'vitest'
 
 const clusterId = '0123456789abcdef0123456789abcdef'

@@ -1,5 +1,4 @@
-import type { Subscribers } from '@copycat/core'
-import { NumberMap, textField } from '@copycat/core/kit'
+import { NumberMap, type Subscribers, textField } from '@copycat/kit'
 import { hashText, SnapshotList, type Snapshottable } from '@copycat/state-machine'
 import { type EventBatch, eventBatchField } from '../../formats/events.ts'
 import { limits } from '../../formats/fields.ts'

@@ -1,4 +1,4 @@
-import { KeyTable, NumberMap, numberAt, numberKey, numberKeyLength } from '@copycat/core/kit'
+import { KeyTable, NumberMap, numberAt, numberKey, numberKeyLength } from '@copycat/kit'
 import {
   forEachInSlices,
   hashNumber,

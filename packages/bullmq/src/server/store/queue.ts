@@ -1,4 +1,4 @@
-import { countField, type FieldCodec, type Fields, flagField, recordField } from '@copycat/core/kit'
+import { countField, type FieldCodec, type Fields, flagField, recordField } from '@copycat/kit'
 import { hashNumber, mixHash } from '@copycat/state-machine'
 import { encodeEvent } from '../../formats/events.ts'
 import { limits } from '../../formats/fields.ts'

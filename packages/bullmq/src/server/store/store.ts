@@ -1,5 +1,4 @@
-import { Subscribers } from '@copycat/core'
-import { versionedMapOf } from '@copycat/core/kit'
+import { Subscribers, versionedMapOf } from '@copycat/kit'
 import { QuotaError } from '@copycat/protocol'
 import { type Executor, SnapshotList, type Snapshottable, type VersionedMap } from '@copycat/state-machine'
 import { ready, readyTopic } from '../../formats/queries.ts'

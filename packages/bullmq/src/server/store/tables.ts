@@ -1,4 +1,4 @@
-import { textField, versionedMapOf } from '@copycat/core/kit'
+import { textField, versionedMapOf } from '@copycat/kit'
 import type { VersionedMap } from '@copycat/state-machine'
 
 export function textTable(): VersionedMap<string> {

@@ -9,7 +9,7 @@ import {
   noResult,
   RequestTable,
   type SessionRequest,
-} from '@copycat/core/kit'
+} from '@copycat/kit'
 import { type ClientSession, type Executor, StateMachine } from '@copycat/state-machine'
 
 // The arguments are a name, an input codec and a result codec.

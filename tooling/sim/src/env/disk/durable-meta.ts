@@ -1,4 +1,5 @@
-import type { Incarnation, Term } from '@copycat/utils/internal'
+import type { Incarnation } from '@copycat/raft-types'
+import type { Term } from '@copycat/utils'
 import { crc32 } from 'node:zlib'
 
 const magic = 0x56544343

@@ -6,7 +6,7 @@ import {
   snapshotEndBytes,
   snapshotHeaderBytes,
 } from '@copycat/storage/internal'
-import type { LogPosition } from '@copycat/utils/internal'
+import type { LogPosition } from '@copycat/raft-types'
 import { crc32 } from 'node:zlib'
 import type { DurableFiles } from './log-coverage.ts'
 import { folderOf } from './name-table.ts'

@@ -1,6 +1,6 @@
 import { parseSegmentFileName } from '@copycat/storage/internal'
 import { assert, type LogIndex, type MemberId } from '@copycat/utils'
-import type { LogPosition } from '@copycat/utils/internal'
+import type { LogPosition } from '@copycat/raft-types'
 import type { CorruptionGuard } from './corruption-guard.ts'
 import { isSpare, metaSlotBytes, metaSlots } from './durable-meta.ts'
 import { snapshotNames } from './durable-snapshots.ts'

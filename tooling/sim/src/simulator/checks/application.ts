@@ -1,4 +1,4 @@
-import type { Block, LogPosition } from '@copycat/utils/internal'
+import type { Block, LogPosition } from '@copycat/raft-types'
 import type { LogIndex } from '@copycat/utils'
 import type { CheckPorts } from './check-ports.ts'
 import { entryHashes } from './entry-chain.ts'

@@ -1,6 +1,6 @@
 import { decodeConfiguration } from '@copycat/replicated-state'
-import type { Block, Configuration, Term } from '@copycat/utils/internal'
-import type { LogIndex } from '@copycat/utils'
+import type { Block, Configuration } from '@copycat/raft-types'
+import type { LogIndex, Term } from '@copycat/utils'
 import type { CheckPorts } from './check-ports.ts'
 import type { ServerView } from './server-view.ts'
 

@@ -1,5 +1,5 @@
-import type { LogIndex } from '@copycat/utils'
-import type { LogPosition, Term } from '@copycat/utils/internal'
+import type { LogIndex, Term } from '@copycat/utils'
+import type { LogPosition } from '@copycat/raft-types'
 import { ByIndex, type IndexOrigin } from './by-index.ts'
 
 const blockMagic = 0x4b4c4243

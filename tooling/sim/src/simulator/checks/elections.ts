@@ -1,5 +1,6 @@
 import type { RaftMessage } from '@copycat/consensus/internal'
-import type { Incarnation, Server, Term } from '@copycat/utils/internal'
+import type { Incarnation, Server } from '@copycat/raft-types'
+import type { Term } from '@copycat/utils'
 import type { CheckPorts } from './check-ports.ts'
 import { hasMajority } from './majority.ts'
 import type { ServerView } from './server-view.ts'

@@ -1,6 +1,6 @@
 import { recordEnd } from '@copycat/protocol/internal'
-import type { Block, Term } from '@copycat/utils/internal'
-import type { LogIndex } from '@copycat/utils'
+import type { Block } from '@copycat/raft-types'
+import type { LogIndex, Term } from '@copycat/utils'
 import { ByIndex, type IndexOrigin } from './by-index.ts'
 
 /**

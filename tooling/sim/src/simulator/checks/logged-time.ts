@@ -1,4 +1,5 @@
-import type { Block, Term } from '@copycat/utils/internal'
+import type { Block } from '@copycat/raft-types'
+import type { Term } from '@copycat/utils'
 import type { Outages } from '../workload/workload.ts'
 import type { CheckPorts } from './check-ports.ts'
 import type { ServerView } from './server-view.ts'

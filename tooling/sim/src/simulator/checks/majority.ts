@@ -1,5 +1,5 @@
 import { finishedServers } from '@copycat/consensus/internal'
-import type { Configuration, Server } from '@copycat/utils/internal'
+import type { Configuration, Server } from '@copycat/raft-types'
 
 /**
  * Whether `counts` holds for a majority of the voters. In a joint configuration, it must hold for both the old and the new

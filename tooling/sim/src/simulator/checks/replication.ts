@@ -1,5 +1,5 @@
 import type { AppendEntriesResponse, PersistEffect, RaftMessage } from '@copycat/consensus/internal'
-import type { Block, Incarnation, LogPosition, Server } from '@copycat/utils/internal'
+import type { Block, Incarnation, LogPosition, Server } from '@copycat/raft-types'
 import type { LogIndex } from '@copycat/utils'
 import type { CheckPorts } from './check-ports.ts'
 import { entryHashes } from './entry-chain.ts'

@@ -1,5 +1,5 @@
 import { decodeControlRecord } from '@copycat/replicated-state/internal'
-import type { Block } from '@copycat/utils/internal'
+import type { Block } from '@copycat/raft-types'
 import type { MemberId } from '@copycat/utils'
 import type { ServerView } from './server-view.ts'
 

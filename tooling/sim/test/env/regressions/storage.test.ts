@@ -1,5 +1,5 @@
 import { Storage } from '@copycat/storage'
-import type { Block } from '@copycat/utils/internal'
+import type { Block } from '@copycat/raft-types'
 import type { Log, MemberStorage } from '@copycat/storage/internal'
 import { silentLogger } from '@copycat/utils'
 import { tuned } from '@copycat/utils/flow'

@@ -1,4 +1,4 @@
-import type { Block } from '@copycat/utils/internal'
+import type { Block } from '@copycat/raft-types'
 import { commands, WatchedCluster } from './watched-cluster.ts'
 
 export const first: Block = commands(1, 1, 'a')

@@ -1,5 +1,5 @@
 import type { Role } from '@copycat/consensus/internal'
-import type { Block } from '@copycat/utils/internal'
+import type { Block } from '@copycat/raft-types'
 import { describe, expect, it } from 'vitest'
 import { violationAfter } from './correct-cluster.ts'
 import { acknowledgement, sessionBlock, type WatchedCluster } from './watched-cluster.ts'

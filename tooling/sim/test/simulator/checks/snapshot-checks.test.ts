@@ -1,5 +1,5 @@
 import type { InstallSnapshotRequest, InstallSnapshotResponse } from '@copycat/consensus/internal'
-import type { LogPosition } from '@copycat/utils/internal'
+import type { LogPosition } from '@copycat/raft-types'
 import { describe, expect, it } from 'vitest'
 import { correctCluster, violationAfter } from './correct-cluster.ts'
 import { commands, type ScriptedServer, type WatchedCluster } from './watched-cluster.ts'

@@ -5,7 +5,7 @@ import {
   snapshotHeaderBytes,
   snapshotSeed,
 } from '@copycat/storage/internal'
-import type { LogPosition } from '@copycat/utils/internal'
+import type { LogPosition } from '@copycat/raft-types'
 import { crc32 } from 'node:zlib'
 
 const clusterId = '0123456789abcdef0123456789abcdef'

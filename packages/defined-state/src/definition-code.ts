@@ -1,0 +1,82 @@
+import type { StateMachine } from '@copycat/state-machine'
+import type { CopycatError, SessionId } from '@copycat/utils'
+import { Resource, type ResourceType } from '@copycat/core'
+import { DefinedStateMachine } from './defined-state-machine.ts'
+import type { StateView } from './layer.ts'
+import type { Changes } from './outcome.ts'
+import type { TimeLimit } from './time-limit.ts'
+import type { FireTimer } from './timer-table.ts'
+
+/** The command that only runs the missing migrations. A query needs it first, so it needs only the permission to read. */
+export const migrateOperation = 'defined.migrate'
+
+/** The suffix of a query that first runs the earlier commands of its transaction on trial. It needs the permission to write. */
+export const afterCommands = '.after'
+
+/** A command or query whose input has been validated. */
+export interface Call {
+  readonly name: string
+  readonly input: unknown
+  /** For a query: the commands to run on trial first. */
+  readonly after?: readonly Call[]
+  /** For a query: whether its caller has already asked for the migrations. */
+  readonly isRepeated?: boolean
+}
+
+/** What handlers see. */
+export interface DraftOrigin {
+  readonly state: StateView
+  /** The time of day. */
+  readonly now: number
+  readonly session: SessionId
+  readonly isOverQuota: boolean
+  /** The most bytes of changes and result that fit into a log entry. */
+  readonly maxBytes: number
+  readonly timeLimit: TimeLimit
+}
+
+/** Runs handlers for one resource and one log entry, and collects their changes. It never changes the state that it reads. */
+export interface Draft {
+  readonly changes: Changes
+  /** The work so far, in the steps that limit a handler. */
+  readonly steps: number
+  /** Whether a handler could not run because a migration is unfinished. The changes are then those of the migration alone. */
+  readonly awaitsMigration: boolean
+  /** Runs the missing migrations and a command. @returns the encoded result, or the error. A failed handler changes nothing. */
+  command(call: Call): string | CopycatError | undefined
+  /** @returns the encoded answer. @throws {CopycatError} */
+  query(call: Call): string | undefined
+  /**
+   * Runs a timer that is due, or sets it again if its handler fails. If it must wait for a migration, it stays due.
+   * @returns an error to log, at its first failure.
+   */
+  timer(timer: FireTimer): Error | undefined
+}
+
+/** The application's code for a defined type, as a replica uses it. `defineResource` implements it. */
+export interface DefinitionCode {
+  readonly version: number
+  /** The writes that give a new resource its version and its initial values. */
+  readonly initial: Changes
+  /** Whether the definition has a command or query with this name on the wire. */
+  has(operation: string): boolean
+  isAllowedOverQuota(operation: string): boolean
+  /** Validates the decoded fields of an operation. @throws {CopycatError} */
+  callOf(operation: string, fields: unknown, isQuery: boolean): Call
+  draft(origin: DraftOrigin): Draft
+}
+
+/** The code of a type that `defineResource` has made, or undefined for any other type. */
+export function definitionOf(type: ResourceType): DefinitionCode | undefined {
+  return (type as { readonly '~definition'?: DefinitionCode })['~definition']
+}
+
+/** The type under which replicas store the defined resources of this name. A client that creates one starts a restore. */
+export function typeWithoutDefinition(name: string): ResourceType {
+  return class Defined extends Resource {
+    static readonly type = name
+    static readonly version = 1
+    static readonly '~lacksDefinition' = true
+    static readonly stateMachine = (): StateMachine => new DefinedStateMachine()
+  }
+}

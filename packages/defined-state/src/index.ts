@@ -1,0 +1,36 @@
+/**
+ * The replicated state of resources made with `defineResource`. `@copycat/define-resource` runs handlers against a view of this
+ * state, and `@copycat/resource-manager` logs and applies their outcomes. This package is not for applications.
+ *
+ * @packageDocumentation
+ */
+export { DefinedStateMachine, describeTimer } from './defined-state-machine.ts'
+export { afterCommands, definitionOf, migrateOperation, typeWithoutDefinition } from './definition-code.ts'
+export type { Call, DefinitionCode, Draft, DraftOrigin } from './definition-code.ts'
+export { Layer } from './layer.ts'
+export type { StateView } from './layer.ts'
+export { bytesOfChanges, encodeOutcome, noChanges, readOutcome } from './outcome.ts'
+export type { Changes, EncodedEvent, HandlerOutcome } from './outcome.ts'
+export { readRestored, Restore } from './restore.ts'
+export {
+  cursorKey,
+  decodeState,
+  decodeValue,
+  encodeState,
+  encodeValue,
+  failedSliceKey,
+  isTimerKey,
+  migrationTimerKeys,
+  nextSliceKey,
+  rowCountKey,
+  rowKey,
+  sessionKey,
+  timerKey,
+  timerOf,
+  versionKey,
+} from './stored-form.ts'
+export { HandlerTimeoutError } from './errors.ts'
+export { noTimeLimit } from './time-limit.ts'
+export type { TimeLimit } from './time-limit.ts'
+export { encodeTimer, maxTimerMillis } from './timer-table.ts'
+export type { FireTimer } from './timer-table.ts'

@@ -1,0 +1,159 @@
+import { KeyTable } from '@copycat/state-machine/internal'
+import { assert, type LogIndex } from '@copycat/utils'
+import type { ChangeType } from './change.ts'
+import { type Decoded, undecodable } from './value-decoder.ts'
+
+/** A key and its value, just decoded. */
+export type DecodedEntry<K, V> = readonly [key: K, value: V]
+
+/** An update of one key, from an event or a state query. */
+export interface EntryUpdate<K, V> {
+  /** The encoded key, one character for each byte. */
+  readonly id: string
+  readonly type: ChangeType
+  readonly version: LogIndex
+  /** Decodes a fresh copy of the new entry on each call, or reports a decode failure. Only for the types `put` and `update`. */
+  readonly decode: () => Decoded<DecodedEntry<K, V>>
+}
+
+/** The latest update of each key, in the order in which the keys were first added. */
+export class LatestUpdates<K, V> {
+  readonly all: EntryUpdate<K, V>[] = []
+  private readonly positions = new KeyTable<number>()
+
+  has(id: string): boolean {
+    return this.positions.has(id)
+  }
+
+  add(update: EntryUpdate<K, V>): void {
+    const position = this.positions.get(update.id) ?? this.all.length
+    this.positions.set(update.id, position)
+    this.all[position] = update
+  }
+}
+
+/** A change of a local copy. A value that this process cannot decode counts as removed. */
+export interface LocalChange<K, V> {
+  readonly type: ChangeType
+  readonly key: K
+  /** The new value; undefined if the key was removed or has expired. */
+  readonly value: V | undefined
+  /** The value that the copy had before, if any. */
+  readonly previous: V | undefined
+}
+
+/** Marks a key or value that is an object, and must be decoded again for each read. */
+const mutable = Symbol('mutable')
+
+/**
+ * An entry of a local copy. Each read of an object decodes it anew, so no reader can change the copy. Freezing would not protect
+ * dates, maps and bytes.
+ */
+export class CopiedEntry<K, V> {
+  private readonly plainKey: K | typeof mutable
+  private readonly plainValue: V | typeof mutable
+  private readonly decode: EntryUpdate<K, V>['decode'] | undefined
+
+  constructor([key, value]: DecodedEntry<K, V>, decode: EntryUpdate<K, V>['decode']) {
+    this.plainKey = Object(key) === key ? mutable : key
+    this.plainValue = Object(value) === value ? mutable : value
+    this.decode = this.plainKey === mutable || this.plainValue === mutable ? decode : undefined
+  }
+
+  get key(): K {
+    return this.plainKey === mutable ? this.decoded()[0] : this.plainKey
+  }
+
+  get value(): V {
+    return this.plainValue === mutable ? this.decoded()[1] : this.plainValue
+  }
+
+  /** The key if it is a primitive; the marker `mutable` if it is an object. */
+  get lookupKey(): unknown {
+    return this.plainKey
+  }
+
+  private decoded(): DecodedEntry<K, V> {
+    const entry = this.decode!()
+    assert(entry !== undecodable, () => 'the serializer cannot decode a value that it decoded earlier')
+    return entry
+  }
+}
+
+/** An update with its entry; undefined if the key is gone or its value is undecodable. */
+type DecodedUpdate<K, V> = readonly [update: EntryUpdate<K, V>, entry: CopiedEntry<K, V> | undefined]
+
+/** A change of an entry. At least one of the two entries exists. */
+export interface EntryChange<K, V> {
+  readonly type: ChangeType
+  readonly before: CopiedEntry<K, V> | undefined
+  readonly after: CopiedEntry<K, V> | undefined
+}
+
+/** Converts a change to the form that listeners get. Objects are freshly decoded, so a listener cannot modify the copy. */
+export function localChangeOf<K, V>({ type, before, after }: EntryChange<K, V>): LocalChange<K, V> {
+  return { type, key: (after ?? before)!.key, value: after?.value, previous: before?.value }
+}
+
+/** The content of a local copy. It uses `KeyTable`s, because a malicious writer could choose keys that collide in a `Map`. */
+export class CopiedEntries<K, V> {
+  /** The readable entries by their ids. */
+  readonly byId: KeyTable<CopiedEntry<K, V>> = new KeyTable()
+  /** The entries whose keys are strings or numbers, so that most reads need not encode their key. */
+  private readonly byText = new KeyTable<CopiedEntry<K, V>>()
+  private readonly byNumber = new KeyTable<CopiedEntry<K, V>>()
+  /** The version of each key, including undecodable entries, so that a reload does not report the same decode failure again. */
+  private readonly versions = new KeyTable<LogIndex>()
+
+  find(key: K, idOf: (key: K) => string): CopiedEntry<K, V> | undefined {
+    const table = this.tableOf(key)
+    return table === undefined ? this.byId.get(idOf(key)) : table.get(String(key))
+  }
+
+  /** The updates that turn the current content into `state`. */
+  differencesTo(state: LatestUpdates<K, V>): EntryUpdate<K, V>[] {
+    const updates = state.all.filter((update) => !isStored(update) || update.version !== this.versions.get(update.id))
+    for (const id of this.versions.keys())
+      if (!state.has(id)) updates.push({ id, type: 'remove', version: this.versions.get(id)!, decode: () => undecodable })
+    return updates
+  }
+
+  /** Decodes updates without applying them. This may call the application's serializers and `onDecodeError`. */
+  decode(updates: Iterable<EntryUpdate<K, V>>): DecodedUpdate<K, V>[] {
+    return Array.from(updates, (update) => {
+      const entry = isStored(update) ? update.decode() : undecodable
+      return [update, entry === undecodable ? undefined : new CopiedEntry(entry, update.decode)]
+    })
+  }
+
+  /** @returns what has changed. */
+  apply(updates: readonly DecodedUpdate<K, V>[]): EntryChange<K, V>[] {
+    return updates.flatMap(([update, entry]) => this.set(update, entry) ?? [])
+  }
+
+  private set(update: EntryUpdate<K, V>, after: CopiedEntry<K, V> | undefined): EntryChange<K, V> | undefined {
+    const { id, type, version } = update
+    const before = this.byId.get(id)
+    if (isStored(update)) this.versions.set(id, version)
+    else this.versions.delete(id)
+    if (after !== undefined) {
+      this.byId.set(id, after)
+      this.tableOf(after.lookupKey)?.set(String(after.lookupKey), after)
+      return { type: before === undefined ? 'put' : 'update', before, after }
+    }
+    if (before === undefined) return undefined
+    this.byId.delete(id)
+    this.tableOf(before.lookupKey)?.delete(String(before.lookupKey))
+    return { type: type === 'expire' ? type : 'remove', before, after }
+  }
+
+  /** The lookup table for a string or number key. The key 0 has no table, because -0 is a different key with the same text. */
+  private tableOf(key: unknown): KeyTable<CopiedEntry<K, V>> | undefined {
+    if (typeof key === 'string') return this.byText
+    return typeof key === 'number' && key !== 0 ? this.byNumber : undefined
+  }
+}
+
+function isStored({ type }: EntryUpdate<unknown, unknown>): boolean {
+  return type === 'put' || type === 'update'
+}

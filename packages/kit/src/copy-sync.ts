@@ -1,0 +1,345 @@
+import { type Command, writeOperation } from '@copycat/protocol'
+import {
+  checkCallback,
+  checkDuration,
+  checkOptions,
+  ClosedError,
+  ConfigurationError,
+  CopycatError,
+  type Listener,
+  Listeners,
+  type OptionRules,
+  withoutAsyncContext,
+} from '@copycat/utils'
+import { cover } from '@copycat/utils/instruments'
+import {
+  callRules,
+  type GroupedCopy,
+  ManagerTag,
+  type PreparedUpdates,
+  skipped,
+  Subscription,
+  withinLimit,
+} from '@copycat/core/internal'
+import {
+  type CallOptions,
+  type DecodeErrorOptions,
+  type ReadOptions,
+  type Resource,
+  type ResourceContext,
+  ResourceDeletedError,
+  StaleCopyError,
+} from '@copycat/core'
+import {
+  CopiedEntries,
+  type EntryChange,
+  type EntryUpdate,
+  LatestUpdates,
+  type LocalChange,
+  localChangeOf,
+} from './copied-entries.ts'
+
+/** Options for making a local copy. `timeout` and `signal` limit only the wait for its first state. */
+export interface LocalOptions extends CallOptions, DecodeErrorOptions {
+  /** Reads throw `StaleCopyError` while the copy's `age` is above this many milliseconds; at least 10. @default `Infinity` */
+  readonly maxAge?: number | undefined
+  /** Called when the resource was deleted. The copy is then closed. @default nothing */
+  readonly onDelete?: (() => void) | undefined
+}
+
+/** The rules of {@link LocalOptions}. */
+export const localRules: OptionRules<LocalOptions> = Object.freeze({
+  ...callRules,
+  maxAge: (option: string, value: unknown) => {
+    checkDuration(option, value, { allowInfinity: true })
+    if (Number(value) < 10) throw new ConfigurationError(option, value, 'must be at least 10')
+  },
+  onDelete: checkCallback,
+  onDecodeError: checkCallback,
+})
+
+/** What a resource type provides for its local copies: the topic of its change events, and a way to read its full state. */
+export interface CopySource<K, V> {
+  /** The topic on which the resource publishes the changes. */
+  readonly topic: string
+  /** Converts an event of the resource to an update of the copy. Undefined if the event does not affect the copy. */
+  updateOf(event: unknown): EntryUpdate<K, V> | undefined
+  /** Reads the state, by one query or by many with these options. */
+  state(options: ReadOptions): AsyncIterable<EntryUpdate<K, V>>
+}
+
+/** A copy checks that it is up to date at this interval in milliseconds, or at a quarter of its `maxAge`. */
+const confirmationInterval = 1_000
+
+const upToDate: ReadOptions = Object.freeze({ consistency: 'LINEARIZABLE', timeout: Infinity })
+
+/** After these errors, another attempt to read the state may succeed soon. */
+const transientCodes = ['COPYCAT_OVERLOADED', 'COPYCAT_SESSION_EXPIRED', 'COPYCAT_INDETERMINATE', 'COPYCAT_TIMEOUT'] as const
+
+/** One subscription to the resource's changes, with the data received for it. It is discarded when events are lost. */
+interface Feed<K, V> {
+  subscription?: Listener
+  /** Whether the whole state has been read. */
+  isLoaded: boolean
+  /** The loaded state, until it is applied to the copy. */
+  state?: LatestUpdates<K, V> | undefined
+  /** The latest update of each key that is not yet applied to the copy. */
+  pending: LatestUpdates<K, V>
+}
+
+/**
+ * Keeps a local copy equal to its resource, and knows how old it may be.
+ *
+ * Both rest on one rule of the client: it delivers all events of earlier log entries before it settles an answer. So when a
+ * command or a linearizable query is answered, and no event was lost, the copy has everything that was committed before the
+ * request was sent. A session that ends drops its events, so an answer counts only while the session lease lasts.
+ */
+export class CopySync<K, V> implements GroupedCopy {
+  readonly listeners: Listeners<LocalChange<K, V>>
+  private readonly content = new CopiedEntries<K, V>()
+  private readonly context: ResourceContext
+  private readonly source: CopySource<K, V>
+  private readonly maxAge: number
+  private readonly deletions: Listeners<void>
+  private readonly attachments: Listener[]
+  /** The copy has everything that was committed before this time of the monotonic clock. */
+  private confirmedAt = -Infinity
+  /** False only for a copy that was opened before its resource was created, until it has read the state. */
+  private hasState = false
+  private feed: Feed<K, V> | undefined
+  private loading: Promise<void> | undefined
+  /** Wakes the `keepFresh` loop early from its pause between two freshness checks. */
+  private wake: (() => void) | undefined
+  /** Wakes the calls of {@link refresh} that wait while updates are held back (see {@link isHeld}). */
+  private readonly held: (() => void)[] = []
+  private isOpen = false
+  /** Why the copy has stopped updating. */
+  private end: CopycatError | undefined
+
+  private constructor(context: ResourceContext, source: CopySource<K, V>, { maxAge = Infinity, onDelete }: LocalOptions) {
+    this.context = context
+    this.source = source
+    this.maxAge = maxAge
+    this.deletions = new Listeners(context.logger)
+    if (onDelete !== undefined) this.deletions.add(onDelete)
+    this.listeners = new Listeners(context.logger)
+    this.attachments = withoutAsyncContext(() => [
+      context.onGap(() => this.dropFeed()),
+      context.onceCreated((id) => context.events.copies.add(id, this)),
+    ])
+  }
+
+  /**
+   * Resolves when the copy has everything that was committed before the call. If the resource is not created yet, it resolves at
+   * once, and the copy reads its first state later.
+   */
+  static async open<K, V>(resource: Resource, source: CopySource<K, V>, options: LocalOptions = {}): Promise<CopySync<K, V>> {
+    checkOptions(options, localRules)
+    const context = resource['~context']
+    const sync = new CopySync(context, source, options)
+    try {
+      if (!context.isCreationPending) await sync.refresh(options)
+      if (sync.end !== undefined) throw sync.end
+    } catch (error) {
+      sync.close()
+      throw error
+    }
+    sync.isOpen = true
+    void withoutAsyncContext(() => sync.keepFresh())
+    return sync
+  }
+
+  get age(): number {
+    return this.context.client.monotonic() - this.confirmedAt
+  }
+
+  /** @throws {StaleCopyError} when the copy is older than `maxAge`, or has no state yet; {UnknownResourceError} */
+  get entries(): CopiedEntries<K, V> {
+    if (!this.hasState) throw this.context.refusal ?? new StaleCopyError(this.context.path, Infinity, this.maxAge)
+    if (this.maxAge !== Infinity && this.age > this.maxAge) throw new StaleCopyError(this.context.path, this.age, this.maxAge)
+    return this.content
+  }
+
+  /** Resolves when the copy has everything that was committed before the call. */
+  refresh(options: CallOptions = {}): Promise<void> {
+    const { client, path, callDefaults } = this.context
+    const { signal, timeout = callDefaults.timeout ?? client.callTimeout } = options
+    return withinLimit(this.context, { timeout, ...(signal && { signal }) }, async (limits, meanwhile) => {
+      for (;;) {
+        const failure = this.end ?? this.context.refusal
+        if (failure !== undefined) throw failure
+        if (this.feed?.isLoaded !== true)
+          await meanwhile((this.loading ??= withoutAsyncContext(() => this.load().finally(() => (this.loading = undefined)))))
+        if (this.isHeld) await meanwhile(new Promise<void>((resolve) => this.held.push(resolve)))
+        const sentAt = client.monotonic()
+        // Any linearizable query proves freshness. `exists` is the cheapest one that also checks the read permission.
+        await client.submitQuery((out) => out.writeUint8(ManagerTag.exists).writeString(path), ignore, limits)
+        if (this.confirm(sentAt)) return
+        await meanwhile(client.backoff())
+      }
+    })
+  }
+
+  /** Waits until the copy shows a write of this client, which was sent at `sentAt` and has just been answered. */
+  catchUp(sentAt: number, options: CallOptions | undefined): Promise<void> | undefined {
+    if (!this.isOpen || this.confirm(sentAt)) return undefined
+    // The command was applied. Its caller must learn that, even if the copy cannot catch up within the limits of the call.
+    return this.refresh(options).catch(ignore)
+  }
+
+  receive(event: unknown): void {
+    const { feed } = this
+    // Ignore events from before the subscription began: the state that is read afterwards includes them.
+    if (feed?.subscription === undefined) return
+    if (skipped.match(event) !== undefined) return this.dropFeed()
+    const update = this.source.updateOf(event)
+    if (update !== undefined) feed.pending.add(update)
+  }
+
+  prepare(): PreparedUpdates | undefined {
+    const { feed, content } = this
+    if (feed === undefined || !this.isHeld) return undefined
+    const { state, pending } = feed
+    feed.state = undefined
+    feed.pending = new LatestUpdates()
+    // The pages were read at different times. That is safe, because every key that changed meanwhile has its latest value in
+    // `pending`.
+    if (state !== undefined) for (const update of pending.all) state.add(update)
+    const decoded = content.decode(state === undefined ? pending.all : content.differencesTo(state))
+    let changes: EntryChange<K, V>[] = []
+    return {
+      apply: () => {
+        changes = content.apply(decoded)
+        this.hasState = true
+        this.releaseHeld()
+      },
+      notify: () => {
+        if (this.listeners.size > 0) for (const change of changes) this.listeners.notify(localChangeOf(change))
+      },
+    }
+  }
+
+  close(reason?: CopycatError): void {
+    this.end ??= reason ?? new ClosedError(`the local copy of '${this.context.path}' is closed`, { outcome: 'not-applied' })
+    this.listeners.clear()
+    this.dropFeed()
+    for (const attachment of this.attachments) attachment.close()
+  }
+
+  /** Whether the copy is holding back updates, because another copy of its group is reloading. */
+  private get isHeld(): boolean {
+    const { feed } = this
+    return feed?.isLoaded === true && (feed.state !== undefined || feed.pending.all.length > 0)
+  }
+
+  /**
+   * Records that the copy was up to date at `sentAt`, the send time of a request that has just been answered.
+   * @returns false, and records nothing, if the copy may be missing earlier events.
+   */
+  private confirm(sentAt: number): boolean {
+    if (this.feed?.isLoaded !== true || this.isHeld || this.context.lease.signal.aborted) return false
+    this.confirmedAt = Math.max(this.confirmedAt, sentAt)
+    return true
+  }
+
+  /**
+   * Subscribes and reads the full state while the old content stays readable; the group then swaps in the new state. Gives up
+   * without a change if events are lost meanwhile.
+   */
+  private async load(): Promise<void> {
+    const { copies } = this.context.events
+    const feed: Feed<K, V> = { isLoaded: false, pending: new LatestUpdates() }
+    this.feed = feed
+    try {
+      feed.subscription = await this.subscribe()
+      const state = new LatestUpdates<K, V>()
+      for await (const update of this.source.state(upToDate)) {
+        if (this.feed !== feed) return
+        state.add(update)
+        // The application cannot see this copy yet, so fill it page by page. A million entries in one step would block the
+        // process for seconds.
+        if (!this.isOpen) this.content.apply(this.content.decode([update]))
+      }
+      if (this.feed !== feed || this.context.lease.signal.aborted) return
+      if (feed.pending.all.length > 0) cover('copy-sync.changed-while-read')
+      if (this.confirmedAt > -Infinity) cover('copy-sync.read-again')
+      feed.state = state
+      feed.isLoaded = true
+      copies.loadEnded(this)
+    } catch (error) {
+      if (CopycatError.is(error, 'COPYCAT_RESOURCE_DELETED')) this.deleted()
+      // After a permanent error, such as a lost read permission, the other copies must stop waiting for this one.
+      else if (!transientCodes.some((code) => CopycatError.is(error, code))) copies.loadEnded(this)
+      throw error
+    } finally {
+      if (!feed.isLoaded) feed.subscription?.close()
+      if (!feed.isLoaded && this.feed === feed) this.feed = undefined
+    }
+  }
+
+  /** Subscribes so that the cluster sends the change events. The callback ignores them: `CopyGroup` delivers them to the copy. */
+  private subscribe(): Promise<Listener> {
+    const { context, source } = this
+    const submitWithRetry = (command: Command, applied: () => void, isWanted?: () => boolean): Promise<void> =>
+      context.submitWithRetry(false, (out) => writeOperation(command, out, context.serializer), applied, isWanted)
+    const ports = { context, submitWithRetry, send: (command: Command, applied: () => void) => submitWithRetry(command, applied) }
+    return Subscription.open(ports, source.topic, ignore, { onGap: () => this.dropFeed(), onDelete: () => this.deleted() })
+  }
+
+  private dropFeed(): void {
+    this.feed?.subscription?.close()
+    this.feed = undefined
+    if (this.hasState && this.end === undefined) this.context.events.copies.reloadStarted(this)
+    this.releaseHeld()
+    this.wake?.()
+  }
+
+  private releaseHeld(): void {
+    for (const resolve of this.held.splice(0)) resolve()
+  }
+
+  private notCreated(error: CopycatError): void {
+    if (error.code === 'COPYCAT_RESOURCE_DELETED') this.deleted()
+    else this.close(error)
+  }
+
+  private deleted(): void {
+    if (this.end !== undefined) return
+    this.close(new ResourceDeletedError(this.context.path))
+    this.deletions.notify()
+  }
+
+  /** Background loop: periodically confirms that the copy is up to date, and reloads it after a gap. It never rejects. */
+  private async keepFresh(): Promise<void> {
+    const interval = Math.min(confirmationInterval, this.maxAge / 4)
+    if (!this.hasState) await this.context.waitUntilCreated().catch((error: CopycatError) => this.notCreated(error))
+    for (let wait = this.hasState ? interval : 0; this.end === undefined;) {
+      await this.pause(wait)
+      wait = await this.refresh({ timeout: Infinity }).then(
+        () => interval,
+        // Without a session, set no timer: it would keep the process alive. The gap callback of a new session wakes this loop.
+        (error: unknown) => (isEndOfSession(error) && this.context.lease.signal.aborted ? Infinity : interval),
+      )
+    }
+  }
+
+  /** Waits this many milliseconds, but only until a gap, the end of the session lease, or the end of the copy. */
+  private async pause(milliseconds: number): Promise<void> {
+    const { context } = this
+    const over = new Promise<void>((resolve) => {
+      this.wake = resolve
+    })
+    const wake = (): void => this.wake?.()
+    const timer = milliseconds === Infinity ? undefined : context.after(milliseconds, wake)
+    const leaseEnd = context.lease.signal.aborted ? undefined : context.onLeaseEnd(wake)
+    await over
+    timer?.cancel()
+    leaseEnd?.close()
+  }
+}
+
+function isEndOfSession(error: unknown): boolean {
+  return CopycatError.is(error, 'COPYCAT_SESSION_EXPIRED') || CopycatError.is(error, 'COPYCAT_CLOSED')
+}
+
+function ignore(): void {}

@@ -1,0 +1,88 @@
+/**
+ * The building blocks of Copycat's own resources, for resources of yours that must be as small, quick and robust. A simple
+ * resource needs none of them. The manual's page "The resource kit" says which one solves which problem.
+ *
+ * @example
+ * const Take = defineCommand('take', { item: textField, count: countField }, booleanResult)
+ * executor.register(Take, ({ operation: { input } }) => this.take(input.item, input.count))
+ *
+ * @packageDocumentation
+ */
+
+// Operations, and the codecs of their inputs and results.
+export { defineCommand, defineQuery, defineScheduledCommand } from '@copycat/protocol/codecs'
+export type { CommandType, QueryType, ScheduledCommandType } from '@copycat/protocol/codecs'
+export {
+  choiceField,
+  countField,
+  decodeField,
+  encodeField,
+  flagField,
+  listField,
+  optionalField,
+  rangeField,
+  recordField,
+  textField,
+  OpaqueReader,
+} from '@copycat/protocol/codecs'
+export type { FieldCodec, Fields } from '@copycat/protocol/codecs'
+export { bytesField, longField, noField, opaqueField, opaqueListField, restField, signedField } from '@copycat/protocol/codecs'
+export {
+  booleanResult,
+  countResult,
+  noResult,
+  opaqueResult,
+  OpaqueWriter,
+  optionalCountResult,
+  plainResult,
+  sizedLength,
+  versionedResult,
+} from '@copycat/protocol/codecs'
+export type { ResultCodec, Versioned } from '@copycat/protocol/codecs'
+export type { CommitOf } from './commit-of.ts'
+
+// Values that only clients decode.
+export { opaqueBytes, opaqueText } from '@copycat/protocol/codecs'
+export type { Opaque } from '@copycat/protocol/codecs'
+export { undecodable, ValueDecoder } from './value-decoder.ts'
+export type { Decoded } from './value-decoder.ts'
+
+// Tracking of what client sessions hold or wait for, such as locks and lock requests.
+export { deletion, notifyDeletion } from '@copycat/core/internal'
+export { redacted } from '@copycat/core/internal'
+export { RequestTable } from './request-table.ts'
+export type { SessionRequest } from './request-table.ts'
+export { Subscribers } from './subscribers.ts'
+export { usersOf } from './resource-users.ts'
+export { IncrementalLoop } from './incremental-loop.ts'
+
+// Sorted tables.
+export { NumberMap } from './number-map.ts'
+export { hashRecord, versionedMapOf } from './record-maps.ts'
+export { numberAt, numberKey, numberKeyLength } from './number-keys.ts'
+
+// Values under keys, and their changes.
+export { changed, decodedOptional, publishedChange, writtenChange } from './change.ts'
+export type { ChangeType, PublishedChange, StoredChange } from './change.ts'
+export { checkedRetention, permanent, retentionField, retentionOf, updateRetentionField, updateRetentionOf } from './retention.ts'
+export type { Retention } from './retention.ts'
+export { StoredValues } from './stored-values.ts'
+export type { StoredValue } from './stored-values.ts'
+
+// Local copies.
+export type { LocalChange } from './copied-entries.ts'
+export type { LocalOptions } from './copy-sync.ts'
+export { LocalCopy } from './local-copy.ts'
+export type { CopiedEntry, DecodedEntry, EntryUpdate } from './copied-entries.ts'
+export { CopySync, localRules } from './copy-sync.ts'
+export type { CopySource } from './copy-sync.ts'
+
+// Checks of the options that all resources have.
+export { callRules, readRules, writeRules } from '@copycat/core/internal'
+export { checkClearOptions, checkListening } from './option-checks.ts'
+export { KeyTable } from '@copycat/state-machine/internal'
+
+// The operations that the parts above register in a state machine.
+export { defineResume, Resume } from './incremental-loop.ts'
+export { Expire } from './stored-values.ts'
+export { EndSubscriptions } from './subscribers.ts'

@@ -1,0 +1,350 @@
+import { type BufferOutput, HeapBuffer } from '@copycat/buffer'
+import { encodeField, type FieldCodec, OpaqueReader, opaqueText } from '@copycat/protocol/codecs'
+import {
+  hashNumber,
+  hashText,
+  type SnapshotInstallation,
+  memoryOf,
+  type MemoryUser,
+  mixHash,
+  runToEnd,
+  type Snapshottable,
+} from '@copycat/state-machine'
+import { checkOptions, type OptionRules } from '@copycat/utils'
+
+/** A leaf that gets more entries is split. Inserting into a leaf moves half of them on average. */
+const maxLeafLength = 128
+
+/** Two neighbours that have at most this many entries together are merged. Otherwise deletions could leave one leaf per entry. */
+const mergeLength = 64
+
+/** A chunk of a snapshot ends with the first entry that reaches this size, in bytes. */
+const chunkBytes = 64 * 1024
+
+/** Estimated bytes of memory of an empty map, and of each entry (without its value, with its share of a leaf). */
+const emptyBytes = 500
+const entryBytes = 48
+
+/**
+ * Options of {@link NumberMap}. `hash` and `bytes` run for the old and the new value of each change, so they must be fast.
+ * @inline
+ */
+export interface NumberMapOptions<V> {
+  /** A 32-bit hash of a value. Values with equal bytes must have equal hashes. @default a hash of its bytes */
+  readonly hash?: (value: V) => number
+  /** Bytes of memory that a value takes. @default `memoryOf` */
+  readonly bytes?: (value: V) => number
+}
+
+/** An entry of a {@link NumberMap}. */
+export interface NumberEntry<V> {
+  readonly key: number
+  readonly subkey: number
+  readonly value: V
+}
+
+/** Neighbouring entries, in order. A leaf in a map is never empty. */
+interface Leaf<V> {
+  readonly keys: number[]
+  readonly subkeys: number[]
+  readonly values: V[]
+  /** The map's `epoch` when the leaf was created. A snapshot may share a leaf of an earlier epoch, so it is copied on write. */
+  readonly epoch: number
+}
+
+/**
+ * A sorted map for replicated state, keyed by a number or by a pair of numbers, such as a priority and a sequence number. It is
+ * several times as fast as a `VersionedMap` with numbers as strings, because it builds and hashes no strings.
+ *
+ * Entries are ordered by `key`, and then by `subkey`, which is 0 unless it is given. Both may be any number but `NaN`. Replace
+ * values; never change them in place. The map may change during an iteration, and while a snapshot is written: its leaves are
+ * copied on write.
+ */
+export class NumberMap<V> implements Snapshottable, MemoryUser {
+  private leaves: Leaf<V>[] = []
+  private count = 0
+  private epoch = 0
+  /** Sum of the hashes of all entries, and sum of their bytes of memory. */
+  private hash = 0
+  private bytes = 0
+  private readonly field: FieldCodec<V>
+  private readonly hashOf: (value: V) => number
+  private readonly bytesOf: (value: V) => number
+
+  /** @param field encodes the values for snapshots. */
+  constructor(field: FieldCodec<V>, options: NumberMapOptions<V> = {}) {
+    checkOptions(options, { hash: true, bytes: true } satisfies OptionRules<NumberMapOptions<V>>)
+    this.field = field
+    this.hashOf = options.hash ?? ((value) => hashText(opaqueText(encodeField(field, value))))
+    this.bytesOf = options.bytes ?? memoryOf
+  }
+
+  get size(): number {
+    return this.count
+  }
+
+  /** The lowest key, or `Infinity` if the map is empty. */
+  get firstKey(): number {
+    return this.count === 0 ? Infinity : this.leaves[0]!.keys[0]!
+  }
+
+  /** The value of the first entry. */
+  get firstValue(): V | undefined {
+    return this.count === 0 ? undefined : this.leaves[0]!.values[0]
+  }
+
+  /** Bytes of memory that the map takes, roughly. It is kept up to date with each change. */
+  memoryBytes(): number {
+    return emptyBytes + this.bytes
+  }
+
+  get(key: number, subkey: number = 0): V | undefined {
+    if (this.count === 0) return undefined
+    const leaf = this.leaves[this.leafIndex(key, subkey)]!
+    const at = lowerBound(leaf, key, subkey)
+    return isAt(leaf, at, key, subkey) ? leaf.values[at] : undefined
+  }
+
+  /** @returns the previous value, or undefined. @throws {RangeError} for `NaN`; nothing changes then. */
+  set(key: number, value: V, subkey: number = 0): V | undefined {
+    if (Number.isNaN(key) || Number.isNaN(subkey)) throw new RangeError('a key of a NumberMap must not be NaN')
+    this.account(key, subkey, value, 1)
+    if (this.leaves.length === 0) this.leaves.push({ keys: [], subkeys: [], values: [], epoch: this.epoch })
+    const index = this.leafIndex(key, subkey)
+    const leaf = this.writable(index)
+    const at = lowerBound(leaf, key, subkey)
+    if (isAt(leaf, at, key, subkey)) {
+      const previous = leaf.values[at] as V
+      this.account(key, subkey, previous, -1)
+      leaf.values[at] = value
+      return previous
+    }
+    // Adding 0 turns -0 into 0, so that the key is the same after a snapshot is restored.
+    if (at === leaf.keys.length) {
+      leaf.keys.push(key + 0)
+      leaf.subkeys.push(subkey + 0)
+      leaf.values.push(value)
+    } else {
+      leaf.keys.splice(at, 0, key + 0)
+      leaf.subkeys.splice(at, 0, subkey + 0)
+      leaf.values.splice(at, 0, value)
+    }
+    // Ascending keys are the common case: on an append, split off only the new entry, so that the old leaf stays full.
+    if (leaf.keys.length > maxLeafLength)
+      this.split(index, at === maxLeafLength && index === this.leaves.length - 1 ? at : maxLeafLength / 2)
+    return undefined
+  }
+
+  /** @returns the value that was deleted, or undefined. */
+  delete(key: number, subkey: number = 0): V | undefined {
+    if (this.count === 0) return undefined
+    const index = this.leafIndex(key, subkey)
+    const at = lowerBound(this.leaves[index]!, key, subkey)
+    if (!isAt(this.leaves[index]!, at, key, subkey)) return undefined
+    const { keys, subkeys, values } = this.writable(index)
+    const value = values[at] as V
+    this.account(key, subkey, value, -1)
+    if (at === 0) {
+      keys.shift()
+      subkeys.shift()
+      values.shift()
+    } else {
+      keys.splice(at, 1)
+      subkeys.splice(at, 1)
+      values.splice(at, 1)
+    }
+    if (keys.length === 0) this.leaves.splice(index, 1)
+    else if (!this.merge(index)) this.merge(index - 1)
+    return value
+  }
+
+  /** Removes all entries. Takes the same short time whatever the size. */
+  clear(): void {
+    this.leaves = []
+    this.count = this.hash = this.bytes = 0
+  }
+
+  /** The first entry at or after (`key`, `subkey`). Without arguments: the first entry of the map. */
+  ceiling(key: number = -Infinity, subkey: number = -Infinity): NumberEntry<V> | undefined {
+    if (this.count === 0) return undefined
+    const index = this.leafIndex(key, subkey)
+    return this.entryAt(index, lowerBound(this.leaves[index]!, key, subkey))
+  }
+
+  /** The first entry after (`key`, `subkey`). */
+  higher(key: number, subkey: number = Infinity): NumberEntry<V> | undefined {
+    if (this.count === 0) return undefined
+    const index = this.leafIndex(key, subkey)
+    const leaf = this.leaves[index]!
+    const at = lowerBound(leaf, key, subkey)
+    return this.entryAt(index, isAt(leaf, at, key, subkey) ? at + 1 : at)
+  }
+
+  /** The last entry before (`key`, `subkey`). */
+  lower(key: number, subkey: number = -Infinity): NumberEntry<V> | undefined {
+    if (this.count === 0) return undefined
+    const index = this.leafIndex(key, subkey)
+    const at = lowerBound(this.leaves[index]!, key, subkey)
+    if (at > 0) return this.entryAt(index, at - 1)
+    return index === 0 ? undefined : this.entryAt(index - 1, this.leaves[index - 1]!.keys.length - 1)
+  }
+
+  /** How many entries come before (`key`, `subkey`). It counts whole leaves, so it does not visit the entries. */
+  countBefore(key: number, subkey: number = -Infinity): number {
+    if (this.count === 0) return 0
+    const index = this.leafIndex(key, subkey)
+    let count = lowerBound(this.leaves[index]!, key, subkey)
+    for (let before = 0; before < index; before++) count += this.leaves[before]!.keys.length
+    return count
+  }
+
+  /** The entry that has `rank` entries before it, or undefined if there are not that many. */
+  at(rank: number): NumberEntry<V> | undefined {
+    let left = rank
+    for (let index = 0; left >= 0 && index < this.leaves.length; index++) {
+      const { length } = this.leaves[index]!.keys
+      if (left < length) return this.entryAt(index, left)
+      left -= length
+    }
+    return undefined
+  }
+
+  /** Iterates in order from (`key`, `subkey`). Entries added after the current position are visited; deleted ones are not. */
+  *entries(key?: number, subkey?: number): Generator<NumberEntry<V>, void, undefined> {
+    for (let entry = this.ceiling(key, subkey); entry !== undefined; entry = this.higher(entry.key, entry.subkey)) yield entry
+  }
+
+  /** Iterates in descending order over the entries before (`key`, `subkey`). */
+  *entriesBefore(key: number, subkey?: number): Generator<NumberEntry<V>, void, undefined> {
+    for (let entry = this.lower(key, subkey); entry !== undefined; entry = this.lower(entry.key, entry.subkey)) yield entry
+  }
+
+  /** Captures the map by copying the list of its leaves, and encodes it in chunks of about 64 KiB. */
+  snapshot(): IterableIterator<Uint8Array> & { readonly stateHash: number } {
+    this.epoch += 1
+    return Object.assign(chunksOf(this.leaves.slice(), this.field), { stateHash: this.hash })
+  }
+
+  /** Replaces all entries by those of a snapshot. @throws {RangeError} when a chunk ends too early. */
+  install(chunks: Iterable<Uint8Array>): void {
+    runToEnd(this.installInSlices(chunks))
+  }
+
+  /** Like {@link install}. It drops the old entries first, and yields after each chunk. */
+  *installInSlices(chunks: Iterable<Uint8Array>): SnapshotInstallation {
+    this.clear()
+    for (const chunk of chunks) {
+      for (const input = new OpaqueReader(chunk, 0, chunk.length); !input.isAtEnd;) {
+        const key = readKey(input)
+        const subkey = readKey(input)
+        this.set(key, this.field.read(input), subkey)
+      }
+      yield
+    }
+  }
+
+  /** Index of the last leaf that begins at or before (`key`, `subkey`), or 0 if there is none. */
+  private leafIndex(key: number, subkey: number): number {
+    const { leaves } = this
+    let high = leaves.length - 1
+    // Check the last and the first leaf before the binary search: queues are written at their end and read at their start.
+    if (high === 0 || !beginsAfter(leaves[high]!, key, subkey)) return high
+    if (beginsAfter(leaves[1]!, key, subkey)) return 0
+    let low = 1
+    while (low < high) {
+      const middle = (low + high + 1) >>> 1
+      if (beginsAfter(leaves[middle]!, key, subkey)) high = middle - 1
+      else low = middle
+    }
+    return low
+  }
+
+  /** The entry at position `at` of leaf `index`. @param at may be the leaf's length, which means the start of the next leaf. */
+  private entryAt(index: number, at: number): NumberEntry<V> | undefined {
+    const leaf = this.leaves[index]
+    if (leaf === undefined) return undefined
+    if (at === leaf.keys.length) return this.entryAt(index + 1, 0)
+    return { key: leaf.keys[at]!, subkey: leaf.subkeys[at]!, value: leaf.values[at] as V }
+  }
+
+  private writable(index: number): Leaf<V> {
+    const leaf = this.leaves[index]!
+    const { epoch } = this
+    if (leaf.epoch === epoch) return leaf
+    return (this.leaves[index] = { keys: leaf.keys.slice(), subkeys: leaf.subkeys.slice(), values: leaf.values.slice(), epoch })
+  }
+
+  private split(index: number, at: number): void {
+    const { keys, subkeys, values, epoch } = this.leaves[index]!
+    this.leaves.splice(index + 1, 0, { keys: keys.splice(at), subkeys: subkeys.splice(at), values: values.splice(at), epoch })
+  }
+
+  /** Appends the next leaf to this one, if both are small. @returns whether it did. */
+  private merge(index: number): boolean {
+    if (index < 0 || index + 1 >= this.leaves.length) return false
+    const next = this.leaves[index + 1]!
+    if (this.leaves[index]!.keys.length + next.keys.length > mergeLength) return false
+    const { keys, subkeys, values } = this.writable(index)
+    keys.push(...next.keys)
+    subkeys.push(...next.subkeys)
+    values.push(...next.values)
+    this.leaves.splice(index + 1, 1)
+    return true
+  }
+
+  private account(key: number, subkey: number, value: V, sign: 1 | -1): void {
+    const hash = mixHash(mixHash(hashNumber(key), hashNumber(subkey)), this.hashOf(value))
+    this.bytes += sign * (entryBytes + this.bytesOf(value))
+    this.hash = (this.hash + sign * hash) | 0
+    this.count += sign
+  }
+}
+
+function beginsAfter({ keys, subkeys }: Leaf<unknown>, key: number, subkey: number): boolean {
+  return keys[0]! > key || (keys[0] === key && subkeys[0]! > subkey)
+}
+
+function isAt({ keys, subkeys }: Leaf<unknown>, at: number, key: number, subkey: number): boolean {
+  return at < keys.length && keys[at] === key && subkeys[at] === subkey
+}
+
+/** The position in the leaf of the first entry at or after (`key`, `subkey`). */
+function lowerBound({ keys, subkeys }: Leaf<unknown>, key: number, subkey: number): number {
+  let low = 0
+  let high = keys.length
+  if (high === 0 || keys[high - 1]! < key) return high
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if (keys[middle]! < key || (keys[middle] === key && subkeys[middle]! < subkey)) low = middle + 1
+    else high = middle
+  }
+  return low
+}
+
+/** Encodes the entries as snapshot chunks. The bytes depend only on the entries, not on how they are divided into leaves. */
+function* chunksOf<V>(leaves: readonly Leaf<V>[], field: FieldCodec<V>): Generator<Uint8Array, void, undefined> {
+  let out: HeapBuffer | undefined
+  for (const { keys, subkeys, values } of leaves) {
+    for (let at = 0; at < keys.length; at++) {
+      out ??= HeapBuffer.allocate(leaves.length === 1 ? 1_024 : chunkBytes + 4_096)
+      writeKey(out, keys[at]!)
+      writeKey(out, subkeys[at]!)
+      field.write(out, values[at] as V)
+      if (out.position < chunkBytes) continue
+      yield out.flip().readBytes(out.remaining)
+      out = undefined
+    }
+  }
+  if (out !== undefined) yield out.flip().readBytes(out.remaining)
+}
+
+/** Most keys are small integers: they are written as a varint of the key plus one. A 0 announces a double. */
+function writeKey(out: BufferOutput, key: number): void {
+  if (key >= 0 && Number.isInteger(key) && key < Number.MAX_SAFE_INTEGER) out.writeVarint(key + 1)
+  else out.writeVarint(0).writeDouble(key)
+}
+
+function readKey(input: OpaqueReader): number {
+  const value = input.varint()
+  return value > 0 ? value - 1 : HeapBuffer.wrap(input.view(8)).readDouble()
+}

@@ -1,0 +1,77 @@
+import type { DecodeErrorOptions, DecodeFailure } from '@copycat/core'
+import type { Serializer } from '@copycat/serializer'
+import { formatValue, Listeners, type Logger } from '@copycat/utils'
+import { LogLimit } from '@copycat/utils/flow'
+
+/** What a {@link ValueDecoder} returns in place of a value that it has reported. */
+export const undecodable: unique symbol = Symbol.for('copycat.undecodable') as never
+
+export type Decoded<T> = T | typeof undecodable
+
+/** A decoder logs its first eight failures, and then one a minute. */
+const warningRate = { burst: 8, interval: 60_000 }
+
+/** The resource whose values are decoded. */
+interface Origin {
+  readonly path: string
+  readonly serializer: Serializer
+  readonly logger: Logger
+  readonly client: { monotonic(): number }
+}
+
+/** Decodes the values of one iteration or listener, so that an undecodable value does not stop the others. */
+export class ValueDecoder {
+  private readonly origin: Origin
+  private readonly listeners: Listeners<DecodeFailure>
+  private count = 0
+  private limit: LogLimit | undefined
+
+  constructor(resource: { readonly '~context': Origin }, options: DecodeErrorOptions | undefined) {
+    this.origin = resource['~context']
+    this.listeners = new Listeners(this.origin.logger)
+    if (options?.onDecodeError !== undefined) this.listeners.add(options.onDecodeError)
+  }
+
+  /** @param read custom decoder for the bytes. Without it, the resource's serializer decodes them. */
+  decode<T>(bytes: Uint8Array, key?: unknown, read?: (bytes: Uint8Array) => T): Decoded<T> {
+    try {
+      return read === undefined ? this.origin.serializer.readObject<T>(bytes) : read(bytes)
+    } catch (error) {
+      this.report({ path: this.origin.path, key, bytes: new Uint8Array(bytes), error })
+      return undecodable
+    }
+  }
+
+  /** Calls `listener` with the value, if it is readable. @returns what the listener returns. */
+  notify<T>(bytes: Uint8Array, listener: (value: T) => void): void {
+    const value = this.decode<T>(bytes)
+    return value === undecodable ? undefined : listener(value)
+  }
+
+  /**
+   * Decodes the previous value of a change. If that fails, it is treated as missing and not reported, because it has just been
+   * overwritten.
+   */
+  previous<T>(bytes: Uint8Array | undefined | null): { previous: T | undefined; isPreviousMissing: boolean } {
+    try {
+      if (bytes !== null) return { previous: bytes && this.origin.serializer.readObject<T>(bytes), isPreviousMissing: false }
+    } catch {
+      // Ignored: the failure was reported when the value was written.
+    }
+    return { previous: undefined, isPreviousMissing: true }
+  }
+
+  report(value: DecodeFailure): void {
+    if (this.listeners.size === 0) this.warn(value)
+    else this.listeners.notify(value)
+  }
+
+  private warn({ path, key, bytes, error }: DecodeFailure): void {
+    this.count += 1
+    this.limit ??= new LogLimit(warningRate)
+    if (this.limit.admit(this.origin.client.monotonic()) === undefined) return
+    const name = typeof key === 'string' || typeof key === 'number' ? ` under ${formatValue(key, 100)}` : ''
+    const what = `'${path}' has an undecodable ${bytes.length}-byte value${name}`
+    this.origin.logger.warn(`${what}, which was skipped (${this.count} so far; see the onDecodeError option)`, error)
+  }
+}

@@ -1,0 +1,59 @@
+import { StateMachineTester } from '@copycat/executor/testing'
+import { type ClientSession, type Executor, StateMachine } from '@copycat/state-machine'
+import { describe, expect, it } from 'vitest'
+import { EventType } from '@copycat/core'
+import { Subscribe, Unsubscribe } from '@copycat/core/internal'
+import { Subscribers } from '../src/subscribers.ts'
+import { defineCommand, noResult, textField } from '../src/index.ts'
+
+const said = new EventType<string>('said')
+const Say = defineCommand('say', { topic: textField, words: textField }, noResult)
+
+class TalkStateMachine extends StateMachine {
+  readonly subscribers = new Subscribers()
+
+  configure(executor: Executor): void {
+    this.subscribers.configure(executor)
+    executor.register(Say, ({ operation: { input } }) => this.subscribers.publish(said.of(input.words), input.topic))
+  }
+
+  override onClose(session: ClientSession): void {
+    this.subscribers.end(session)
+  }
+
+  snapshot(): Iterable<Uint8Array> {
+    return this.subscribers.snapshot()
+  }
+
+  install(chunks: Iterable<Uint8Array>): void {
+    this.subscribers.install(chunks)
+  }
+}
+
+describe('Subscribers', () => {
+  it('publish in the order of sessions, also after a snapshot; equal states give equal snapshots', () => {
+    const ordered = new StateMachineTester(new TalkStateMachine())
+    const reversed = new StateMachineTester(new TalkStateMachine())
+    const sessions = [ordered, reversed].map((tester) => [tester.register(), tester.register(), tester.register()] as const)
+    const [[a, b], [c, d]] = [sessions[0]!, sessions[1]!]
+    a.submit(new Subscribe({ id: 1, topic: '' }))
+    b.submit(new Subscribe({ id: 1, topic: 'news' }))
+    b.submit(new Subscribe({ id: 2, topic: 'news' }))
+    d.submit(new Subscribe({ id: 2, topic: 'news' }))
+    d.submit(new Subscribe({ id: 1, topic: 'weather' }))
+    d.submit(new Subscribe({ id: 1, topic: 'news' }))
+    c.submit(new Subscribe({ id: 1, topic: '' }))
+    expect([...ordered.machine.snapshot()]).toEqual([...reversed.machine.snapshot()])
+    const restored = new StateMachineTester(new TalkStateMachine(), { snapshot: reversed.snapshot() })
+    restored.session(d.id).submit(new Unsubscribe(1))
+    restored.session(d.id).submit(new Say({ topic: 'news', words: 'x' }))
+    expect(restored.session(d.id).events).toEqual([['said', 'x']])
+    restored.session(d.id).submit(new Unsubscribe(2))
+    restored.session(d.id).submit(new Unsubscribe(9))
+    restored.session(c.id).submit(new Say({ topic: 'news', words: 'y' }))
+    expect(restored.session(d.id).events).toHaveLength(1)
+    expect(restored.session(c.id).events).toHaveLength(2)
+    restored.expire(restored.session(c.id))
+    expect(restored.machine.subscribers.has()).toBe(false)
+  })
+})

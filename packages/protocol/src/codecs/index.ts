@@ -1,0 +1,39 @@
+/**
+ * Codecs for the fields of operations, results and messages. Authors of resources import them from `@copycat/kit`.
+ *
+ * @example
+ * const Take = defineCommand('take', { item: textField, count: countField }, booleanResult)
+ *
+ * @packageDocumentation
+ */
+export { defineCommand, defineQuery, defineScheduledCommand } from './define-operation.ts'
+export type { CommandType, QueryType, ScheduledCommandType } from './define-operation.ts'
+export { bytesField, longField, noField, opaqueField, opaqueListField, restField, signedField } from './field-codecs.ts'
+export {
+  booleanResult,
+  countResult,
+  noResult,
+  opaqueResult,
+  OpaqueWriter,
+  optionalCountResult,
+  plainResult,
+  sizedLength,
+  versionedResult,
+} from './result-codecs.ts'
+export type { ResultCodec, Versioned } from './result-codecs.ts'
+export { opaqueBytes, opaqueText, writeSizedOpaque } from './opaque.ts'
+export type { Opaque } from './opaque.ts'
+export {
+  choiceField,
+  countField,
+  decodeField,
+  encodeField,
+  flagField,
+  listField,
+  optionalField,
+  rangeField,
+  recordField,
+  textField,
+} from './field-codecs.ts'
+export type { FieldCodec, Fields } from './field-codecs.ts'
+export { OpaqueReader } from './opaque-reader.ts'

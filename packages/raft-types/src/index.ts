@@ -1,0 +1,16 @@
+/**
+ * The types that the Raft algorithm, its storage and its server share: log blocks, votes and configurations.
+ *
+ * @packageDocumentation
+ */
+export type {
+  ClusterLimits,
+  ClusterSettings,
+  Configuration,
+  LimitedClient,
+  LoggedConfiguration,
+  Server,
+} from './configuration.ts'
+export type { HardState } from './hard-state.ts'
+export type { AcknowledgedEntry, Block, BlockKind, LogPosition, TermRun } from './log-entries.ts'
+export type { Incarnation } from './incarnation.ts'
