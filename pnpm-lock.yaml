@@ -422,9 +422,21 @@ importers:
       '@copycat-tooling/build-config':
         specifier: workspace:*
         version: link:../../tooling/build-config
+      '@copycat-tooling/virtual-time':
+        specifier: workspace:*
+        version: link:../../tooling/virtual-time
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
+      '@copycat/client':
+        specifier: workspace:^
+        version: link:../client
+      '@copycat/executor':
+        specifier: workspace:^
+        version: link:../executor
+      '@copycat/transport-local':
+        specifier: workspace:^
+        version: link:../transport-local
       tsup:
         specifier: 'catalog:'
         version: 8.5.1(@microsoft/api-extractor@7.61.0(@types/node@20.19.43))(jiti@2.7.0)(postcss@8.5.33)(supports-color@7.2.0)(tsx@4.23.15)(typescript@6.0.3)(yaml@2.9.1)

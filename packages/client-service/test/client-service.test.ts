@@ -1,0 +1,168 @@
+import {
+  decodeResponse,
+  encodeKeepAliveRequest,
+  encodeUnregisterRequest,
+  MessageType,
+  sessionKeyBytes,
+} from '@copycat/protocol/internal'
+import { describe, expect, it } from 'vitest'
+import { decodeReadIndex } from '../src/queries/read-index.ts'
+import { decodeSessionList, encodeEndSession, encodeSessionListRequest } from '../src/sessions/session-list.ts'
+import { address, Announce, Get, Increment, LoneLeader } from './lone-leader.ts'
+
+async function withClient(...options: Parameters<typeof LoneLeader.open>) {
+  const leader = await LoneLeader.open(...options)
+  const soon = (call: Promise<unknown>): Promise<unknown> => Promise.race([call, leader.time.sleep(200).then(() => 'waiting')])
+  return { leader, client: await leader.client(), soon }
+}
+
+describe('a command', () => {
+  it('is answered only once it is committed, with its own result', async () => {
+    const { leader, client, soon } = await withClient()
+    leader.commits = false
+    const calls = Promise.all([1, 2, 3].map(() => client.submit(new Increment())))
+    expect([await soon(calls), leader.requests.waiting.commands]).toEqual(['waiting', 3])
+    leader.commits = true
+    leader.proceed()
+    expect([await soon(calls), leader.requests.waiting.commands]).toEqual([[1, 2, 3], 0])
+  })
+
+  it.each(['its connection is lost', 'leadership changes'])('is logged once although %s before the answer', async (fault) => {
+    const { leader, client, soon } = await withClient()
+    leader.commits = false
+    const call = client.submit(new Increment())
+    await soon(call)
+    if (fault === 'leadership changes') leader.requests.leadershipEnded()
+    else await (leader.connections[0]!.close(), soon(call))
+    leader.commits = true
+    leader.proceed()
+    if (fault === 'leadership changes') leader.requests.leadershipStarted()
+    expect([await soon(call), await client.submit(new Increment()), leader.state.lastApplied]).toEqual([1, 2, 3])
+  })
+
+  it('delivers its events to every session, and to its own before the result', async () => {
+    const { leader, client } = await withClient()
+    const other = await leader.client()
+    const [own, others] = [[] as unknown[], new Promise((resolve) => other.session.onReceive(resolve))]
+    client.session.onReceive((event) => void own.push(event))
+    await client.submit(new Announce())
+    expect([[...own], await others]).toEqual([[0], 0])
+    await leader.time.sleep(1_500)
+    expect(leader.state.sessions.live(other.session.id).events?.count).toBe(0)
+  })
+
+  it('is rejected without the permission to write, while queries go on', async () => {
+    const { client } = await withClient({ permissions: [{ access: ['read'] }, { client: 'other', access: ['write'] }] })
+    await expect(client.submit(new Increment())).rejects.toMatchObject({ code: 'COPYCAT_FORBIDDEN', outcome: 'not-applied' })
+    expect(await client.submit(new Get())).toBe(0)
+  })
+
+  it('stays out of the log while too many are pending, which health reports', async () => {
+    const { leader, client, soon } = await withClient({ maxPendingCommands: 2 })
+    leader.commits = false
+    for (let turn = 0; turn < 5; turn++) await soon(client.submit(new Increment()).catch(() => undefined))
+    expect(leader.requests.waiting.commands).toBeLessThanOrEqual(2)
+    expect(leader.requests.problems()).toMatchObject([{ code: 'COPYCAT_OVERLOADED', refusesWrites: true }])
+  })
+})
+
+describe('a query', () => {
+  it('waits until the leader is confirmed, unless it accepts a stale answer', async () => {
+    const { leader, client, soon } = await withClient()
+    leader.confirmsReads = false
+    const [call, index] = [client.submit(new Get()), leader.ask('readIndex', new Uint8Array()).then(decodeReadIndex)]
+    const stale = client.submit(new Get(), { consistency: 'SERIALIZABLE' })
+    expect(await Promise.all([call, index, stale].map(soon))).toEqual(['waiting', 'waiting', 0])
+    leader.confirmsReads = true
+    leader.proceed()
+    expect(await Promise.all([call, index].map(soon))).toEqual([0, 1])
+  })
+
+  it.each(['commits', 'confirmsReads'] as const)(
+    "sees its session's earlier command, and waits until the log %s",
+    async (gate) => {
+      const { leader, client, soon } = await withClient()
+      leader.commits = false
+      leader.confirmsReads = gate === 'commits'
+      void client.submit(new Increment())
+      const call = client.submit(new Get())
+      await soon(call)
+      leader.commits = gate !== 'commits'
+      leader.proceed()
+      expect(await soon(call)).toBe('waiting')
+      leader[gate] = true
+      leader.proceed()
+      expect(await soon(call)).toBe(1)
+    },
+  )
+})
+
+describe('a session', () => {
+  it.each([
+    [0, 3_000],
+    [1_000, 1_000],
+    [60_000, 6_000],
+  ])('that asks for a timeout of %d ms gets %d', async (sessionTimeout, granted) => {
+    const client = await (await LoneLeader.open()).client({ sessionTimeout })
+    expect(client.session.timeout).toBe(granted)
+  })
+
+  it('lives on keep-alives that are not logged, until its client closes it', async () => {
+    const { leader, client } = await withClient()
+    await leader.time.sleep(20_000)
+    expect([client.session.state, leader.state.lastApplied]).toEqual(['CONNECTED', 1])
+    await client.close()
+    expect(leader.state.sessions.size).toBe(0)
+  })
+
+  it('lives on commands alone, and frees its last result once it is idle', async () => {
+    const { leader, client } = await withClient()
+    for (let turn = 0; turn < 20; turn++) await client.submit(new Increment()).then(() => leader.time.sleep(500))
+    expect(leader.state.lastApplied).toBe(21)
+    await leader.time.sleep(6_000)
+    expect(leader.state.sessions.live(client.session.id).resultCount).toBe(0)
+  })
+
+  it('expires one timeout after its client was last heard', async () => {
+    const { leader } = await withClient()
+    leader.service.detach()
+    await leader.time.sleep(2_900)
+    expect(leader.state.sessions.size).toBe(1)
+    await leader.time.sleep(300)
+    expect(leader.state.sessions.size).toBe(0)
+  })
+
+  it('cannot be closed or taken over from another connection', async () => {
+    const { leader, client } = await withClient()
+    const [stranger, session] = [await leader.transport.connect(address), client.session.id]
+    const key = new Uint8Array(sessionKeyBytes)
+    for (const [type, bytes] of [
+      [MessageType.keepAlive, encodeKeepAliveRequest({ session, key, binding: 2, eventIndex: 0, acknowledgedSequence: 0 })],
+      [MessageType.unregister, encodeUnregisterRequest(session)],
+    ] as const) {
+      const answer = stranger.request(type, [bytes], { timeout: 1_000 }).then(decodeResponse)
+      await expect(answer).rejects.toMatchObject({ code: 'COPYCAT_FORBIDDEN' })
+    }
+  })
+})
+
+describe('an operator', () => {
+  it('lists the sessions in pages, and sees what each client uses', async () => {
+    const leader = await LoneLeader.open()
+    for (const name of ['a', 'b', 'c']) await leader.client({ name })
+    const page = decodeSessionList(await leader.ask('sessionList', encodeSessionListRequest({ after: 1, limit: 1 })))
+    expect(page).toMatchObject([{ id: 2, name: 'b', account: 'web', timeout: 3_000 }])
+    expect(leader.service.usage).toMatchObject([{ client: 'web', sessions: { used: 3 }, connections: 3 }])
+    expect(leader.requests.problems()).toEqual([])
+    leader.state.limits = { ...leader.state.limits, maxSessions: 3 }
+    expect(leader.requests.problems()).toMatchObject([{ code: 'COPYCAT_QUOTA', key: 'sessions of the cluster' }])
+  })
+
+  it('ends a session, and its client learns of that at once', async () => {
+    const { leader, client } = await withClient()
+    const end = async (): Promise<number | undefined> => (await leader.ask('endSession', encodeEndSession(client.session.id)))[0]
+    expect([await end(), await end()]).toEqual([1, 0])
+    await leader.time.sleep(10)
+    expect(client.session.state).toBe('EXPIRED')
+  })
+})
