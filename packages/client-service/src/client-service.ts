@@ -8,7 +8,7 @@ import {
   requestSession,
   resultsAppliedIndex,
 } from '@copycat/protocol/internal'
-import { withAddress } from '@copycat/replicated-state/internal'
+import { withAddress } from './sessions/registration.ts'
 import { type Connection, retainBytes, type PeerIdentity, type Respond } from '@copycat/transport'
 import { joinBytes, type SessionId } from '@copycat/utils'
 import type { ClientUsage } from '@copycat/utils/internal'

@@ -1,7 +1,4 @@
-import type { StateMachine } from '@copycat/state-machine'
 import type { CopycatError, SessionId } from '@copycat/utils'
-import { Resource, type ResourceType } from '@copycat/core'
-import { DefinedStateMachine } from './defined-state-machine.ts'
 import type { StateView } from './layer.ts'
 import type { Changes } from './outcome.ts'
 import type { TimeLimit } from './time-limit.ts'
@@ -64,19 +61,4 @@ export interface DefinitionCode {
   /** Validates the decoded fields of an operation. @throws {CopycatError} */
   callOf(operation: string, fields: unknown, isQuery: boolean): Call
   draft(origin: DraftOrigin): Draft
-}
-
-/** The code of a type that `defineResource` has made, or undefined for any other type. */
-export function definitionOf(type: ResourceType): DefinitionCode | undefined {
-  return (type as { readonly '~definition'?: DefinitionCode })['~definition']
-}
-
-/** The type under which replicas store the defined resources of this name. A client that creates one starts a restore. */
-export function typeWithoutDefinition(name: string): ResourceType {
-  return class Defined extends Resource {
-    static readonly type = name
-    static readonly version = 1
-    static readonly '~lacksDefinition' = true
-    static readonly stateMachine = (): StateMachine => new DefinedStateMachine()
-  }
 }

@@ -5,7 +5,7 @@
  * @packageDocumentation
  */
 export { DefinedStateMachine, describeTimer } from './defined-state-machine.ts'
-export { afterCommands, definitionOf, migrateOperation, typeWithoutDefinition } from './definition-code.ts'
+export { afterCommands, migrateOperation } from './definition-code.ts'
 export type { Call, DefinitionCode, Draft, DraftOrigin } from './definition-code.ts'
 export { Layer } from './layer.ts'
 export type { StateView } from './layer.ts'

@@ -1,5 +1,6 @@
 import type { Position } from '@copycat/state-machine'
-import type { SessionTable, StateMachineRuntime } from '@copycat/state-machine/internal'
+import type { StateMachineRuntime } from '@copycat/state-machine/internal'
+import type { SessionTable } from './session-table.ts'
 import type { LogIndex } from '@copycat/utils'
 import type { CapturedEntries, LiveEntries } from './live-entries.ts'
 import type { MachineTimers } from './timers/machine-timers.ts'

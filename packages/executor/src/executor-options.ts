@@ -1,6 +1,7 @@
 import type { Serializer } from '@copycat/serializer'
 import type { StateMachine } from '@copycat/state-machine'
-import type { SessionTable, StateMachineHost } from '@copycat/state-machine/internal'
+import type { StateMachineHost } from '@copycat/state-machine/internal'
+import type { SessionTable } from './session-table.ts'
 import type { LogIndex, OptionRules } from '@copycat/utils'
 import type { DeterminismGuard } from './determinism-guard.ts'
 import type { TimerQueue } from './timers/timer-queue.ts'

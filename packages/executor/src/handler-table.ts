@@ -3,18 +3,17 @@ import { isWireName, readOperation, readOperationName, UnknownOperationError } f
 import type { Serializer } from '@copycat/serializer'
 import type { Handler } from '@copycat/state-machine'
 import {
-  anyOperation,
   type DefaultHandler,
   type EntryKey,
-  haltIfMachineDependent,
   OutdatedCodeError,
   type RegisteredType,
   type StatePart,
   stopsServer,
   type TypeCapabilities,
   UnmatchedOperation,
-  withCheck,
 } from '@copycat/state-machine/internal'
+import { anyOperation, withCheck } from './capability-names.ts'
+import { haltIfMachineDependent } from './machine-dependent-errors.ts'
 import { ConfigurationError, type LogIndex } from '@copycat/utils'
 import { OperationTable } from './operation-table.ts'
 

@@ -1,7 +1,7 @@
 import { latin1FromBytes } from '@copycat/buffer/internal'
 import type { EncodedResult } from '@copycat/protocol'
 import type { StateMachine } from '@copycat/state-machine'
-import { CaptureError } from '@copycat/state-machine/internal'
+import { CaptureError } from './state/capture-error.ts'
 import type { SessionId } from '@copycat/utils'
 import type { MachineState } from './state/machine-state.ts'
 import { StateField } from './state/state-field.ts'

@@ -1,6 +1,6 @@
 import { UnknownOperationError } from '@copycat/protocol/internal'
 import type { TypeCapabilities, UnavailableReasons } from '@copycat/state-machine/internal'
-import { machineType, withCheck } from '@copycat/state-machine/internal'
+import { machineType, withCheck } from './capability-names.ts'
 import { checkInteger } from '@copycat/utils'
 import { operationNameAt } from './handler-table.ts'
 

@@ -1,7 +1,7 @@
 import { Command } from '@copycat/protocol'
 import { Serializer } from '@copycat/serializer'
 import { type Executor, StateMachine } from '@copycat/state-machine'
-import { CaptureError } from '@copycat/state-machine/internal'
+import { CaptureError } from '../src/state/capture-error.ts'
 import { describe, expect, it } from 'vitest'
 import { operationBytes } from '../src/executor-snapshot.ts'
 import { DeterminismGuard, StateMachineExecutor } from '../src/index.ts'

@@ -1,6 +1,6 @@
 import { Command, Query, ScheduledCommand } from '@copycat/protocol'
 import { type Commit, type Executor, SnapshotParts, StateMachine, VersionedMap } from '@copycat/state-machine'
-import { CaptureError } from '@copycat/state-machine/internal'
+import { CaptureError } from '../src/state/capture-error.ts'
 import { describe, expect, it } from 'vitest'
 import { StateMachineExecutor } from '../src/index.ts'
 import { StateMachineTester } from '../src/testing/index.ts'

@@ -48,7 +48,8 @@ export { undecodable, ValueDecoder } from './value-decoder.ts'
 export type { Decoded } from './value-decoder.ts'
 
 // Tracking of what client sessions hold or wait for, such as locks and lock requests.
-export { deletion, notifyDeletion } from '@copycat/core/internal'
+export { deletion } from '@copycat/core/internal'
+export { notifyDeletion } from './notify-deletion.ts'
 export { redacted } from '@copycat/core/internal'
 export { RequestTable } from './request-table.ts'
 export type { SessionRequest } from './request-table.ts'

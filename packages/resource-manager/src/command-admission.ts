@@ -1,4 +1,5 @@
-import { ManagerTag, operationHeaderBytes, operationResource, type Part, partsOf } from '@copycat/core/internal'
+import { ManagerTag, operationHeaderBytes, operationResource, type Part } from '@copycat/core/internal'
+import { partsOf } from './transaction-parts.ts'
 import { OverloadedError } from '@copycat/protocol'
 import { UnknownOperationError } from '@copycat/protocol/internal'
 import type { StateMachineHost, StateMachineRuntime } from '@copycat/state-machine/internal'

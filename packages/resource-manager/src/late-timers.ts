@@ -1,4 +1,5 @@
-import { ManagerTag, operationHeaderBytes, operationResource, partsOf } from '@copycat/core/internal'
+import { ManagerTag, operationHeaderBytes, operationResource } from '@copycat/core/internal'
+import { partsOf } from './transaction-parts.ts'
 import type { Position } from '@copycat/state-machine'
 import type { ResourceTable } from './table/resource-table.ts'
 

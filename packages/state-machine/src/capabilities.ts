@@ -17,18 +17,6 @@ export function notActiveYet(type: string): string {
   return `the leader has not activated the type ${type} yet`
 }
 
-/** The type name of a state machine that a server runs directly, not as a resource. */
-export const machineType = 'state-machine'
-
-/** The wildcard operation name for the default handler. */
-export const anyOperation = '*'
-
-/**
- * Suffix of an operation name that marks support for transactions. Members announce it as a separate operation, because a release
- * can add a `check` to an existing operation.
- */
-export const withCheck = '+check'
-
 /** The operations of `code` that may be used while the cluster runs the code revision `revision`. */
 export function capabilitiesAt(revision: number, code: TypeCapabilities): TypeCapabilities {
   return { revision, operations: new Map([...code.operations].filter(([, since]) => since <= revision)) }

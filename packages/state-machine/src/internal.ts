@@ -1,9 +1,6 @@
 // For the packages of this repository that run state machines. Not covered by semantic versioning.
-export { anyOperation, capabilitiesAt, machineType, notActiveYet, withCheck } from './capabilities.ts'
+export { capabilitiesAt, notActiveYet } from './capabilities.ts'
 export type { Capabilities, TypeCapabilities, UnavailableReasons } from './capabilities.ts'
-export { CaptureError } from './capture-error.ts'
-export { outsideOfHandlers, SessionTable, timerSession } from './client-session.ts'
-export type { Publisher } from './client-session.ts'
 export { KeyTable } from './collections/key-table.ts'
 export type { ValueCodec } from './collections/map-capture.ts'
 export { SortedKeys } from './collections/sorted-keys.ts'
@@ -16,10 +13,10 @@ export type { Installable } from './installation.ts'
 export { listChunks } from './list-chunks.ts'
 export { countMemory } from './memory-use.ts'
 export type { MemoryCount } from './memory-use.ts'
-export { DeferredQueryError, definitionPrefix, definitionVersion, VoidEntryError } from './preparation.ts'
+export { DeferredQueryError, definitionPrefix, VoidEntryError } from './preparation.ts'
 export type { CommandId, LeaderView, NeededVersions, PreparedCommand, Preparer, StoredVersions } from './preparation.ts'
 export type { AccountVisitor, MemoryAccount, QuotaTarget } from './quota.ts'
-export { HaltError, haltIfMachineDependent, noClockOffset, OutdatedCodeError, stopsServer } from './runtime.ts'
+export { HaltError, noClockOffset, OutdatedCodeError, stopsServer } from './runtime.ts'
 export type {
   AccessNeeded,
   ClockOffset,

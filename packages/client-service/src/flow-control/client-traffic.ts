@@ -1,5 +1,6 @@
 import { OverloadedError } from '@copycat/protocol'
-import { operationCountOf, requestSession } from '@copycat/protocol/internal'
+import { requestSession } from '@copycat/protocol/internal'
+import { operationCountOf } from './operation-count.ts'
 import { retainBytes, type MessageHandler, type Respond } from '@copycat/transport'
 import type { Context, Logger, SessionId } from '@copycat/utils'
 import { Quota } from '@copycat/utils/flow'

@@ -10,16 +10,15 @@ import {
 } from '@copycat/protocol/internal'
 import type { ReplicatedState } from '@copycat/replicated-state'
 import {
-  decodeRegistration,
   encodeSessionRecord,
-  hashOfKey,
-  isKeyOf,
   resultOfError,
   type Session,
   type SessionChange,
   type SessionRecord,
   type SessionRecordResult,
 } from '@copycat/replicated-state/internal'
+import { decodeRegistration } from './registration.ts'
+import { hashOfKey, isKeyOf } from './session-key.ts'
 import type { Respond } from '@copycat/transport'
 import type { Context, LogIndex, SessionId } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'

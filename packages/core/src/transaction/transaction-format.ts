@@ -107,12 +107,6 @@ export function readTransaction(bytes: Uint8Array, start: number, end: number): 
   }
 }
 
-/** The conditions and commands of the transaction at `start`. @throws as {@link readTransaction}. */
-export function partsOf(bytes: Uint8Array, start: number, end: number): Part[] {
-  const { conditions, commands } = readTransaction(bytes, start, end)
-  return [...conditions, ...commands]
-}
-
 function readPart(bytes: Uint8Array, input: OpaqueReader, tag: number, otherTag: number | false): Part {
   const at = input.skip(4)
   const length = (bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)) >>> 0

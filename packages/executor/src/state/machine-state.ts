@@ -1,5 +1,6 @@
 import type { SnapshotInstallation, Snapshottable, StateMachine } from '@copycat/state-machine'
-import { CaptureError, hashSnapshot, installationOf, isSnapshottable } from '@copycat/state-machine/internal'
+import { hashSnapshot, installationOf, isSnapshottable } from '@copycat/state-machine/internal'
+import { CaptureError } from './capture-error.ts'
 import { ConfigurationError } from '@copycat/utils'
 import { OtherFields } from './other-fields.ts'
 import { withShiftedClock } from './shifted-clock.ts'

@@ -1,4 +1,5 @@
-import { CaptureError, containerKind } from '@copycat/state-machine/internal'
+import { containerKind } from '@copycat/state-machine/internal'
+import { CaptureError } from './capture-error.ts'
 import { isObject } from './state-field.ts'
 
 /** For each field, its value, followed by the size of a collection or the values of a plain object. */

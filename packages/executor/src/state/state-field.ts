@@ -1,6 +1,5 @@
 import { hashText, type SnapshotInstallation, mixHash, type Snapshottable } from '@copycat/state-machine'
 import {
-  CaptureError,
   containerKind,
   decodeExactly,
   encodeExactly,
@@ -12,6 +11,7 @@ import {
   partChunks,
   UnstorableValueError,
 } from '@copycat/state-machine/internal'
+import { CaptureError } from './capture-error.ts'
 import { joinBytes } from '@copycat/utils'
 import { sampleHash } from './sample-hash.ts'
 

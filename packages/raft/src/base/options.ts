@@ -2,7 +2,7 @@ import type { Permission } from '@copycat/client-service'
 import { checkPermissions } from '@copycat/client-service/internal'
 import type { Member } from '@copycat/protocol'
 import { checkClusterId } from '@copycat/protocol/internal'
-import { clusterLimitRules, defaultLimits, givenLimitsOf } from '@copycat/replicated-state/internal'
+import { clusterLimitNames, clusterLimitRules, defaultLimits } from '@copycat/replicated-state/internal'
 import type { StateMachine } from '@copycat/state-machine'
 import type { StateMachineRuntime } from '@copycat/state-machine/internal'
 import type { Storage } from '@copycat/storage'
@@ -343,4 +343,10 @@ function checkMembers(members: unknown, memberId: MemberId): void {
   }
   if (!ids.has(memberId))
     throw new ConfigurationError('memberId', memberId, `must be the id of one of the members (${[...ids].join(', ')})`)
+}
+
+/** Picks the cluster limits that are set explicitly in `options`, without adding defaults. */
+function givenLimitsOf(options: Partial<ClusterLimits>): Partial<ClusterLimits> {
+  const given = clusterLimitNames.filter((name) => options[name] !== undefined)
+  return Object.fromEntries(given.map((name) => [name, options[name]]))
 }

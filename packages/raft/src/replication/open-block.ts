@@ -1,9 +1,11 @@
 import type { Block } from '@copycat/raft-types'
-import { maxBlockBytes } from '@copycat/storage/internal'
 import { retainBytes } from '@copycat/transport'
 import { type Context, joinBytes, type LogIndex } from '@copycat/utils'
 import { buggify } from '@copycat/utils/instruments'
 import type { LoggedClock } from './logged-clock.ts'
+
+/** Maximum size in bytes of a block's body (a batch of log entries). A block with a single entry may be larger. */
+export const maxBlockBytes: number = 256 * 1024
 
 /** Proposes each closed block to the consensus core. */
 interface Proposer {

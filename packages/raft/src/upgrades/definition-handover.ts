@@ -1,11 +1,10 @@
 import type { Alarm } from '@copycat/client-service/internal'
-import { definitionVersion } from '@copycat/state-machine/internal'
+import { definitionVersion, type MemberCapabilities } from './member-capabilities.ts'
 import type { MemberId } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
 import type { Feature } from '../base/feature.ts'
 import type { FeatureDependencies } from '../replication/create-replication.ts'
 import type { MemberCode } from './common-capabilities.ts'
-import type { MemberCapabilities } from './member-capabilities.ts'
 
 /** What a {@link DefinitionHandover} needs of the other features. */
 export interface HandoverPorts {

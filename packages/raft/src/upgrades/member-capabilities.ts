@@ -3,7 +3,7 @@ import type { RaftCore } from '@copycat/consensus'
 import type { RevisionStatus } from '@copycat/protocol/internal'
 import type { ReplicatedState } from '@copycat/replicated-state'
 import { missingRevision } from '@copycat/replicated-state/internal'
-import { type Capabilities, definitionVersion } from '@copycat/state-machine/internal'
+import { type Capabilities, definitionPrefix } from '@copycat/state-machine/internal'
 import type { Context, LogIndex } from '@copycat/utils'
 import type { Peers } from '../peers/peers.ts'
 import { type MemberCode, unavailableReasonsOf, type PendingRevision, pendingRevisions } from './common-capabilities.ts'
@@ -144,4 +144,9 @@ export function waitOf({ type, revision, waitingFor }: PendingRevision): string 
 function areSame(a: readonly MemberCode[], b: readonly MemberCode[]): boolean {
   const fields = ['id', 'code', 'isConnected', 'isOutdated'] as const
   return a.length === b.length && a.every((member, at) => fields.every((field) => member[field] === b[at]![field]))
+}
+
+/** The version of a defined type that a member has announced, or 0 if it has none. */
+export function definitionVersion(code: Capabilities | undefined, type: string): number {
+  return code?.get(definitionPrefix + type)?.revision ?? 0
 }

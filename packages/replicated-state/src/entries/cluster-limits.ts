@@ -42,9 +42,3 @@ export const clusterLimitNames: readonly (keyof ClusterLimits)[] = Object.freeze
 export function limitsOf(options: ClusterLimits): ClusterLimits {
   return Object.fromEntries(clusterLimitNames.map((name) => [name, options[name]])) as unknown as ClusterLimits
 }
-
-/** Picks the cluster limits that are set explicitly in `options`, without adding defaults. */
-export function givenLimitsOf(options: Partial<ClusterLimits>): Partial<ClusterLimits> {
-  const given = clusterLimitNames.filter((name) => options[name] !== undefined)
-  return Object.fromEntries(given.map((name) => [name, options[name]]))
-}

@@ -1,5 +1,4 @@
-import { commandFrameHeaderBytes } from './command-frame.ts'
-import { queryFrameHeaderBytes } from './query-frame.ts'
+import { commandFrameHeaderBytes, queryFrameHeaderBytes } from '@copycat/protocol/internal'
 
 /**
  * Reads the operation count from the last field of a frame's header, without validating the frame. It is capped at the frame's
