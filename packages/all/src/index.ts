@@ -76,15 +76,19 @@ export {
 } from '@copycat/protocol'
 export type { Member, MemberAddress } from '@copycat/protocol'
 export {
+  auditChannel,
   CopycatReplica,
   CopycatReplicaBuilder,
+  deniedChannel,
   drainOnSignals,
   livenessHandler,
   readinessHandler,
   restoreResource,
 } from '@copycat/replica'
 export type {
+  AuditEvent,
   CopycatReplicaOptions,
+  DeniedEvent,
   ReplicaServer,
   SignalDrainOptions,
   ThreadOptions,

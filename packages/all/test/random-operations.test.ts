@@ -1,6 +1,6 @@
 import { StateMachineExecutor } from '@copycat/executor'
 import type { Position } from '@copycat/state-machine'
-import { stopsServer } from '@copycat/state-machine/internal'
+import { stopsServer } from '@copycat/state-machine/runtime'
 import type { SessionId } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { allResources } from '../src/index.ts'

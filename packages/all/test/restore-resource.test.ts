@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { silentLogger, SystemContext } from '@copycat/utils'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import type { RestoreResourceOptions } from '@copycat/replica'
 import {
   allResources,
   CopycatReplica,
@@ -20,7 +21,6 @@ import {
   Storage,
   table,
 } from '../src/index.ts'
-import type { RestoreResourceOptions } from '@copycat/replica/internal'
 
 const hour = 3_600_000
 

@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from 'vitest'
+import { IndeterminateError } from '@copycat/protocol'
 import {
   cannotFail,
   Command,
@@ -17,7 +18,6 @@ import {
   type Transaction,
   type TransactionParts,
 } from '../src/index.ts'
-import { IndeterminateError } from '@copycat/protocol/internal'
 import { openShops, type Shop } from './shop.ts'
 
 class Book extends Command {

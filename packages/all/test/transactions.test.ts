@@ -1,6 +1,6 @@
 import { describe, expect, expectTypeOf, it, vi } from 'vitest'
+import type { MapView } from '@copycat/resources-collections/test/white-box'
 import { DistributedAtomicValue, DistributedLock, DistributedMultiMap, DistributedSet, DistributedTopic } from '../src/index.ts'
-import type { MapView } from '@copycat/resources-collections/internal'
 import { openShops } from './shop.ts'
 
 describe('A transaction', () => {

@@ -1,7 +1,11 @@
-// Not covered by semver: anything here may change in any release. For packages with other kinds of buffers.
+// For Copycat's own packages. Anything here may change in any release.
+
+// Conversions for hot paths that cannot afford a buffer object.
 export { latin1FromBytes, writeLatin1 } from './latin1.ts'
+export { readSafeInteger, writeSafeInteger } from './safe-integer.ts'
+
+// The base on which `@copycat/buffer-mapped` builds its buffers.
 export { MemoryBuffer } from './memory-buffer.ts'
 export { MemoryBytes } from './memory-bytes.ts'
 export { largestCapacity, checkCapacities, doubledSize, Memory, viewOver } from './memory.ts'
 export type { Store } from './memory.ts'
-export { readSafeInteger, writeSafeInteger } from './safe-integer.ts'

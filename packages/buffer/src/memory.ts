@@ -155,7 +155,10 @@ export function doubledSize(size: number, needed: number): number {
   return Math.max(needed, size * 2, 64)
 }
 
-/** @throws {RangeError} unless 0 <= initial <= max <= `top`. */
+/**
+ * Checks the initial and the maximum capacity of a buffer, in bytes.
+ * @throws {RangeError} unless 0 <= initial <= max <= `top`.
+ */
 export function checkCapacities(initial: number, max: number, top: number = largestCapacity): void {
   if (Number.isSafeInteger(initial) && initial >= 0 && Number.isSafeInteger(max) && initial <= max && max <= top) return
   throw new RangeError(

@@ -12,8 +12,7 @@ import {
   type Settings,
   SharedDirectory,
 } from '@copycat/open/internal'
-import type { MemberAddress } from '@copycat/protocol'
-import { formatAddress } from '@copycat/protocol/internal'
+import { formatAddress, type MemberAddress } from '@copycat/protocol'
 import type { Transport } from '@copycat/transport'
 import { TcpTransport, type TcpTransportOptions } from '@copycat/transport-tcp'
 import { definedOptions, silentLogger } from '@copycat/utils'

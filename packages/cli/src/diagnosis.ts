@@ -1,7 +1,5 @@
 import type { MemberReportResult } from '@copycat/client'
-import type { ClusterMember, HealthProblem, MemberReport } from '@copycat/protocol'
-import type { RevisionStatus } from '@copycat/protocol/internal'
-import { formatAddress } from '@copycat/protocol/internal'
+import { type ClusterMember, formatAddress, type HealthProblem, type MemberReport, type RevisionStatus } from '@copycat/protocol'
 import { CopycatError } from '@copycat/utils'
 import { adviceFor } from './advice.ts'
 

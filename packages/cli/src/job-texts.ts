@@ -1,4 +1,4 @@
-import type { SessionOrigin } from '@copycat/protocol/internal'
+import type { SessionOrigin } from '@copycat/protocol'
 import type { JobInfo, JobState, ScheduleInfo } from '@copycat/resources-jobs'
 import type { JobError } from '@copycat/resources-jobs/internal'
 import { errorChainOf, framesOf, titleOf } from '@copycat/resources-jobs/internal'

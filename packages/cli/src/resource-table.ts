@@ -1,5 +1,4 @@
-import type { ResourceStatus } from '@copycat/protocol'
-import type { MemoryStatus, ResourceUserStatus } from '@copycat/protocol/internal'
+import type { MemoryStatus, ResourceStatus, ResourceUserStatus } from '@copycat/protocol'
 import { bytesText, timeText } from './quantities.ts'
 import { table } from './table.ts'
 

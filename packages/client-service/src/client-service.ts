@@ -7,7 +7,7 @@ import {
   MessageType,
   requestSession,
   resultsAppliedIndex,
-} from '@copycat/protocol/internal'
+} from '@copycat/protocol/wire'
 import { withAddress } from './sessions/registration.ts'
 import { type Connection, retainBytes, type PeerIdentity, type Respond } from '@copycat/transport'
 import { joinBytes, type SessionId } from '@copycat/utils'

@@ -4,5 +4,23 @@
  *
  * @packageDocumentation
  */
-export type { Permission } from './auth/permissions.ts'
-export { ClientService } from './client-service.ts'
+
+// The service, and the object through which a server reports roles and applied entries to it.
+export { ClientRequests } from './client-requests.ts'
+export { clientRequestTypes, ClientService } from './client-service.ts'
+export { guarded } from './flow-control/guarded.ts'
+export type { QueriesAnswered } from './queries/query-runner.ts'
+
+// What a server provides to the service.
+export type { Alarm } from './interfaces/alarm.ts'
+export type { ClientRequest, LeaderLink, RequestHandler, ServiceRequest } from './interfaces/leader-link.ts'
+export type { GrowthCheck, WriteGate } from './interfaces/write-gate.ts'
+
+// Who is calling, and what they may do.
+export { Caller, checkPermissions, deniedChannel, memberCaller } from './auth/permissions.ts'
+export type { CalledFrame, DeniedEvent, Permission } from './auth/permissions.ts'
+
+// Requests that one member sends to another on behalf of a client or an operator.
+export { decodeReadIndex, decodeReadIndexRequest, encodeReadIndex } from './queries/read-index.ts'
+export { decodeSessionList, encodeEndSession, encodeSessionListRequest, maxSessionPage } from './sessions/session-list.ts'
+export type { SessionListRequest } from './sessions/session-list.ts'

@@ -1,19 +1,15 @@
-import { type ClusterMember, ClusterAdmin, type MemberAddress, type MemberReport } from '@copycat/protocol'
 import {
-  type AdminMethods,
-  checkClientName,
-  checkClusterId,
-  claimedName,
-  decodeJson,
-  decodeResponse,
-  encodeAdminCall,
-  encodeSnapshotRead,
+  ClusterAdmin,
+  type ClusterMember,
   formatAddress,
+  type MemberAddress,
+  type MemberReport,
   type MembershipOptions,
-  MessageType,
   parseAddress,
   type ReadableSnapshot,
-} from '@copycat/protocol/internal'
+} from '@copycat/protocol'
+import { type AdminMethods, checkClientName, checkClusterId, claimedName } from '@copycat/protocol/internal'
+import { decodeJson, decodeResponse, encodeAdminCall, encodeSnapshotRead, MessageType } from '@copycat/protocol/wire'
 import type { Address, Connection, Transport } from '@copycat/transport'
 import {
   checkDuration,

@@ -1,6 +1,6 @@
 import type { BufferOutput } from '@copycat/buffer'
 import { type Command, Consistency, type Query, SessionExpiredError } from '@copycat/protocol'
-import type { ClusterView } from '@copycat/protocol/internal'
+import type { ClusterView } from '@copycat/protocol/wire'
 import type { Connection } from '@copycat/transport'
 import {
   assert,

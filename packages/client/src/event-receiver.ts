@@ -1,4 +1,4 @@
-import { decodeEvents, decodeSessionEnded, type EventBatch, eventsSession, MessageType } from '@copycat/protocol/internal'
+import { decodeEvents, decodeSessionEnded, type EventBatch, eventsSession, MessageType } from '@copycat/protocol/wire'
 import { type Connection, retainBytes } from '@copycat/transport'
 import {
   type Context,

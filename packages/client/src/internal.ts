@@ -1,9 +1,13 @@
-// For the packages of this repository that wrap a client. Not covered by semantic versioning.
+// For Copycat's own packages. Anything here may change in any release.
+
+// `CopycatClient` and `CopycatReplica` are built on the same core as `RaftClient`.
 export { ClientCore } from './client-core.ts'
-export { workChannel } from './draining.ts'
-export type { WorkEvent } from './draining.ts'
 export { errorForCaller } from './error-for-caller.ts'
 export { resolveRaftClientOptions } from './options.ts'
 export type { ClientDrainOptions, ResolvedRaftClientOptions } from './options.ts'
 export type { ClientStall } from './stall-watch.ts'
 export { afterWrappers } from './operations/settlement-queue.ts'
+
+// `TestCluster` follows running work through this channel.
+export { workChannel } from './draining.ts'
+export type { WorkEvent } from './draining.ts'

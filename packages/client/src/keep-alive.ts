@@ -5,7 +5,7 @@ import {
   type KeepAliveRequest,
   type KeepAliveResponse,
   MessageType,
-} from '@copycat/protocol/internal'
+} from '@copycat/protocol/wire'
 import type { Connection } from '@copycat/transport'
 import type { Context, Timer } from '@copycat/utils'
 import { buggify, cover } from '@copycat/utils/instruments'

@@ -1,5 +1,5 @@
-import type { MemberAddress } from '@copycat/protocol'
-import { checkClientName, checkClusterId, claimedName, parseAddress } from '@copycat/protocol/internal'
+import { type MemberAddress, parseAddress } from '@copycat/protocol'
+import { checkClientName, checkClusterId, claimedName } from '@copycat/protocol/internal'
 import { Serializer } from '@copycat/serializer'
 import type { Transport } from '@copycat/transport'
 import {

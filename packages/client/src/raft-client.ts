@@ -1,5 +1,5 @@
 import type { Command, Query } from '@copycat/protocol'
-import type { ClusterView } from '@copycat/protocol/internal'
+import type { ClusterView } from '@copycat/protocol/wire'
 import { type InstanceTest, type Listener, shareClass } from '@copycat/utils'
 import { ClientCore } from './client-core.ts'
 import type { QueryOptions } from './operations/query-options.ts'

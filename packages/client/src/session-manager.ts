@@ -5,7 +5,7 @@ import {
   encodeUnregisterRequest,
   MessageType,
   sessionKeyBytes,
-} from '@copycat/protocol/internal'
+} from '@copycat/protocol/wire'
 import type { Connection } from '@copycat/transport'
 import { CopycatError, type Listener, Listeners } from '@copycat/utils'
 import { listenerLogger } from '@copycat/utils/internal'

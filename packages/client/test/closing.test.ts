@@ -1,4 +1,4 @@
-import { MessageType } from '@copycat/protocol/internal'
+import { MessageType } from '@copycat/protocol/wire'
 import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it } from 'vitest'
 import type { ClientCore } from '../src/internal.ts'

@@ -1,5 +1,5 @@
 import { SessionExpiredError } from '@copycat/protocol'
-import { encodeEvents, encodeSessionEnded, type EventBatch, MessageType } from '@copycat/protocol/internal'
+import { encodeEvents, encodeSessionEnded, type EventBatch, MessageType } from '@copycat/protocol/wire'
 import type { Connection, MessageHandler } from '@copycat/transport'
 import { type Context, silentLogger } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'

@@ -1,4 +1,4 @@
-import { MessageType } from '@copycat/protocol/internal'
+import { MessageType } from '@copycat/protocol/wire'
 import { describe, expect, it } from 'vitest'
 import { command, end, query } from './fates.ts'
 import { ScriptedCluster } from './scripted-cluster.ts'

@@ -1,4 +1,4 @@
-import { MessageType } from '@copycat/protocol/internal'
+import { MessageType } from '@copycat/protocol/wire'
 import { describe, expect, it } from 'vitest'
 import { anyServer, leaderFirst, type RaftClientOptions } from '../src/index.ts'
 import type { ClientCore } from '../src/internal.ts'

@@ -1,5 +1,5 @@
 import { Consistency } from '@copycat/protocol'
-import { encodeEvents, MessageType } from '@copycat/protocol/internal'
+import { encodeEvents, MessageType } from '@copycat/protocol/wire'
 import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it } from 'vitest'
 import { command, end, query, write } from './fates.ts'

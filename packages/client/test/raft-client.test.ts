@@ -1,5 +1,5 @@
 import { Consistency, Query } from '@copycat/protocol'
-import { encodeEvents, MessageType } from '@copycat/protocol/internal'
+import { encodeEvents, MessageType } from '@copycat/protocol/wire'
 import { SerializationError } from '@copycat/serializer'
 import { silentLogger } from '@copycat/utils'
 import { tuned } from '@copycat/utils/flow'

@@ -1,5 +1,5 @@
 import { SessionExpiredError } from '@copycat/protocol'
-import { encodeSessionEnded, MessageType } from '@copycat/protocol/internal'
+import { encodeSessionEnded, MessageType } from '@copycat/protocol/wire'
 import { describe, expect, it } from 'vitest'
 import type { SessionRecovery } from '../src/index.ts'
 import { command, end } from './fates.ts'

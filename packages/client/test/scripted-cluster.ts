@@ -12,7 +12,7 @@ import {
   type QueryFrame,
   type RegisterRequest,
   ResultsWriter,
-} from '@copycat/protocol/internal'
+} from '@copycat/protocol/wire'
 import {
   type Address,
   type CloseReason,

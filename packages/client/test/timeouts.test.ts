@@ -1,4 +1,4 @@
-import { checkCommandFrame, commandFrameHeaderBytes, isRefused, MessageType, recordEnd } from '@copycat/protocol/internal'
+import { checkCommandFrame, commandFrameHeaderBytes, isRefused, MessageType, recordEnd } from '@copycat/protocol/wire'
 import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it } from 'vitest'
 import { command, end, query } from './fates.ts'

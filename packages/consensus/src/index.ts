@@ -10,7 +10,28 @@
  *
  * @packageDocumentation
  */
-export type { Effect } from './effects.ts'
+export type {
+  Effect,
+  PersistEffect,
+  PersistId,
+  ReceiveSnapshotEffect,
+  ReplicateEffect,
+  Role,
+  RoleEffect,
+  SendEffect,
+  SendSnapshotEffect,
+} from './effects.ts'
 export type { Input } from './inputs.ts'
 export type { RaftCoreOptions } from './options.ts'
 export { RaftCore } from './raft-core.ts'
+export { finishedServers, isChanging } from './configuration/change.ts'
+export type { ChangeRefusal } from './handlers/configure.ts'
+export type {
+  AckReport,
+  AppendEntriesRequest,
+  AppendEntriesResponse,
+  BlockRange,
+  InstallSnapshotRequest,
+  InstallSnapshotResponse,
+  RaftMessage,
+} from './messages.ts'

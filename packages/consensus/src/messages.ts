@@ -61,6 +61,7 @@ export interface AppendEntriesRequest {
   readonly respond: boolean
 }
 
+/** A follower's answer to an {@link AppendEntriesRequest}. */
 export interface AppendEntriesResponse {
   readonly type: 'AppendEntriesResponse'
   readonly term: Term
@@ -92,6 +93,7 @@ export interface InstallSnapshotRequest {
   readonly round: number
 }
 
+/** A follower's answer to an {@link InstallSnapshotRequest}. */
 export interface InstallSnapshotResponse {
   readonly type: 'InstallSnapshotResponse'
   readonly term: Term

@@ -1,7 +1,5 @@
 import type { MemberReportResult } from '@copycat/client'
-import type { ClusterMember, MemberReport } from '@copycat/protocol'
-import type { SlowCommand } from '@copycat/protocol/internal'
-import { formatAddress } from '@copycat/protocol/internal'
+import { type ClusterMember, formatAddress, type MemberReport, type SlowCommand } from '@copycat/protocol'
 import type { LogIndex, MemberId, Term } from '@copycat/utils'
 
 /** Maximum number of slow commands in a {@link ClusterView}. */

@@ -1,6 +1,5 @@
 import { AdminClient, type AdminClientOptions } from '@copycat/client'
-import type { ResourceStatus, SessionStatus } from '@copycat/protocol'
-import type { ResourceListOptions } from '@copycat/protocol/internal'
+import type { ResourceListOptions, ResourceStatus, SessionStatus } from '@copycat/protocol'
 import { ClosedError, type Context, type Listener, type Timer, withoutAsyncContext } from '@copycat/utils'
 import { ClusterHistory, type HistoryView, type LoadPoint } from './cluster-history.ts'
 import { type ClusterView, clusterView } from './cluster-view.ts'

@@ -1,5 +1,4 @@
-import type { ResourceStatus } from '@copycat/protocol'
-import type { ResourceListOptions } from '@copycat/protocol/internal'
+import type { ResourceListOptions, ResourceStatus } from '@copycat/protocol'
 import { DistributedJobQueue } from '@copycat/resources-jobs'
 
 /** A job queue as the page lists it. */

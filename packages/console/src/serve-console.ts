@@ -1,6 +1,6 @@
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { formatAddress } from '@copycat/protocol/internal'
+import { formatAddress } from '@copycat/protocol'
 import { withoutAsyncContext } from '@copycat/utils'
 import { consoleHandler } from './console-handler.ts'
 import type { ServeConsoleOptions } from './options.ts'

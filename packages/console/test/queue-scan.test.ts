@@ -1,5 +1,4 @@
-import type { ResourceStatus } from '@copycat/protocol'
-import type { ResourceListOptions } from '@copycat/protocol/internal'
+import type { ResourceListOptions, ResourceStatus } from '@copycat/protocol'
 import { expect, it } from 'vitest'
 import { QueueScan, scanLimit } from '../src/queue-scan.ts'
 

@@ -81,6 +81,7 @@ export interface Creation {
   readonly version: number
 }
 
+/** Encodes the answer that tells a client which resource is at a path. */
 export function encodeCreation({ id, type, version }: Creation): Uint8Array {
   const out = HeapBuffer.allocate(128).writeSafeInteger(id).writeString(type).writeVarint(version)
   return out.flip().readView(out.remaining)
@@ -92,6 +93,7 @@ export function decodeCreation(bytes: Uint8Array): Creation {
   return { id: input.readSafeInteger(), type: input.readString(), version: input.readVarint() }
 }
 
+/** Encodes the answer to `keys`. */
 export function encodeKeys(keys: readonly string[]): Uint8Array {
   const out = HeapBuffer.allocate().writeVarint(keys.length)
   for (const key of keys) out.writeString(key)

@@ -1,4 +1,4 @@
-import { UnknownResourceError } from '@copycat/protocol/internal'
+import { UnknownResourceError } from '@copycat/protocol'
 import {
   AbortedError,
   checkDuration,

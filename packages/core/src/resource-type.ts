@@ -1,4 +1,4 @@
-import { isWireName } from '@copycat/protocol/internal'
+import { isWireName } from '@copycat/protocol'
 import type { StateMachine } from '@copycat/state-machine'
 import { checkInteger, ConfigurationError } from '@copycat/utils'
 import type { ResourceContext } from './resource-context.ts'
@@ -54,7 +54,10 @@ export function lacksDefinition(type: ResourceType): boolean {
   return '~lacksDefinition' in type
 }
 
-/** @throws {ConfigurationError} naming `option` when `type` is not a class of resources. */
+/**
+ * Checks that a value is a resource type.
+ * @throws {ConfigurationError} naming `option` when `type` is not a class of resources.
+ */
 export function checkResourceType(type: unknown, option: string): asserts type is ResourceType {
   if (typeof type !== 'function') throw new ConfigurationError(option, type, 'must be a resource class, such as DistributedMap')
   const { name, type: wireName, version, stateMachine } = type as Partial<ResourceType>

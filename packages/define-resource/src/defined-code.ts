@@ -10,7 +10,7 @@ import {
   rowCountKey,
   versionKey,
 } from '@copycat/defined-state'
-import { UnknownOperationError } from '@copycat/protocol/internal'
+import { UnknownOperationError } from '@copycat/protocol'
 import type { CheckedDefinition } from './checked-definition.ts'
 import { DefinedDraft, type RunnableDefinition } from './defined-draft.ts'
 import { failureOf } from './errors.ts'

@@ -1,7 +1,7 @@
 import { ResourceClient } from '@copycat/core'
 import { ResourceManager } from '@copycat/resource-manager'
 import { StateMachineClient } from '@copycat/resource-manager/testing'
-import { VoidEntryError } from '@copycat/state-machine/internal'
+import { VoidEntryError } from '@copycat/state-machine/runtime'
 import * as v from 'valibot'
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'

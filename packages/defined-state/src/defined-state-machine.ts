@@ -11,9 +11,9 @@ import {
   SnapshotParts,
   type Snapshottable,
   StateMachine,
+  type ValueCodec,
   VersionedMap,
 } from '@copycat/state-machine'
-import type { ValueCodec } from '@copycat/state-machine/internal'
 import { formatValue, type SessionId } from '@copycat/utils'
 import { defineResume, IncrementalLoop, Subscribers } from '@copycat/kit'
 import { opaqueBytes } from '@copycat/protocol/codecs'

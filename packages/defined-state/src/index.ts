@@ -4,14 +4,25 @@
  *
  * @packageDocumentation
  */
+
+// The state machine that every member runs, and how a backup is restored into it.
 export { DefinedStateMachine, describeTimer } from './defined-state-machine.ts'
+export { readRestored, Restore } from './restore.ts'
+
+// How the leader runs an application's handlers.
 export { afterCommands, migrateOperation } from './definition-code.ts'
 export type { Call, DefinitionCode, Draft, DraftOrigin } from './definition-code.ts'
 export { Layer } from './layer.ts'
 export type { StateView } from './layer.ts'
+export { HandlerTimeoutError } from './errors.ts'
+export { noTimeLimit } from './time-limit.ts'
+export type { TimeLimit } from './time-limit.ts'
+
+// What a handler changed, as it is logged.
 export { bytesOfChanges, encodeOutcome, noChanges, readOutcome } from './outcome.ts'
 export type { Changes, EncodedEvent, HandlerOutcome } from './outcome.ts'
-export { readRestored, Restore } from './restore.ts'
+
+// The keys and values of fields, rows, timers and migrations.
 export {
   cursorKey,
   decodeState,
@@ -29,8 +40,5 @@ export {
   timerOf,
   versionKey,
 } from './stored-form.ts'
-export { HandlerTimeoutError } from './errors.ts'
-export { noTimeLimit } from './time-limit.ts'
-export type { TimeLimit } from './time-limit.ts'
 export { encodeTimer, maxTimerMillis } from './timer-table.ts'
 export type { FireTimer } from './timer-table.ts'

@@ -12,6 +12,7 @@ export interface Changes {
   readonly events: readonly EncodedEvent[]
 }
 
+/** The changes of a handler that wrote and published nothing. */
 export const noChanges: Changes = { writes: new Map(), events: [] }
 
 /** What the leader logs in place of a command or timer of a defined resource. */

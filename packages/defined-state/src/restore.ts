@@ -1,5 +1,4 @@
-import { Command, type OperationCodec } from '@copycat/protocol'
-import { UnknownOperationError } from '@copycat/protocol/internal'
+import { Command, type OperationCodec, UnknownOperationError } from '@copycat/protocol'
 import { noResult } from '@copycat/protocol/codecs'
 import { type Changes, encodeOutcome, readOutcome } from './outcome.ts'
 import { cursorKey, decodeValue, firstFieldKey, isTimerKey, versionKey } from './stored-form.ts'

@@ -47,6 +47,7 @@ export const cursorKey = '\x03cursor'
 /** All keys from this one on belong to fields and tables. */
 export const firstFieldKey = '\x04'
 
+/** The key under which a row of a table is stored. */
 export function rowKey(table: string, key: string): string {
   return `${table}\0${key}`
 }
@@ -70,6 +71,7 @@ export const failedSliceKey: string = /* @__PURE__ */ timerKey('.migration', 'fa
 /** At most one of these timers is set. */
 export const migrationTimerKeys: readonly string[] = [nextSliceKey, failedSliceKey]
 
+/** Whether {@link timerKey} made this key. */
 export function isTimerKey(key: string): boolean {
   return key.startsWith('\x01')
 }

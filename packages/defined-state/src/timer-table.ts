@@ -1,6 +1,5 @@
 import { ScheduledCommand } from '@copycat/protocol'
-import type { Executor, MemoryUser, Scheduled } from '@copycat/state-machine'
-import { KeyTable } from '@copycat/state-machine/internal'
+import { type Executor, KeyTable, type MemoryUser, type Scheduled } from '@copycat/state-machine'
 import type { SessionId } from '@copycat/utils'
 import { decodeValue, encodeValue } from './stored-form.ts'
 

@@ -1,5 +1,5 @@
 import type { StateMachine } from '@copycat/state-machine'
-import { HaltError } from '@copycat/state-machine/internal'
+import { HaltError } from '@copycat/state-machine/runtime'
 
 type Ambient = (this: unknown, ...values: unknown[]) => unknown
 

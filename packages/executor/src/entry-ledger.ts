@@ -1,5 +1,4 @@
-import type { ClientSession, Commit, DatedPosition } from '@copycat/state-machine'
-import type { EntryKey } from '@copycat/state-machine/internal'
+import type { ClientSession, Commit, DatedPosition, EntryKey } from '@copycat/state-machine'
 import type { LogIndex } from '@copycat/utils'
 
 /** The commit of a command, a query or a timer. */

@@ -1,5 +1,5 @@
 import type { Position } from '@copycat/state-machine'
-import type { StateMachineRuntime } from '@copycat/state-machine/internal'
+import type { StateMachineRuntime } from '@copycat/state-machine/runtime'
 import type { SessionTable } from './session-table.ts'
 import type { LogIndex } from '@copycat/utils'
 import type { CapturedEntries, LiveEntries } from './live-entries.ts'

@@ -1,6 +1,6 @@
 import type { Serializer } from '@copycat/serializer'
 import type { StateMachine } from '@copycat/state-machine'
-import type { StateMachineHost } from '@copycat/state-machine/internal'
+import type { StateMachineHost } from '@copycat/state-machine/runtime'
 import type { SessionTable } from './session-table.ts'
 import type { LogIndex, OptionRules } from '@copycat/utils'
 import type { DeterminismGuard } from './determinism-guard.ts'

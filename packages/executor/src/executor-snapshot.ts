@@ -1,8 +1,8 @@
 import { HeapBuffer } from '@copycat/buffer'
 import { type Operation, writeOperation } from '@copycat/protocol'
 import type { Serializer } from '@copycat/serializer'
-import { type SnapshotInstallation, runToEnd } from '@copycat/state-machine'
-import { listChunks, UnmatchedOperation } from '@copycat/state-machine/internal'
+import { runToEnd, type SnapshotInstallation, UnmatchedOperation } from '@copycat/state-machine'
+import { listChunks } from '@copycat/state-machine/internal'
 import type { CapturedTimer } from './timers/machine-timers.ts'
 
 /** Version of the layout below; a reader refuses a newer one. */

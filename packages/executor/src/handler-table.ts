@@ -1,17 +1,16 @@
-import { ForbiddenError, type Operation, Query, ScheduledCommand } from '@copycat/protocol'
-import { isWireName, readOperation, readOperationName, UnknownOperationError } from '@copycat/protocol/internal'
-import type { Serializer } from '@copycat/serializer'
-import type { Handler } from '@copycat/state-machine'
 import {
-  type DefaultHandler,
-  type EntryKey,
-  OutdatedCodeError,
-  type RegisteredType,
-  type StatePart,
-  stopsServer,
-  type TypeCapabilities,
-  UnmatchedOperation,
-} from '@copycat/state-machine/internal'
+  ForbiddenError,
+  isWireName,
+  type Operation,
+  Query,
+  readOperation,
+  readOperationName,
+  ScheduledCommand,
+  UnknownOperationError,
+} from '@copycat/protocol'
+import type { Serializer } from '@copycat/serializer'
+import { type DefaultHandler, type EntryKey, type Handler, type RegisteredType, UnmatchedOperation } from '@copycat/state-machine'
+import { OutdatedCodeError, type StatePart, stopsServer, type TypeCapabilities } from '@copycat/state-machine/runtime'
 import { anyOperation, withCheck } from './capability-names.ts'
 import { haltIfMachineDependent } from './machine-dependent-errors.ts'
 import { ConfigurationError, type LogIndex } from '@copycat/utils'

@@ -6,5 +6,14 @@
  *
  * @packageDocumentation
  */
+
+// The runtime for one state machine.
 export { DeterminismGuard } from './determinism-guard.ts'
 export { StateMachineExecutor } from './state-machine-executor.ts'
+
+// What the resource manager shares among its executors, or checks once for each type.
+export { TimerQueue } from './timers/timer-queue.ts'
+export { TypeRevisions } from './type-revisions.ts'
+export { isKnownDeterministic } from './determinism-guard.ts'
+export { checkInitialState } from './state/machine-state.ts'
+export { SessionTable } from './session-table.ts'

@@ -1,6 +1,6 @@
 import { HeapBuffer } from '@copycat/buffer'
-import { hashNumber, mixHash, type Position } from '@copycat/state-machine'
-import { type ClockOffset, hashBytes, type HashedChunks, noClockOffset, type SessionEnd } from '@copycat/state-machine/internal'
+import { hashBytes, type HashedChunks, hashNumber, mixHash, type Position } from '@copycat/state-machine'
+import { type ClockOffset, noClockOffset, type SessionEnd } from '@copycat/state-machine/runtime'
 import type { LogIndex, SessionId } from '@copycat/utils'
 
 /** A chunk ends with the first entry that reaches this size, in bytes. */

@@ -1,4 +1,4 @@
-import { HaltError } from '@copycat/state-machine/internal'
+import { HaltError } from '@copycat/state-machine/runtime'
 
 /** The exact messages of JavaScript engines. An application's own error may mention the same things, and must not match. */
 const engineMessages = [

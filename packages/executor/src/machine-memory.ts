@@ -1,4 +1,4 @@
-import type { MemoryCount } from '@copycat/state-machine/internal'
+import type { MemoryCount } from '@copycat/state-machine/runtime'
 import { countMemory } from '@copycat/state-machine/internal'
 
 /** Estimated bytes of memory of an executor itself, and of each handler that it has registered. */

@@ -1,4 +1,4 @@
-import type { StateMachineHost } from '@copycat/state-machine/internal'
+import type { StateMachineHost } from '@copycat/state-machine/runtime'
 
 /** Milliseconds of processor time from which capturing a state for a snapshot logs a warning. */
 const maxCaptureMillis = 100

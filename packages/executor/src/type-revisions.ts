@@ -1,5 +1,5 @@
-import { UnknownOperationError } from '@copycat/protocol/internal'
-import type { TypeCapabilities, UnavailableReasons } from '@copycat/state-machine/internal'
+import { UnknownOperationError } from '@copycat/protocol'
+import type { TypeCapabilities, UnavailableReasons } from '@copycat/state-machine/runtime'
 import { machineType, withCheck } from './capability-names.ts'
 import { checkInteger } from '@copycat/utils'
 import { operationNameAt } from './handler-table.ts'

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { HaltError } from '@copycat/state-machine/internal'
+import { HaltError } from '@copycat/state-machine/runtime'
 import { beforeEach, describe, expect, it, vi } from 'vitest'
 import { DeterminismGuard } from '../src/index.ts'
 import { Ask, Do, puppet } from './machine-fixture.ts'

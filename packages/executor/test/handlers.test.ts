@@ -1,6 +1,5 @@
 import { ScheduledCommand } from '@copycat/protocol'
-import { type Commit, type Executor, SharedEvent } from '@copycat/state-machine'
-import { UnmatchedOperation } from '@copycat/state-machine/internal'
+import { type Commit, type Executor, SharedEvent, UnmatchedOperation } from '@copycat/state-machine'
 import { SessionTable } from '../src/session-table.ts'
 import { describe, expect, it, vi } from 'vitest'
 import { Ask, Do, DoMore, DoQuick, Other, puppet, serializer } from './machine-fixture.ts'

@@ -1,5 +1,4 @@
-import { SnapshotList, StateMachine, VersionedMap } from '@copycat/state-machine'
-import { KeyTable } from '@copycat/state-machine/internal'
+import { KeyTable, SnapshotList, StateMachine, VersionedMap } from '@copycat/state-machine'
 import { describe, expect, it } from 'vitest'
 import { StateMachineExecutor } from '../src/index.ts'
 

@@ -1,6 +1,12 @@
 import { Command, Query, ScheduledCommand } from '@copycat/protocol'
-import { type ClientSession, type Commit, type Executor, type Scheduled, StateMachine } from '@copycat/state-machine'
-import type { CompactionMode } from '@copycat/state-machine/internal'
+import {
+  type ClientSession,
+  type Commit,
+  type CompactionMode,
+  type Executor,
+  type Scheduled,
+  StateMachine,
+} from '@copycat/state-machine'
 import { describe, expect, it } from 'vitest'
 import { StateMachineTester, type TestSession } from '../src/testing/index.ts'
 

@@ -1,6 +1,5 @@
 import { Command, ScheduledCommand } from '@copycat/protocol'
-import { type Executor, StateMachine } from '@copycat/state-machine'
-import type { CompactionMode } from '@copycat/state-machine/internal'
+import { type CompactionMode, type Executor, StateMachine } from '@copycat/state-machine'
 import { Serializer } from '@copycat/serializer'
 import { describe, expect, it } from 'vitest'
 import { operationBytes } from '../src/executor-snapshot.ts'

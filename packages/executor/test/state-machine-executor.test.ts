@@ -11,8 +11,8 @@ import {
 } from '@copycat/protocol'
 import { Serializer } from '@copycat/serializer'
 import { type ClientSession, type Commit, type Executor, type Scheduled, StateMachine } from '@copycat/state-machine'
-import { HaltError, stopsServer } from '@copycat/state-machine/internal'
-import { InvariantError } from '@copycat/utils/internal'
+import { HaltError, stopsServer } from '@copycat/state-machine/runtime'
+import { InvariantError } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { StateMachineExecutor } from '../src/index.ts'
 

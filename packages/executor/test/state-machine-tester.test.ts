@@ -7,7 +7,7 @@ import {
   StateMachine,
   VersionedMap,
 } from '@copycat/state-machine'
-import { HaltError } from '@copycat/state-machine/internal'
+import { HaltError } from '@copycat/state-machine/runtime'
 import { describe, expect, expectTypeOf, it } from 'vitest'
 import { StateMachineTester } from '../src/testing/index.ts'
 

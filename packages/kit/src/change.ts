@@ -21,6 +21,7 @@ export type PublishedChange = readonly [
   previous: Uint8Array | undefined | null,
 ]
 
+/** The event by which a resource tells its listeners that a stored value has changed. */
 export const changed: EventType<PublishedChange> = new EventType<PublishedChange>('changed')
 
 /** A change as servers store it. */

@@ -1,4 +1,4 @@
-import { KeyTable } from '@copycat/state-machine/internal'
+import { KeyTable } from '@copycat/state-machine'
 import { assert, type LogIndex } from '@copycat/utils'
 import type { ChangeType } from './change.ts'
 import { type Decoded, undecodable } from './value-decoder.ts'

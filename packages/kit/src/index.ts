@@ -10,35 +10,47 @@
  */
 
 // Operations, and the codecs of their inputs and results.
-export { defineCommand, defineQuery, defineScheduledCommand } from '@copycat/protocol/codecs'
-export type { CommandType, QueryType, ScheduledCommandType } from '@copycat/protocol/codecs'
 export {
+  booleanResult,
+  bytesField,
   choiceField,
   countField,
+  countResult,
   decodeField,
+  defineCommand,
+  defineQuery,
+  defineScheduledCommand,
   encodeField,
   flagField,
   listField,
-  optionalField,
-  rangeField,
-  recordField,
-  textField,
-  OpaqueReader,
-} from '@copycat/protocol/codecs'
-export type { FieldCodec, Fields } from '@copycat/protocol/codecs'
-export { bytesField, longField, noField, opaqueField, opaqueListField, restField, signedField } from '@copycat/protocol/codecs'
-export {
-  booleanResult,
-  countResult,
+  longField,
+  noField,
   noResult,
+  opaqueField,
+  opaqueListField,
+  OpaqueReader,
   opaqueResult,
   OpaqueWriter,
   optionalCountResult,
+  optionalField,
   plainResult,
+  rangeField,
+  recordField,
+  restField,
+  signedField,
   sizedLength,
+  textField,
   versionedResult,
 } from '@copycat/protocol/codecs'
-export type { ResultCodec, Versioned } from '@copycat/protocol/codecs'
+export type {
+  CommandType,
+  FieldCodec,
+  Fields,
+  QueryType,
+  ResultCodec,
+  ScheduledCommandType,
+  Versioned,
+} from '@copycat/protocol/codecs'
 export type { CommitOf } from './commit-of.ts'
 
 // Values that only clients decode.
@@ -48,9 +60,8 @@ export { undecodable, ValueDecoder } from './value-decoder.ts'
 export type { Decoded } from './value-decoder.ts'
 
 // Tracking of what client sessions hold or wait for, such as locks and lock requests.
-export { deletion } from '@copycat/core/internal'
+export { deletion, redacted } from '@copycat/core/internal'
 export { notifyDeletion } from './notify-deletion.ts'
-export { redacted } from '@copycat/core/internal'
 export { RequestTable } from './request-table.ts'
 export type { SessionRequest } from './request-table.ts'
 export { Subscribers } from './subscribers.ts'
@@ -71,17 +82,15 @@ export { StoredValues } from './stored-values.ts'
 export type { StoredValue } from './stored-values.ts'
 
 // Local copies.
-export type { LocalChange } from './copied-entries.ts'
-export type { LocalOptions } from './copy-sync.ts'
+export type { CopiedEntry, DecodedEntry, EntryUpdate, LocalChange } from './copied-entries.ts'
+export type { CopySource, LocalOptions } from './copy-sync.ts'
 export { LocalCopy } from './local-copy.ts'
-export type { CopiedEntry, DecodedEntry, EntryUpdate } from './copied-entries.ts'
 export { CopySync, localRules } from './copy-sync.ts'
-export type { CopySource } from './copy-sync.ts'
 
 // Checks of the options that all resources have.
 export { callRules, readRules, writeRules } from '@copycat/core/internal'
 export { checkClearOptions, checkListening } from './option-checks.ts'
-export { KeyTable } from '@copycat/state-machine/internal'
+export { KeyTable } from '@copycat/state-machine'
 
 // The operations that the parts above register in a state machine.
 export { defineResume, Resume } from './incremental-loop.ts'

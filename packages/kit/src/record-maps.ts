@@ -1,6 +1,5 @@
 import { decodeField, encodeField, type FieldCodec } from '@copycat/protocol/codecs'
-import { hashNumber, hashText, mixHash, VersionedMap } from '@copycat/state-machine'
-import type { ValueCodec } from '@copycat/state-machine/internal'
+import { hashNumber, hashText, mixHash, type ValueCodec, VersionedMap } from '@copycat/state-machine'
 import { checkOptions } from '@copycat/utils'
 
 /**

@@ -1,4 +1,4 @@
-import type { ResourceUser } from '@copycat/protocol/internal'
+import type { ResourceUser } from '@copycat/protocol'
 import type { SessionId } from '@copycat/utils'
 
 /** Maximum sessions that a summary lists per role (holder, waiter and so on). */

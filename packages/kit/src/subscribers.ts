@@ -3,12 +3,12 @@ import {
   type ClientSession,
   type Executor,
   forEachInSlices,
-  type SnapshotInstallation,
+  KeyTable,
   runToEnd,
   SharedEvent,
+  type SnapshotInstallation,
   type Snapshottable,
 } from '@copycat/state-machine'
-import { KeyTable } from '@copycat/state-machine/internal'
 import { type InstanceTest, type LogIndex, type SessionId, shareClass } from '@copycat/utils'
 import { type PublishedEvent, skipped, Subscribe, subscribed, Unsubscribe } from '@copycat/core/internal'
 import { notifyDeletion } from './notify-deletion.ts'

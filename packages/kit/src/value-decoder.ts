@@ -6,6 +6,7 @@ import { LogLimit } from '@copycat/utils/flow'
 /** What a {@link ValueDecoder} returns in place of a value that it has reported. */
 export const undecodable: unique symbol = Symbol.for('copycat.undecodable') as never
 
+/** A decoded value, or {@link undecodable}. */
 export type Decoded<T> = T | typeof undecodable
 
 /** A decoder logs its first eight failures, and then one a minute. */

@@ -225,7 +225,7 @@ export function encodeAdminCall({ method, args, name }: AdminCall): Uint8Array {
   return encodeJson([name === undefined ? method : [method, name], ...args])
 }
 
-/** @throws {ProtocolError} */
+/** Decodes an operator's call, without checking its method or arguments. @throws {ProtocolError} */
 export function decodeAdminCall(bytes: Uint8Array): AdminCall {
   const call = decodeJson(bytes)
   const [head, ...args] = Array.isArray(call) ? (call as unknown[]) : []
@@ -239,7 +239,7 @@ export function encodeJson(value: unknown): Uint8Array {
   return new TextEncoder().encode(JSON.stringify(value ?? null))
 }
 
-/** @throws {ProtocolError} */
+/** Decodes the result of an admin call. @throws {ProtocolError} */
 export function decodeJson(bytes: Uint8Array): unknown {
   try {
     return JSON.parse(new TextDecoder().decode(bytes))
@@ -256,7 +256,7 @@ export function encodeSnapshotRead({ index, offset }: SnapshotRead): Uint8Array 
   return new Uint8Array(view.buffer)
 }
 
-/** @throws {ProtocolError} */
+/** Decodes a request for part of a snapshot. @throws {ProtocolError} */
 export function decodeSnapshotRead(bytes: Uint8Array): SnapshotRead {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   const [index, offset] = bytes.length === 16 ? [view.getBigUint64(0, true), view.getBigUint64(8, true)] : [-1n, -1n]

@@ -41,6 +41,7 @@ function eventBatchBytes({ events }: EventBatch): number {
   return bytes
 }
 
+/** Encodes events for the client of one session. */
 export function encodeEvents({ session, binding, batches }: EventsMessage): Uint8Array {
   const bytes = new Uint8Array(batches.reduce((sum, batch) => sum + eventBatchBytes(batch), messageHeaderBytes))
   const view = new DataView(bytes.buffer)
@@ -66,7 +67,10 @@ export function eventsSession(bytes: Uint8Array): SessionId {
   return bytes.length < messageHeaderBytes ? 0 : readSafeInteger(new DataView(bytes.buffer, bytes.byteOffset, bytes.length), 0)
 }
 
-/** @param bytes the decoded events are views of these bytes. @throws {ProtocolError} */
+/**
+ * Decodes the events that a server has sent.
+ * @param bytes the decoded events are views of these bytes. @throws {ProtocolError}
+ */
 export function decodeEvents(bytes: Uint8Array): EventsMessage {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   if (bytes.length < messageHeaderBytes) throw new ProtocolError('an event message is truncated')

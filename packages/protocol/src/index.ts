@@ -15,15 +15,49 @@ export { Consistency } from './consistency.ts'
 export {
   ApplicationError,
   ForbiddenError,
+  IndeterminateError,
   NotLeaderError,
   OverloadedError,
+  ProtocolError,
   QuotaError,
+  ResultExpiredError,
   ResultTooLargeError,
+  SequenceError,
   SessionExpiredError,
   TooLargeError,
+  UnknownOperationError,
+  UnknownResourceError,
 } from './errors.ts'
-export type { Health, HealthProblem } from './health.ts'
+export type { Health, HealthProblem, RevisionStatus } from './health.ts'
 export type { Member, MemberAddress } from './member.ts'
-export { Command, decodeResult, Operation, operationTypeOf, Query, ScheduledCommand, writeOperation } from './operation.ts'
+export {
+  Command,
+  decodeResult,
+  encodeResult,
+  isWireName,
+  Operation,
+  operationTypeOf,
+  Query,
+  readOperation,
+  readOperationName,
+  ScheduledCommand,
+  writeOperation,
+} from './operation.ts'
 export type { EncodedResult, OperationCodec, OperationType, ResultOf } from './operation.ts'
-export type { ClusterMember, MemberReport, ResourceStatus, SessionStatus, StateSummary } from './admin-methods.ts'
+export type {
+  ClusterMember,
+  MemberReport,
+  MembershipOptions,
+  MemoryStatus,
+  ReadableSnapshot,
+  ResourceListOptions,
+  ResourceStatus,
+  ResourceUser,
+  ResourceUserStatus,
+  RevisionUpgrade,
+  SessionStatus,
+  SlowCommand,
+  StateSummary,
+} from './admin-methods.ts'
+export type { ClientOrigin, SessionOrigin } from './client-origin.ts'
+export { formatAddress, parseAddress } from './member.ts'

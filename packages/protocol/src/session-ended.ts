@@ -13,6 +13,7 @@ export interface SessionEndedMessage {
   readonly error: CopycatError
 }
 
+/** Encodes the message that tells a client why its session has ended. */
 export function encodeSessionEnded({ session, error }: SessionEndedMessage): Uint8Array {
   const content = encodeError(error)
   const bytes = new Uint8Array(8 + content.length)
@@ -21,7 +22,7 @@ export function encodeSessionEnded({ session, error }: SessionEndedMessage): Uin
   return bytes
 }
 
-/** @throws {ProtocolError} */
+/** Decodes which session has ended, and why. @throws {ProtocolError} */
 export function decodeSessionEnded(bytes: Uint8Array): SessionEndedMessage {
   if (bytes.length < 8) throw new ProtocolError('a session-ended message is truncated')
   return {

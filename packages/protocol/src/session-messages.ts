@@ -70,6 +70,7 @@ export interface ClusterView {
   readonly clusterId?: string | undefined
 }
 
+/** Encodes a request for a new session. */
 export function encodeRegisterRequest(request: RegisterRequest): Uint8Array {
   const out = HeapBuffer.allocate(128)
   out.writeBytes(request.key).writeUint32(request.timeout).writeSafeInteger(request.replaces).writeBytes(request.replacedKey)
@@ -77,7 +78,7 @@ export function encodeRegisterRequest(request: RegisterRequest): Uint8Array {
   return written(out)
 }
 
-/** @throws {ProtocolError} */
+/** Decodes a request for a new session. @throws {ProtocolError} */
 export function decodeRegisterRequest(bytes: Uint8Array): RegisterRequest {
   return decodeWhole(bytes, 'a message', (input) => ({
     key: input.readBytes(sessionKeyBytes),
@@ -96,7 +97,7 @@ export function encodeRegisterResponse(response: RegisterResponse): Uint8Array {
   return written(out)
 }
 
-/** @throws {ProtocolError} */
+/** Decodes the content that `decodeResponse` returns for a registration. @throws {ProtocolError} */
 export function decodeRegisterResponse(bytes: Uint8Array): RegisterResponse {
   return decodeWhole(bytes, 'a message', (input) => ({
     session: input.readSafeInteger(),
@@ -105,6 +106,7 @@ export function decodeRegisterResponse(bytes: Uint8Array): RegisterResponse {
   }))
 }
 
+/** Encodes a request to renew a session. */
 export function encodeKeepAliveRequest(request: KeepAliveRequest): Uint8Array {
   const out = HeapBuffer.allocate(44, 44)
   out
@@ -116,7 +118,7 @@ export function encodeKeepAliveRequest(request: KeepAliveRequest): Uint8Array {
   return written(out)
 }
 
-/** @throws {ProtocolError} */
+/** Decodes a request to renew a session. @throws {ProtocolError} */
 export function decodeKeepAliveRequest(bytes: Uint8Array): KeepAliveRequest {
   return decodeWhole(bytes, 'a message', (input) => ({
     session: input.readSafeInteger(),
@@ -135,7 +137,7 @@ export function encodeKeepAliveResponse(response: KeepAliveResponse): Uint8Array
   return written(out)
 }
 
-/** @throws {ProtocolError} */
+/** Decodes the content that `decodeResponse` returns for a renewal. @throws {ProtocolError} */
 export function decodeKeepAliveResponse(bytes: Uint8Array): KeepAliveResponse {
   return decodeWhole(bytes, 'a message', (input) => ({ eventIndex: input.readSafeInteger(), ...readClusterView(input) }))
 }
@@ -156,18 +158,19 @@ export function encodeUnregisterRequest(session: SessionId): Uint8Array {
   return written(out)
 }
 
-/** @throws {ProtocolError} */
+/** Decodes which session a client wants to close. @throws {ProtocolError} */
 export function decodeUnregisterRequest(bytes: Uint8Array): SessionId {
   return decodeWhole(bytes, 'a message', (input) => input.readSafeInteger())
 }
 
+/** Encodes the leader and the members, so that a client can follow changes. */
 export function encodeClusterView(view: ClusterView): Uint8Array {
   const out = HeapBuffer.allocate(256, 1 << 20)
   writeClusterView(out, view)
   return written(out)
 }
 
-/** @throws {ProtocolError} */
+/** Decodes the leader and the members that a server knows. @throws {ProtocolError} */
 export function decodeClusterView(bytes: Uint8Array): ClusterView {
   return decodeWhole(bytes, 'a message', readClusterView)
 }

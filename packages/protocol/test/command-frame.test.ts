@@ -1,15 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { ApplicationError } from '../src/index.ts'
-import {
-  checkCommandFrame,
-  type CommandFrame,
-  encodeCommandFrameHeader,
-  encodeError,
-  finishRecord,
-  recordHeaderBytes,
-  refuseRecord,
-  writeRecordHeader,
-} from '../src/internal.ts'
+import { checkCommandFrame, type CommandFrame, encodeCommandFrameHeader } from '../src/command-frame.ts'
+import { encodeError } from '../src/wire-error.ts'
+import { finishRecord, recordHeaderBytes, refuseRecord, writeRecordHeader } from '../src/record.ts'
 
 /** A command of session 7 with a floor of 3 and one byte of payload. */
 function record(): Uint8Array {

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { EventsMessage } from '../src/event-batches.ts'
+import { decodeEvents, encodeEvents, type EventsMessage } from '../src/event-batches.ts'
 import { SessionExpiredError } from '../src/index.ts'
-import { decodeEvents, decodeSessionEnded, encodeEvents, encodeSessionEnded } from '../src/internal.ts'
+import { decodeSessionEnded, encodeSessionEnded } from '../src/session-ended.ts'
 
 const number = fc.nat({ max: Number.MAX_SAFE_INTEGER })
 const message: fc.Arbitrary<EventsMessage> = fc.record({

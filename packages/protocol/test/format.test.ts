@@ -3,7 +3,7 @@ import { describeGolden, sample } from '@copycat-tooling/vitest-config/golden'
 import { expect, it } from 'vitest'
 import { ApplicationError, Consistency, NotLeaderError, SessionExpiredError } from '../src/index.ts'
 import { SequenceError } from '../src/errors.ts'
-import * as wire from '../src/internal.ts'
+import * as wire from '../src/wire.ts'
 
 const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
 const key = (first: number): Uint8Array => Uint8Array.from({ length: 16 }, (_, at) => first + at)

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { checkQueryFrame, encodeQueryFrameHeader, type QueryFrame } from '../src/internal.ts'
+import { checkQueryFrame, encodeQueryFrameHeader, type QueryFrame } from '../src/query-frame.ts'
 
 const query = Uint8Array.of(2, 0, 0, 0, 1, 2)
 

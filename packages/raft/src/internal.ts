@@ -1,17 +1,12 @@
-// Internals for the simulator and the checkers of this repository. They are not covered by semver.
+// For Copycat's own packages. Anything here may change in any release.
+
+// A replica checks the options of its server, and operates it through a worker thread.
 export type { ClusterPorts } from './admin/cluster.ts'
-export type { ServerState } from './admin/server-status.ts'
 export { checksDeterminismByDefault } from './base/development.ts'
-export type { RaftEvent } from './base/diagnostics.ts'
-export { LeadershipTransferError } from './base/errors.ts'
 export { raftServerDefaults, serverOptionRules } from './base/options.ts'
 export { copycatVersion } from './base/version.ts'
-export type { MemberChange } from './membership/member-listeners.ts'
+
+// The `copycat` command lists the entries of a log.
 export { listEntries, readSnapshotParts } from './recovery/list-entries.ts'
 export type { ListedEntry } from './recovery/list-entries.ts'
 export { LogDates } from './recovery/log-dates.ts'
-export { smallLogBytes } from './snapshots/snapshotter.ts'
-export { decodeHello, encodeHello } from './wire/hello.ts'
-export type { Hello } from './wire/hello.ts'
-export { decodeRaftMessage, encodeRaftMessage } from './wire/raft-message.ts'
-export type { EncodedMessage, FilledAppendEntries } from './wire/raft-message.ts'

@@ -1,5 +1,5 @@
-import { MemoryFileSystem, Storage } from '@copycat/storage'
-import { bootstrapWith, type Identity } from '@copycat/storage/internal'
+import { type Identity, MemoryFileSystem, Storage } from '@copycat/storage'
+import { bootstrapWith } from '@copycat/storage/internal'
 import type { Address, Connection, ConnectOptions } from '@copycat/transport'
 import { LocalTransport } from '@copycat/transport-local'
 import { silentLogger } from '@copycat/utils'

@@ -1,5 +1,5 @@
 import diagnostics from 'node:diagnostics_channel'
-import type { RaftEvent } from '@copycat/raft/internal'
+import type { RaftEvent } from '../src/base/diagnostics.ts'
 import { MemoryFileSystem } from '@copycat/storage'
 import { raftChannel } from '@copycat/utils/internal'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'

@@ -1,6 +1,6 @@
 import { writeSafeInteger } from '@copycat/buffer/internal'
 import type { RaftClient } from '@copycat/client'
-import { commandFrameHeaderBytes, decodeResults, MessageType } from '@copycat/protocol/internal'
+import { commandFrameHeaderBytes, decodeResults, MessageType } from '@copycat/protocol/wire'
 import { MemoryFileSystem } from '@copycat/storage'
 import type { Connection, Transport } from '@copycat/transport'
 import { CopycatError } from '@copycat/utils'

@@ -1,7 +1,7 @@
 import type { Member } from '@copycat/protocol'
 import type { RaftServer } from '@copycat/raft'
 import { MemoryFileSystem, Storage } from '@copycat/storage'
-import type { MemoryFileSystemFaults } from '@copycat/storage/internal'
+import type { MemoryFileSystemFaults } from '@copycat/storage/test/white-box'
 import { afterEach, expect, it } from 'vitest'
 import { Cluster } from './cluster.ts'
 import { Add } from './counter.ts'

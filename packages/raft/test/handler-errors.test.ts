@@ -1,6 +1,6 @@
 import { ApplicationError, Command, Consistency, Query } from '@copycat/protocol'
 import { type Commit, type Executor, StateMachine } from '@copycat/state-machine'
-import { HaltError } from '@copycat/state-machine/internal'
+import { HaltError } from '@copycat/state-machine/runtime'
 import { MemoryFileSystem } from '@copycat/storage'
 import { CopycatError } from '@copycat/utils'
 import { afterEach, describe, expect, it } from 'vitest'

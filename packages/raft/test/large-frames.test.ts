@@ -6,7 +6,7 @@ import {
   MessageType,
   recordHeaderBytes,
   writeRecordHeader,
-} from '@copycat/protocol/internal'
+} from '@copycat/protocol/wire'
 import { MemoryFileSystem } from '@copycat/storage'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { Cluster } from './cluster.ts'

@@ -1,4 +1,4 @@
-import { defaultLimits } from '@copycat/replicated-state/internal'
+import { defaultLimits } from '@copycat/replicated-state'
 import { MemoryFileSystem } from '@copycat/storage'
 import { afterEach, describe, expect, it } from 'vitest'
 import { Cluster } from './cluster.ts'

@@ -1,6 +1,6 @@
 import { silentLogger } from '@copycat/utils'
 import { afterEach, describe, expect, it } from 'vitest'
-import { MessageType } from '@copycat/protocol/internal'
+import { MessageType } from '@copycat/protocol/wire'
 import { RaftServer } from '@copycat/raft'
 import { MemoryFileSystem, Storage } from '@copycat/storage'
 import type { Connection } from '@copycat/transport'

@@ -8,7 +8,7 @@ import {
   type KeepAliveRequest,
   MessageType,
   sessionKeyBytes,
-} from '@copycat/protocol/internal'
+} from '@copycat/protocol/wire'
 import type { Connection } from '@copycat/transport'
 import type { SessionId } from '@copycat/utils'
 

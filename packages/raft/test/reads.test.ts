@@ -1,7 +1,7 @@
 import diagnostics from 'node:diagnostics_channel'
 import { followersFirst, leaderFirst, type RaftClient } from '@copycat/client'
 import type { RaftServer } from '@copycat/raft'
-import type { RaftEvent } from '@copycat/raft/internal'
+import type { RaftEvent } from '../src/base/diagnostics.ts'
 import { MemoryFileSystem } from '@copycat/storage'
 import { raftChannel } from '@copycat/utils/internal'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'

@@ -6,7 +6,7 @@ import {
   MessageType,
   recordHeaderBytes,
   writeRecordHeader,
-} from '@copycat/protocol/internal'
+} from '@copycat/protocol/wire'
 import { MemoryFileSystem } from '@copycat/storage'
 import type { CopycatError } from '@copycat/utils'
 import { afterEach, describe, expect, it } from 'vitest'

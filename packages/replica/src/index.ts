@@ -22,6 +22,11 @@ export { livenessHandler, readinessHandler } from './probes.ts'
 export type { ReplicaServer } from './replica-server.ts'
 export type { ThreadOptions } from './thread/server-thread.ts'
 export { restoreResource } from './restore-resource.ts'
+export type { RestoreResourceOptions } from './restore-resource.ts'
 
 // What no program that uses this package can do without. Under pnpm, a program can import only what it has installed itself.
 export { Storage } from '@copycat/storage'
+
+// The diagnostics channels from which an application can keep an audit log.
+export { auditChannel, deniedChannel } from '@copycat/raft'
+export type { AuditEvent, DeniedEvent } from '@copycat/raft'

@@ -1,6 +1,5 @@
 import type { Health, Member } from '@copycat/protocol'
-import type { Cluster, DrainOptions, RaftServer, ServerStatus } from '@copycat/raft'
-import type { ServerState } from '@copycat/raft/internal'
+import type { Cluster, DrainOptions, RaftServer, ServerState, ServerStatus } from '@copycat/raft'
 import { LocalNetwork, LocalTransport } from '@copycat/transport-local'
 import type { Connection, PeerIdentity, Transport } from '@copycat/transport'
 import type { Context, Listener, LoggerTarget, MemberId } from '@copycat/utils'

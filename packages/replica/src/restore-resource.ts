@@ -1,9 +1,8 @@
 import type { Copycat, ResourceType } from '@copycat/core'
 import { lacksDefinition } from '@copycat/core/internal'
+import { type ResourceManagerOptions, SingleResource } from '@copycat/resource-manager'
 import { submitAll } from './submit-all.ts'
 import { readBackup } from '@copycat/raft/recovery'
-import type { ResourceManagerOptions } from '@copycat/resource-manager'
-import { SingleResource } from '@copycat/resource-manager/internal'
 import { checkOptions, ConfigurationError, type Context, SystemContext } from '@copycat/utils'
 
 /** Options of {@link restoreResource}. @inline */

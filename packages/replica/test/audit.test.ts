@@ -1,13 +1,7 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { AdminClient } from '@copycat/client'
-import {
-  decodeResponse,
-  encodeAdminCall,
-  encodeRegisterRequest,
-  encodeSnapshotRead,
-  MessageType,
-} from '@copycat/protocol/internal'
-import { auditChannel, type AuditEvent } from '@copycat/replicated-state/internal'
+import { decodeResponse, encodeAdminCall, encodeRegisterRequest, encodeSnapshotRead, MessageType } from '@copycat/protocol/wire'
+import { auditChannel, type AuditEvent } from '@copycat/replicated-state'
 import { DistributedMap } from '@copycat/resources-collections'
 import { expect, it, onTestFinished } from 'vitest'
 import { openCluster, time, transportOn } from './clusters.ts'

@@ -1,5 +1,5 @@
 import { DistributedMap } from '@copycat/resources-collections'
-import { listenerChannel, type ListenerFailure } from '@copycat/utils/internal'
+import { listenerChannel, type ListenerFailure } from '@copycat/utils/test/white-box'
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { openCluster } from './clusters.ts'

@@ -1,7 +1,7 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { CopycatClient } from '@copycat/core'
 import type { Permission } from '@copycat/raft'
-import { deniedChannel, type DeniedEvent } from '@copycat/client-service/internal'
+import { deniedChannel, type DeniedEvent } from '@copycat/client-service'
 import { DistributedMap } from '@copycat/resources-collections'
 import { Storage } from '@copycat/storage'
 import { TcpTransport } from '@copycat/transport-tcp'

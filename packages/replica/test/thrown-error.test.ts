@@ -1,6 +1,5 @@
-import { NotLeaderError } from '@copycat/protocol'
-import { IndeterminateError } from '@copycat/protocol/internal'
-import { LeadershipTransferError } from '@copycat/raft/internal'
+import { IndeterminateError, NotLeaderError } from '@copycat/protocol'
+import { LeadershipTransferError } from '@copycat/raft'
 import { ConfigurationError, TimeoutError } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { errorOf, thrownError } from '../src/thread/thrown-error.ts'

@@ -1,4 +1,4 @@
-import type { ClientOrigin } from '@copycat/protocol/internal'
+import type { ClientOrigin } from '@copycat/protocol'
 import { originText } from '@copycat/protocol/internal'
 import type { Channel, LogIndex, MemberId, SessionId } from '@copycat/utils'
 import { AuditLimit } from './audit-limit.ts'

@@ -1,4 +1,4 @@
-import { recordEnd } from '@copycat/protocol/internal'
+import { recordEnd } from '@copycat/protocol/wire'
 import type { LogIndex } from '@copycat/utils'
 import type { Block } from '@copycat/raft-types'
 

@@ -1,4 +1,4 @@
-import type { SlowCommand } from '@copycat/protocol/internal'
+import type { SlowCommand } from '@copycat/protocol'
 import type { LogIndex, MemberId, SessionId } from '@copycat/utils'
 import type { Block } from '@copycat/raft-types'
 

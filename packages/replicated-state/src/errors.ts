@@ -1,4 +1,4 @@
-import type { StatePart } from '@copycat/state-machine/internal'
+import type { StatePart } from '@copycat/state-machine/runtime'
 import { CopycatError, type InstanceTest, type LogIndex, shareClass } from '@copycat/utils'
 
 /** The most state parts (such as resources), and the most operations of each, that a message lists. */

@@ -1,5 +1,5 @@
 import { ApplicationError } from '@copycat/protocol'
-import { stopsServer } from '@copycat/state-machine/internal'
+import { stopsServer } from '@copycat/state-machine/runtime'
 import { CopycatError, type Outcome } from '@copycat/utils'
 
 /** An error can be sent to a client only if its code has at most this many characters, and its outcome is one of these. */

@@ -4,5 +4,36 @@
  *
  * @packageDocumentation
  */
+
+// The state, and what it reports while it applies entries.
+export { AuditLimit } from './audit-limit.ts'
+export { auditChannel, AuditLog } from './audit-log.ts'
+export type { AuditEvent } from './audit-log.ts'
+export type { ReplicatedStateEvent } from './diagnostics.ts'
+export { resultOfError } from './handler-error.ts'
+export { maxTurnMillis } from './turn-limit.ts'
 export { ReplicatedState } from './replicated-state.ts'
+
+// Sessions, which `@copycat/client-service` reads in order to answer clients.
+export { ClientAccounts } from './sessions/client-accounts.ts'
+export type { QuotaKind } from './sessions/client-accounts.ts'
+export { SessionEvents } from './sessions/session-events.ts'
+export { SessionRegistry } from './sessions/session-registry.ts'
+export type { SessionChange, SessionRecordResult } from './sessions/session-registry.ts'
+export { Session } from './sessions/session.ts'
+
+// The entries that a leader logs besides commands.
+export { capabilitiesOf, missingRevision } from './control-state.ts'
+export { clockChangeOf, encodeClockChange } from './entries/clock-change.ts'
+export type { ClockChange } from './entries/clock-change.ts'
+export { clientLimitRules, clusterLimitNames, clusterLimitRules, defaultLimits, limitsOf } from './entries/cluster-limits.ts'
+export { decodeControlRecord, encodeControlRecord, readCapabilities, writeCapabilities } from './entries/control-record.ts'
+export type { ControlRecord } from './entries/control-record.ts'
+export { hasAlarms, isOverQuota } from './entries/quota-alarms.ts'
+export type { QuotaAlarms } from './entries/quota-alarms.ts'
+export { decodeSessionRecord, encodeSessionRecord } from './entries/session-record.ts'
+export type { SessionRecord } from './entries/session-record.ts'
 export { decodeConfiguration, encodeConfiguration } from './entries/configuration.ts'
+
+// Reads a snapshot without installing it.
+export { readHeader, readState } from './snapshot-format.ts'

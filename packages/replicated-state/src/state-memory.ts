@@ -1,10 +1,4 @@
-import type {
-  AccountVisitor,
-  MemoryAccount,
-  MemoryCount,
-  QuotaTarget,
-  StateMachineRuntime,
-} from '@copycat/state-machine/internal'
+import type { AccountVisitor, MemoryAccount, MemoryCount, QuotaTarget, StateMachineRuntime } from '@copycat/state-machine/runtime'
 import type { SessionRegistry } from './sessions/session-registry.ts'
 
 /** Bytes of memory that a session takes in a server, without its results and events. */

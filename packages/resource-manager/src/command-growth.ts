@@ -1,5 +1,5 @@
 import { ManagerTag, operationHeaderBytes, operationResource, readTransaction } from '@copycat/core/internal'
-import type { QuotaTarget } from '@copycat/state-machine/internal'
+import type { QuotaTarget } from '@copycat/state-machine/runtime'
 import { type DefinedResources, needsHandler } from './defined-resources.ts'
 import { readCreate } from './manager-fields.ts'
 import type { ResourceTable } from './table/resource-table.ts'

@@ -1,6 +1,6 @@
 import type { ResourceId } from '@copycat/core/internal'
 import { ManagerTag, operationHeaderBytes, operationResource, readTransaction } from '@copycat/core/internal'
-import { isWireName } from '@copycat/protocol/internal'
+import { isWireName } from '@copycat/protocol'
 import { runToEnd } from '@copycat/state-machine'
 import type { LogIndex } from '@copycat/utils'
 import { readCreate, readDeletion, readPreparedCreate } from './manager-fields.ts'

@@ -22,12 +22,17 @@ import {
   Unsubscribe,
 } from '@copycat/core/internal'
 import { opaqueBytes, OpaqueReader } from '@copycat/protocol/codecs'
-import type { EncodedResult } from '@copycat/protocol'
-import { decodeError, isWireName, UnknownOperationError, UnknownResourceError } from '@copycat/protocol/internal'
+import { type EncodedResult, isWireName, UnknownOperationError, UnknownResourceError } from '@copycat/protocol'
+import { decodeError } from '@copycat/protocol/wire'
 import type { Serializer } from '@copycat/serializer'
 import type { Position } from '@copycat/state-machine'
-import type { AccessNeeded, StateMachineHost } from '@copycat/state-machine/internal'
-import { DeferredQueryError, type NeededVersions, VoidEntryError } from '@copycat/state-machine/internal'
+import {
+  type AccessNeeded,
+  DeferredQueryError,
+  type NeededVersions,
+  type StateMachineHost,
+  VoidEntryError,
+} from '@copycat/state-machine/runtime'
 import type { CopycatError, SessionId } from '@copycat/utils'
 import type { KnownTypes } from './known-types.ts'
 import { readPreparedCreate } from './manager-fields.ts'

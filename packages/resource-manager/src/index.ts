@@ -6,5 +6,11 @@
  *
  * @packageDocumentation
  */
+
+// The runtime for many resources.
 export { ResourceManager } from './resource-manager.ts'
 export type { ResourceManagerOptions } from './resource-manager.ts'
+
+// Readers of logs and backups.
+export { CommandNames } from './command-names.ts'
+export { SingleResource } from './single-resource.ts'

@@ -1,7 +1,7 @@
 import { HeapBuffer } from '@copycat/buffer'
 import { isResourcePath } from '@copycat/core'
 import { readForce, resourceTypeKey } from '@copycat/core/internal'
-import { isWireName, UnknownOperationError } from '@copycat/protocol/internal'
+import { isWireName, UnknownOperationError } from '@copycat/protocol'
 
 // Servers read the fields of the resource manager's operations with these functions. `ManagerTag` describes the formats.
 

@@ -1,6 +1,7 @@
 import { type FireTimer, HandlerTimeoutError, noTimeLimit, type TimeLimit } from '@copycat/defined-state'
 import type { Part } from '@copycat/core/internal'
-import { type CommandId, hashBytes, type StateMachineHost } from '@copycat/state-machine/internal'
+import type { CommandId, StateMachineHost } from '@copycat/state-machine/runtime'
+import { hashBytes } from '@copycat/state-machine'
 import { backoffDelay } from '@copycat/utils/flow'
 import type { ManagedResource } from './table/managed-resource.ts'
 

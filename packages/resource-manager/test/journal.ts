@@ -4,7 +4,7 @@ import { ManagerTag, writeOperationHeader } from '@copycat/core/internal'
 import type { EncodedResult, Operation } from '@copycat/protocol'
 import { writeOperation } from '@copycat/protocol'
 import { Serializer } from '@copycat/serializer'
-import type { SessionEnd } from '@copycat/state-machine/internal'
+import type { SessionEnd } from '@copycat/state-machine/runtime'
 import { CopycatError, type LogIndex, type SessionId } from '@copycat/utils'
 import { ResourceManager } from '../src/index.ts'
 

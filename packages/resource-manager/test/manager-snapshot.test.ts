@@ -1,5 +1,6 @@
 import { expectGolden } from '@copycat-tooling/vitest-config/golden'
-import { HaltError, hashFormat, maxSnapshotChunkBytes } from '@copycat/state-machine/internal'
+import { HaltError, hashFormat } from '@copycat/state-machine/runtime'
+import { maxSnapshotChunkBytes } from '@copycat/state-machine'
 import type { LogIndex, SessionId } from '@copycat/utils'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'

@@ -1,7 +1,7 @@
 import { Resource, ResourceClient } from '@copycat/core'
 import { Command } from '@copycat/protocol'
 import { type Executor, StateMachine } from '@copycat/state-machine'
-import { capabilitiesAt } from '@copycat/state-machine/internal'
+import { capabilitiesAt } from '@copycat/state-machine/runtime'
 import { expect, it } from 'vitest'
 import { ResourceManager } from '../src/index.ts'
 import { StateMachineClient, StateMachineCluster } from '../src/testing/index.ts'

@@ -1,4 +1,4 @@
-import { InvariantError } from '@copycat/utils/internal'
+import { InvariantError } from '@copycat/utils'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { SortedPaths } from '../src/table/sorted-paths.ts'

@@ -1,7 +1,7 @@
 import { inTransaction, Resource, ResourceClient, type TransactionParts } from '@copycat/core'
 import { Command, Query } from '@copycat/protocol'
 import { cannotFail, type Executor, StateMachine } from '@copycat/state-machine'
-import { OutdatedCodeError } from '@copycat/state-machine/internal'
+import { OutdatedCodeError } from '@copycat/state-machine/runtime'
 import { describe, expect, it } from 'vitest'
 import { ResourceManager } from '../src/index.ts'
 import { StateMachineClient } from '../src/testing/index.ts'

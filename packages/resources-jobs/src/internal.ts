@@ -1,5 +1,9 @@
-// For the console and the `copycat` command, which show and search jobs alike. Outside of semantic versioning.
+// For Copycat's own packages. Anything here may change in any release.
+
+// The `copycat` command and the console search and display jobs in the same way.
 export { containsText, errorChainOf, framesOf, titleOf } from './job-search.ts'
-export type { JobCleanFilter, JobError, JobPage, JobQueueSettingsChange, JobRateLimit, JobReference } from './job-types.ts'
+export type { JobError, JobPage } from './job-types.ts'
+
+// `@copycat/metrics` counts and traces jobs through this channel.
 export { jobsChannel } from './jobs-channel.ts'
 export type { JobProcessEvent, JobsAddEvent, JobsEvent } from './jobs-channel.ts'

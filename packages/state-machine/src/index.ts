@@ -24,6 +24,23 @@ export { SharedEvent } from './shared-event.ts'
 export { SnapshotList } from './snapshot-list.ts'
 export { SnapshotParts } from './snapshot-parts.ts'
 export type { SnapshotInstallation, Snapshottable } from './snapshottable.ts'
-export { hashNumber, hashText, mixHash } from './state-hash.ts'
+export { hashBytes, hashNumber, hashText, mixHash } from './state-hash.ts'
 export { cannotFail, StateMachine } from './state-machine.ts'
-export type { Commit, Executor, ExecutorContext, Handler, RegisterOptions, Scheduled } from './state-machine.ts'
+export type {
+  Commit,
+  CompactionMode,
+  DefaultHandler,
+  Delay,
+  EntryKey,
+  Executor,
+  ExecutorContext,
+  Handler,
+  RegisteredType,
+  RegisterOptions,
+  Scheduled,
+} from './state-machine.ts'
+export { KeyTable } from './collections/key-table.ts'
+export type { ValueCodec } from './collections/map-capture.ts'
+export { maxSnapshotChunkBytes } from './snapshottable.ts'
+export type { HashedChunks } from './state-hash.ts'
+export { UnmatchedOperation } from './unmatched-operation.ts'

@@ -35,6 +35,7 @@ export type SnapshotInstallation<Result = void> = Generator<void, Result, undefi
 /** Longest chunk of a snapshot, in bytes. One frame carries it, and one turn of the event loop handles it. */
 export const maxSnapshotChunkBytes: number = 1 << 20
 
+/** Whether a state machine writes and installs its own snapshots. */
 export function isSnapshottable(machine: object): machine is Snapshottable {
   const { snapshot, install } = machine as Partial<Snapshottable>
   return typeof snapshot === 'function' && typeof install === 'function'

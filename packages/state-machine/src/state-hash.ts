@@ -48,6 +48,7 @@ export function hashText(text: string, maxCharacters: number = charactersDefault
   return hash
 }
 
+/** A 32-bit hash of all the bytes. */
 export function hashBytes(bytes: Uint8Array): number {
   const whole = bytes.length & ~3
   let hash = bytes.length

@@ -1,5 +1,11 @@
-import { CopycatError, type CopycatErrorOptions, type InstanceTest, type LogIndex, shareClass } from '@copycat/utils'
-import { InvariantError } from '@copycat/utils/internal'
+import {
+  CopycatError,
+  type CopycatErrorOptions,
+  type InstanceTest,
+  InvariantError,
+  type LogIndex,
+  shareClass,
+} from '@copycat/utils'
 
 /** An error of the storage. */
 export class StorageError extends CopycatError {

@@ -1,13 +1,7 @@
 import { MemoryFileSystem, StorageCorruptionError } from '@copycat/storage'
 import { StorageMismatchError } from '../src/errors.ts'
-import {
-  blockHeaderBytes,
-  decodeBlockHeader,
-  type LogOwner,
-  parseSegmentFileName,
-  segmentHeaderBytes,
-  segmentSeed,
-} from '@copycat/storage/internal'
+import { blockHeaderBytes, decodeBlockHeader } from '../src/log/block-format.ts'
+import { type LogOwner, parseSegmentFileName, segmentHeaderBytes, segmentSeed } from '../src/log/segment-format.ts'
 import { type LogIndex, type Random, SystemContext } from '@copycat/utils'
 import { expect } from 'vitest'
 import { randomOf } from './random-of.ts'

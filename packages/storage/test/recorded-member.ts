@@ -4,7 +4,7 @@ import { type LogIndex, silentLogger, SystemContext, type Term } from '@copycat/
 import type { Log } from '../src/log/log.ts'
 import type { MemberStorage } from '../src/member/member-storage.ts'
 import type { StoredSnapshot } from '../src/snapshot/snapshot-store.ts'
-import type { LogOwner } from '@copycat/storage/internal'
+import type { LogOwner } from '../src/log/segment-format.ts'
 import { tuned } from '@copycat/utils/flow'
 import { expect } from 'vitest'
 

@@ -1,6 +1,5 @@
 import { noResult } from '@copycat/kit'
-import { Command, type OperationCodec } from '@copycat/protocol'
-import type { MemoryStatus } from '@copycat/protocol/internal'
+import { Command, type MemoryStatus, type OperationCodec } from '@copycat/protocol'
 import { DistributedMap } from '@copycat/resources-collections'
 import { DistributedJobQueue } from '@copycat/resources-jobs'
 import { describe, expect, it } from 'vitest'

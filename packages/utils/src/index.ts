@@ -15,7 +15,16 @@ export type { OptionsBuilder } from './builder.ts'
 export { checksumTable } from './checksum.ts'
 export type { ClientLimits } from './client-limits.ts'
 export type { Channel, Context, Random, Timer } from './context.ts'
-export { AbortedError, assert, ClosedError, ConfigurationError, CopycatError, copyError, TimeoutError } from './errors.ts'
+export {
+  AbortedError,
+  assert,
+  ClosedError,
+  ConfigurationError,
+  CopycatError,
+  copyError,
+  InvariantError,
+  TimeoutError,
+} from './errors.ts'
 export type { CopycatErrorOptions, Outcome } from './errors.ts'
 export type { LogIndex, MemberId, SessionId, Term } from './identifiers.ts'
 export { joinBytes } from './join-bytes.ts'

@@ -11,7 +11,7 @@ import {
   recordHeaderBytes,
   sessionKeyBytes,
   writeRecordHeader,
-} from '@copycat/protocol/internal'
+} from '@copycat/protocol/wire'
 import { Serializer } from '@copycat/serializer'
 import type { Connection } from '@copycat/transport'
 import { CopycatError, type SessionId } from '@copycat/utils'

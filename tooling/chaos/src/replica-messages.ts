@@ -1,5 +1,4 @@
-import type { Member } from '@copycat/protocol'
-import type { MemoryStatus } from '@copycat/protocol/internal'
+import type { Member, MemoryStatus } from '@copycat/protocol'
 import type { Permission } from '@copycat/raft'
 import type { StorageOptions } from '@copycat/storage'
 import type { Secrets } from '@copycat/transport-stream'

@@ -3,7 +3,7 @@ import { createServer } from 'node:http'
 import { createServer as createSecureServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import * as all from '@copycat/all'
-import { HaltError } from '@copycat/state-machine/internal'
+import { HaltError } from '@copycat/state-machine/runtime'
 
 class Halt extends all.Command<void> {
   static readonly operation = 'halt'

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import type { LogIndex, MemberId, Term } from '@copycat/utils'
 import { Cluster, Disk, type Envelope, Server } from '@copycat/consensus/testing'
-import { finishedServers, type RaftMessage, type Role } from '@copycat/consensus/internal'
+import { finishedServers, type RaftMessage, type Role } from '@copycat/consensus'
 import { type LogId, Logs } from './logs.ts'
 import type { Fact } from './promises.ts'
 import { electionTimeout, keyOf } from './state-key.ts'

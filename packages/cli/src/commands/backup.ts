@@ -1,4 +1,5 @@
-import { NodeFileSystem, publishFile } from '@copycat/storage/internal'
+import { NodeFileSystem } from '@copycat/storage'
+import { publishFile } from '@copycat/storage/internal'
 import type { Command } from 'commander'
 import type { Cli } from '../cli.ts'
 import { CommandFailure } from '../failure.ts'

@@ -1,4 +1,4 @@
-import type { SessionOrigin } from '@copycat/protocol/internal'
+import type { SessionOrigin } from '@copycat/protocol'
 import { DistributedJobQueue, type JobFilter, type JobState } from '@copycat/resources-jobs'
 import { containsText, type JobPage } from '@copycat/resources-jobs/internal'
 import { CopycatError, type SessionId } from '@copycat/utils'

@@ -1,5 +1,5 @@
 import type { AdminClient } from '@copycat/client'
-import { parseAddress } from '@copycat/protocol/internal'
+import { parseAddress } from '@copycat/protocol'
 import { type Command, Option } from 'commander'
 import { parseCount, parseId } from '../arguments.ts'
 import type { Cli } from '../cli.ts'

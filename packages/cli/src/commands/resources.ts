@@ -1,5 +1,4 @@
-import type { ResourceStatus } from '@copycat/protocol'
-import type { ResourceUserStatus } from '@copycat/protocol/internal'
+import type { ResourceStatus, ResourceUserStatus } from '@copycat/protocol'
 import { originText } from '@copycat/protocol/internal'
 import { DistributedAtomicLong } from '@copycat/resources-atomic'
 import type { Command } from 'commander'

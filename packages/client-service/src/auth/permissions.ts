@@ -1,7 +1,7 @@
 import { HeapBuffer } from '@copycat/buffer'
 import { ForbiddenError } from '@copycat/protocol'
-import { AuditLimit } from '@copycat/replicated-state/internal'
-import type { AccessNeeded, ResourceAccess, StateMachineRuntime } from '@copycat/state-machine/internal'
+import { AuditLimit } from '@copycat/replicated-state'
+import type { AccessNeeded, ResourceAccess, StateMachineRuntime } from '@copycat/state-machine/runtime'
 import { accountOf, type PeerIdentity } from '@copycat/transport'
 import { type Channel, ConfigurationError, type Context, CopycatError, type MemberId, type SessionId } from '@copycat/utils'
 
@@ -53,7 +53,7 @@ const maxAuditedPathLength = 1_024
 
 const accesses: ReadonlySet<unknown> = new Set<ClientAccess>(['read', 'write', 'create', 'delete', 'admin'])
 
-/** @throws {ConfigurationError} */
+/** Checks the `permissions` option of a server. @throws {ConfigurationError} */
 export function checkPermissions(permissions: unknown): void {
   if (!Array.isArray(permissions))
     throw new ConfigurationError('permissions', permissions, "must be a list of { client?, path?, access: ['read', ...] }")

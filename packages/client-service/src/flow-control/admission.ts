@@ -1,5 +1,5 @@
 import { OverloadedError } from '@copycat/protocol'
-import type { Session } from '@copycat/replicated-state/internal'
+import type { Session } from '@copycat/replicated-state'
 import type { Context, Logger, SessionId } from '@copycat/utils'
 import { Quota } from '@copycat/utils/flow'
 import { buggify, cover } from '@copycat/utils/instruments'

@@ -1,5 +1,5 @@
 import { OverloadedError } from '@copycat/protocol'
-import { requestSession } from '@copycat/protocol/internal'
+import { requestSession } from '@copycat/protocol/wire'
 import { operationCountOf } from './operation-count.ts'
 import { retainBytes, type MessageHandler, type Respond } from '@copycat/transport'
 import type { Context, Logger, SessionId } from '@copycat/utils'

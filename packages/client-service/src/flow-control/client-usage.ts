@@ -1,4 +1,4 @@
-import type { SessionRegistry } from '@copycat/replicated-state/internal'
+import type { SessionRegistry } from '@copycat/replicated-state'
 import type { ClientUsage } from '@copycat/utils/internal'
 import type { ClientTraffic, Traffic } from './client-traffic.ts'
 

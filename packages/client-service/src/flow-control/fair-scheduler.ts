@@ -1,5 +1,4 @@
-import { NotLeaderError, OverloadedError } from '@copycat/protocol'
-import { ProtocolError } from '@copycat/protocol/internal'
+import { NotLeaderError, OverloadedError, ProtocolError } from '@copycat/protocol'
 import { type Context, CopycatError, type SessionId, type Timer } from '@copycat/utils'
 import { FairQueue, Quota, TimeSlice } from '@copycat/utils/flow'
 import { requestMemoryLimits } from '@copycat/utils/internal'

@@ -1,4 +1,5 @@
-import { encodeFailure, ProtocolError } from '@copycat/protocol/internal'
+import { encodeFailure } from '@copycat/protocol/wire'
+import { ProtocolError } from '@copycat/protocol'
 import type { MessageHandler, Respond } from '@copycat/transport'
 import { CopycatError } from '@copycat/utils'
 

@@ -1,4 +1,4 @@
-import { commandFrameHeaderBytes, queryFrameHeaderBytes } from '@copycat/protocol/internal'
+import { commandFrameHeaderBytes, queryFrameHeaderBytes } from '@copycat/protocol/wire'
 
 /**
  * Reads the operation count from the last field of a frame's header, without validating the frame. It is capped at the frame's

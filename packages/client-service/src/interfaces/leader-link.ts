@@ -1,4 +1,4 @@
-import type { ClusterView } from '@copycat/protocol/internal'
+import type { ClusterView } from '@copycat/protocol/wire'
 import type { Respond } from '@copycat/transport'
 import type { Caller } from '../auth/permissions.ts'
 

@@ -1,5 +1,5 @@
 import type { QuotaError } from '@copycat/protocol'
-import type { QuotaTarget } from '@copycat/state-machine/internal'
+import type { QuotaTarget } from '@copycat/state-machine/runtime'
 
 /** Returns the error for a command that would grow a resource beyond a quota, or undefined if the growth is allowed. */
 export type GrowthCheck = (growth: QuotaTarget) => QuotaError | undefined

@@ -6,7 +6,7 @@ import {
   type QueryFrame,
   requestSession,
   resultsAppliedIndex,
-} from '@copycat/protocol/internal'
+} from '@copycat/protocol/wire'
 import type { ReplicatedState } from '@copycat/replicated-state'
 import { retainBytes, type Respond } from '@copycat/transport'
 import type { Context, CopycatError, LogIndex } from '@copycat/utils'

@@ -5,10 +5,9 @@ import {
   type QueryFrame,
   queryFrameHeaderBytes,
   ResultsWriter,
-} from '@copycat/protocol/internal'
-import type { ReplicatedState } from '@copycat/replicated-state'
-import { maxTurnMillis, resultOfError } from '@copycat/replicated-state/internal'
-import { DeferredQueryError, stopsServer } from '@copycat/state-machine/internal'
+} from '@copycat/protocol/wire'
+import { maxTurnMillis, type ReplicatedState, resultOfError } from '@copycat/replicated-state'
+import { DeferredQueryError, stopsServer } from '@copycat/state-machine/runtime'
 import type { Channel, Context, CopycatError, LogIndex, MemberId, SessionId } from '@copycat/utils'
 import { raftChannel } from '@copycat/utils/internal'
 import { TimeSlice } from '@copycat/utils/flow'

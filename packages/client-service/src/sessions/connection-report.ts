@@ -1,5 +1,5 @@
 import { HeapBuffer } from '@copycat/buffer'
-import { ProtocolError } from '@copycat/protocol/internal'
+import { ProtocolError } from '@copycat/protocol'
 import type { SessionId } from '@copycat/utils'
 
 const kinds = ['all', 'connected', 'disconnected'] as const

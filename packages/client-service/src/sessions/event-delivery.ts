@@ -1,5 +1,5 @@
-import { encodeEvents, encodeSessionEnded, type EventBatch, MessageType } from '@copycat/protocol/internal'
-import type { SessionEvents, SessionRegistry } from '@copycat/replicated-state/internal'
+import { encodeEvents, encodeSessionEnded, type EventBatch, MessageType } from '@copycat/protocol/wire'
+import type { SessionEvents, SessionRegistry } from '@copycat/replicated-state'
 import type { Connection } from '@copycat/transport'
 import { type Context, CopycatError, type LogIndex, type SessionId } from '@copycat/utils'
 import { buggify, cover } from '@copycat/utils/instruments'

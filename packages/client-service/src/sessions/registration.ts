@@ -1,6 +1,7 @@
 import { HeapBuffer } from '@copycat/buffer'
-import type { ClientOrigin } from '@copycat/protocol/internal'
-import { claimedName, decodeRegisterRequest, type RegisterRequest } from '@copycat/protocol/internal'
+import type { ClientOrigin } from '@copycat/protocol'
+import { claimedName } from '@copycat/protocol/internal'
+import { decodeRegisterRequest, type RegisterRequest } from '@copycat/protocol/wire'
 import { joinBytes } from '@copycat/utils'
 
 /** Prefixes a client's registration request with its address, which only the member that it is connected to knows. */

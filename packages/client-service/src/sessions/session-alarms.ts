@@ -1,5 +1,4 @@
-import type { ReplicatedState } from '@copycat/replicated-state'
-import type { ClientAccounts, QuotaKind } from '@copycat/replicated-state/internal'
+import type { ClientAccounts, QuotaKind, ReplicatedState } from '@copycat/replicated-state'
 import type { Alarm } from '../interfaces/alarm.ts'
 
 /** A client's byte quota raises an alarm when this fraction is used, because a single session can never use more than that. */

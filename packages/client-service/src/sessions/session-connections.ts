@@ -1,4 +1,4 @@
-import { encodeSessionRecord, type SessionRegistry } from '@copycat/replicated-state/internal'
+import { encodeSessionRecord, type SessionRegistry } from '@copycat/replicated-state'
 import type { SessionId } from '@copycat/utils'
 import type { Incarnation } from '@copycat/raft-types'
 import type { LeaderLink } from '../interfaces/leader-link.ts'

@@ -1,5 +1,4 @@
-import { encodeSessionRecord } from '@copycat/replicated-state/internal'
-import type { SessionRegistry } from '@copycat/replicated-state/internal'
+import { encodeSessionRecord, type SessionRegistry } from '@copycat/replicated-state'
 import type { Context, LogIndex, SessionId, Timer } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
 import type { ReplicatedLog } from '../interfaces/replicated-log.ts'

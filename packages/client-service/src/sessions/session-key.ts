@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { latin1FromBytes } from '@copycat/buffer/internal'
-import { sessionKeyBytes } from '@copycat/protocol/internal'
-import type { Session } from '@copycat/replicated-state/internal'
+import { sessionKeyBytes } from '@copycat/protocol/wire'
+import type { Session } from '@copycat/replicated-state'
 
 /** Hashes the key of a session. Only the hash is logged, so reading a log or a backup does not give access to the session. */
 export function hashOfKey(key: Uint8Array): Uint8Array {

@@ -1,4 +1,4 @@
-import type { Session } from '@copycat/replicated-state/internal'
+import type { Session } from '@copycat/replicated-state'
 import type { Context, SessionId } from '@copycat/utils'
 
 interface Lease {

@@ -51,6 +51,7 @@ const list = listField(
   maxSessionPage,
 )
 
+/** Encodes a request for a page of sessions. */
 export function encodeSessionListRequest(value: SessionListRequest): Uint8Array {
   return encodeField(request, value)
 }
@@ -64,7 +65,7 @@ export function encodeSessionList(sessions: readonly SessionStatus[]): Uint8Arra
   return encodeField(list, sessions)
 }
 
-/** @throws {ProtocolError} */
+/** Decodes a page of sessions. @throws {ProtocolError} */
 export function decodeSessionList(bytes: Uint8Array): SessionStatus[] {
   return [...decodeMessage(list, bytes, what)]
 }

@@ -1,4 +1,4 @@
-import { ForbiddenError, NotLeaderError, type SessionStatus } from '@copycat/protocol'
+import { ForbiddenError, IndeterminateError, NotLeaderError, type SessionStatus } from '@copycat/protocol'
 import {
   decodeKeepAliveRequest,
   decodeUnregisterRequest,
@@ -6,17 +6,16 @@ import {
   encodeKeepAliveResponse,
   encodeOk,
   encodeRegisterResponse,
-  IndeterminateError,
-} from '@copycat/protocol/internal'
-import type { ReplicatedState } from '@copycat/replicated-state'
+} from '@copycat/protocol/wire'
 import {
   encodeSessionRecord,
+  type ReplicatedState,
   resultOfError,
   type Session,
   type SessionChange,
   type SessionRecord,
   type SessionRecordResult,
-} from '@copycat/replicated-state/internal'
+} from '@copycat/replicated-state'
 import { decodeRegistration } from './registration.ts'
 import { hashOfKey, isKeyOf } from './session-key.ts'
 import type { Respond } from '@copycat/transport'

@@ -1,4 +1,4 @@
-import type { AccessNeeded } from '@copycat/state-machine/internal'
+import type { AccessNeeded } from '@copycat/state-machine/runtime'
 import { SystemContext } from '@copycat/utils'
 import { expect, it } from 'vitest'
 import { Permissions } from '../../src/auth/permissions.ts'

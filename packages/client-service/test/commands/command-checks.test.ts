@@ -7,7 +7,7 @@ import {
   recordEnd,
   recordHeaderBytes,
   writeRecordHeader,
-} from '@copycat/protocol/internal'
+} from '@copycat/protocol/wire'
 import { SystemContext } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { type Caller, memberCaller, Permissions } from '../../src/auth/permissions.ts'

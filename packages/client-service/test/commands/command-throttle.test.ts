@@ -7,8 +7,8 @@ import {
   finishRecord,
   recordHeaderBytes,
   writeRecordHeader,
-} from '@copycat/protocol/internal'
-import type { Session } from '@copycat/replicated-state/internal'
+} from '@copycat/protocol/wire'
+import type { Session } from '@copycat/replicated-state'
 import { type CopycatError, joinBytes } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { CommandThrottle } from '../../src/commands/command-throttle.ts'

@@ -1,4 +1,4 @@
-import { Session } from '@copycat/replicated-state/internal'
+import { Session } from '@copycat/replicated-state'
 import { describe, expect, it } from 'vitest'
 import { Admission } from '../../src/flow-control/admission.ts'
 

@@ -1,4 +1,4 @@
-import { encodeCommandFrameHeader } from '@copycat/protocol/internal'
+import { encodeCommandFrameHeader } from '@copycat/protocol/wire'
 import type { Respond } from '@copycat/transport'
 import { describe, expect, it } from 'vitest'
 import type { ClientRequest } from '../../src/interfaces/leader-link.ts'

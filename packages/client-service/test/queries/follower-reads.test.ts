@@ -1,5 +1,5 @@
 import type { Consistency } from '@copycat/protocol'
-import { encodeOk, encodeQueryFrameHeader, ResultsWriter } from '@copycat/protocol/internal'
+import { encodeOk, encodeQueryFrameHeader, ResultsWriter } from '@copycat/protocol/wire'
 import { joinBytes } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { FollowerReads } from '../../src/queries/follower-reads.ts'

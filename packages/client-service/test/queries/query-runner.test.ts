@@ -1,5 +1,5 @@
 import { type Consistency, SessionExpiredError } from '@copycat/protocol'
-import { checkQueryFrame, decodeResults, encodeQueryFrameHeader, type QueryFrame } from '@copycat/protocol/internal'
+import { checkQueryFrame, decodeResults, encodeQueryFrameHeader, type QueryFrame } from '@copycat/protocol/wire'
 import type { CopycatError } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { QueryRunner } from '../../src/queries/query-runner.ts'

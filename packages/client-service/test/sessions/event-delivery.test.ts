@@ -1,6 +1,6 @@
 import { SessionExpiredError } from '@copycat/protocol'
-import { decodeEvents, decodeSessionEnded, MessageType } from '@copycat/protocol/internal'
-import { Session } from '@copycat/replicated-state/internal'
+import { decodeEvents, decodeSessionEnded, MessageType } from '@copycat/protocol/wire'
+import { Session } from '@copycat/replicated-state'
 import type { Connection } from '@copycat/transport'
 import { describe, expect, it } from 'vitest'
 import { EventDelivery } from '../../src/sessions/event-delivery.ts'

@@ -1,4 +1,4 @@
-import { ClientAccounts, defaultLimits, SessionRegistry } from '@copycat/replicated-state/internal'
+import { ClientAccounts, defaultLimits, SessionRegistry } from '@copycat/replicated-state'
 import type { Context } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import type { EntryAppender, ReadBarrier } from '../../src/interfaces/replicated-log.ts'

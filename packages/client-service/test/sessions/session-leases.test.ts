@@ -1,4 +1,4 @@
-import { Session } from '@copycat/replicated-state/internal'
+import { Session } from '@copycat/replicated-state'
 import { describe, expect, it } from 'vitest'
 import { SessionLeases } from '../../src/sessions/session-leases.ts'
 

@@ -1,4 +1,4 @@
-import { decodeClusterView, decodeResponse, MessageType } from '@copycat/protocol/internal'
+import { decodeClusterView, decodeResponse, MessageType } from '@copycat/protocol/wire'
 import type { Connection } from '@copycat/transport'
 import { ConfigurationError } from '@copycat/utils'
 

@@ -1,5 +1,5 @@
-import type { MemberAddress } from '@copycat/protocol'
-import { type ClusterView, decodeClusterView, formatAddress, MessageType, parseAddress } from '@copycat/protocol/internal'
+import { formatAddress, type MemberAddress, parseAddress } from '@copycat/protocol'
+import { type ClusterView, decodeClusterView, MessageType } from '@copycat/protocol/wire'
 import type { Address, Connection, Transport } from '@copycat/transport'
 import { type Context, ContextFreeAbortController, CopycatError, type Logger, type Timer } from '@copycat/utils'
 import { backoffDelay } from '@copycat/utils/flow'

@@ -1,5 +1,5 @@
 import type { BufferOutput } from '@copycat/buffer'
-import { OverloadedError } from '@copycat/protocol'
+import { OverloadedError, SequenceError } from '@copycat/protocol'
 import {
   decodeResults,
   encodeCommandFrameHeader,
@@ -8,8 +8,7 @@ import {
   recordHeaderBytes,
   resultsEventIndex,
   type ResultsHeader,
-  SequenceError,
-} from '@copycat/protocol/internal'
+} from '@copycat/protocol/wire'
 import { type Connection, retainBytes } from '@copycat/transport'
 import { CopycatError, copyError } from '@copycat/utils'
 import { buggify, cover } from '@copycat/utils/instruments'

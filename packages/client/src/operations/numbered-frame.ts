@@ -1,4 +1,4 @@
-import { encodeError, finishRecord, recordHeaderBytes, refuseRecord, writeRecordHeader } from '@copycat/protocol/internal'
+import { encodeError, finishRecord, recordHeaderBytes, refuseRecord, writeRecordHeader } from '@copycat/protocol/wire'
 import { type CopycatError, type SessionId, TimeoutError } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
 import type { Frame, FramedOperation } from './frame.ts'

@@ -7,7 +7,7 @@ import {
   resultsAppliedIndex,
   resultsEventIndex,
   type ResultsHeader,
-} from '@copycat/protocol/internal'
+} from '@copycat/protocol/wire'
 import { type Connection, retainBytes } from '@copycat/transport'
 import { CopycatError, type LogIndex } from '@copycat/utils'
 import { buggify, cover } from '@copycat/utils/instruments'

@@ -1,6 +1,13 @@
 import { type BufferOutput, HeapBuffer } from '@copycat/buffer'
-import { type Command, decodeResult, type Operation, operationTypeOf, type Query, writeOperation } from '@copycat/protocol'
-import { encodeResult } from '@copycat/protocol/internal'
+import {
+  type Command,
+  decodeResult,
+  encodeResult,
+  type Operation,
+  operationTypeOf,
+  type Query,
+  writeOperation,
+} from '@copycat/protocol'
 import { ClosedError, ConfigurationError, CopycatError } from '@copycat/utils'
 import { opaqueBytes, opaqueText } from '@copycat/protocol/codecs'
 import { LockLostError } from '../errors.ts'

@@ -1,7 +1,6 @@
 import { type BufferOutput, varintLength } from '@copycat/buffer'
-import { type EncodedResult, TooLargeError } from '@copycat/protocol'
+import { type EncodedResult, TooLargeError, UnknownOperationError } from '@copycat/protocol'
 import { OpaqueReader, opaqueText, OpaqueWriter, writeSizedOpaque } from '@copycat/protocol/codecs'
-import { UnknownOperationError } from '@copycat/protocol/internal'
 import { ManagerTag, operationHeaderBytes } from '../manager-operations.ts'
 
 // A transaction is its tag, a varint count of conditions, a varint count of commands, and then these parts. A part is a u32 of
@@ -47,6 +46,7 @@ function isLogged(tag: number | undefined): boolean {
   return tag === ManagerTag.transaction || tag === ManagerTag.preparedTransaction
 }
 
+/** Whether the answer to a condition's query is what the transaction expects. */
 export function isMet({ comparison, expected }: Expectation, answer: EncodedResult): boolean {
   if (answer === undefined || comparison === 'absent') return answer === undefined && comparison === 'absent'
   if (comparison === 'equals' && answer.length !== expected.length) return false
@@ -60,7 +60,7 @@ export function checkPartCount(count: number): void {
   if (count > maxParts) throw new TooLargeError(`a transaction may have at most ${maxParts} reads and writes: split it`)
 }
 
-/** @param commands each one writes an operation of the resource manager. */
+/** Writes what {@link readTransaction} reads. @param commands each one writes an operation of the resource manager. */
 export function writeTransaction(
   out: BufferOutput,
   tag: number,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { readOperationName } from '@copycat/protocol/internal'
+import { readOperationName } from '@copycat/protocol'
 import type { SeededRandom } from '@copycat/utils/testing'
 import type { DeterminismGuard } from '../determinism-guard.ts'
 import { LargeOperations } from './large-operations.ts'

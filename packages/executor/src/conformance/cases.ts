@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { readOperationName } from '@copycat/protocol/internal'
+import { readOperationName } from '@copycat/protocol'
 import type { SessionId } from '@copycat/utils'
 import { SeededRandom } from '@copycat/utils/testing'
 import { DeterminismGuard } from '../determinism-guard.ts'

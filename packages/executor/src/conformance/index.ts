@@ -14,3 +14,4 @@
  */
 export { testStateMachine } from './test-state-machine.ts'
 export type { StateMachineSuiteOptions } from './suite-options.ts'
+export type { TestRunner } from './suite-options.ts'

@@ -1,5 +1,5 @@
 import { type Operation, Query } from '@copycat/protocol'
-import type { SessionEnd } from '@copycat/state-machine/internal'
+import type { SessionEnd } from '@copycat/state-machine/runtime'
 import type { LogIndex, SessionId } from '@copycat/utils'
 import type { SeededRandom } from '@copycat/utils/testing'
 import { operationBytes } from '../executor-snapshot.ts'

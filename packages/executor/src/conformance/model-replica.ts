@@ -1,7 +1,7 @@
 import { latin1FromBytes } from '@copycat/buffer/internal'
 import type { EncodedResult } from '@copycat/protocol'
 import { type SnapshotInstallation, runToEnd } from '@copycat/state-machine'
-import { type ClockOffset, noClockOffset, stopsServer } from '@copycat/state-machine/internal'
+import { type ClockOffset, noClockOffset, stopsServer } from '@copycat/state-machine/runtime'
 import { CopycatError, type LogIndex, type SessionId } from '@copycat/utils'
 import type { DeterminismGuard } from '../determinism-guard.ts'
 import { machineChunks, operationBytes } from '../executor-snapshot.ts'

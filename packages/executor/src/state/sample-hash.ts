@@ -1,5 +1,4 @@
-import { hashNumber, hashText, mixHash } from '@copycat/state-machine'
-import { hashBytes } from '@copycat/state-machine/internal'
+import { hashBytes, hashNumber, hashText, mixHash } from '@copycat/state-machine'
 
 /** Only this many leading bytes of a typed array are hashed. */
 const maxBytes = 256

@@ -7,10 +7,10 @@ import {
   type Installable,
   installParts,
   isSnapshottable,
-  OutdatedCodeError,
   partChunks,
   UnstorableValueError,
 } from '@copycat/state-machine/internal'
+import { OutdatedCodeError } from '@copycat/state-machine/runtime'
 import { CaptureError } from './capture-error.ts'
 import { joinBytes } from '@copycat/utils'
 import { sampleHash } from './sample-hash.ts'

@@ -9,7 +9,7 @@ import {
 } from '@copycat/protocol'
 import { Serializer } from '@copycat/serializer'
 import type { Scheduled, StateMachine } from '@copycat/state-machine'
-import { capabilitiesAt, type ClockOffset, noClockOffset, type SessionEnd, stopsServer } from '@copycat/state-machine/internal'
+import { capabilitiesAt, type ClockOffset, noClockOffset, type SessionEnd, stopsServer } from '@copycat/state-machine/runtime'
 import { checkOptions, CopycatError, type LogIndex, type OptionRules, type SessionId } from '@copycat/utils'
 import { DeterminismGuard } from '../determinism-guard.ts'
 import { operationBytes } from '../executor-snapshot.ts'

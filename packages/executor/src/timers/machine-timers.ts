@@ -1,6 +1,7 @@
 import type { Operation, OperationType } from '@copycat/protocol'
 import {
   type DatedPosition,
+  type Delay,
   hashNumber,
   hashText,
   memoryOf,
@@ -8,7 +9,7 @@ import {
   type Position,
   type Scheduled,
 } from '@copycat/state-machine'
-import type { ClockOffset, Delay } from '@copycat/state-machine/internal'
+import type { ClockOffset } from '@copycat/state-machine/runtime'
 import type { LogIndex } from '@copycat/utils'
 import { ChunkedSet } from './chunked-set.ts'
 import { isBefore } from './timer-order.ts'

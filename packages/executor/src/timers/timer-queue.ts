@@ -1,6 +1,5 @@
 import type { Position } from '@copycat/state-machine'
-import type { ClockOffset } from '@copycat/state-machine/internal'
-import { noClockOffset } from '@copycat/state-machine/internal'
+import { type ClockOffset, noClockOffset } from '@copycat/state-machine/runtime'
 import { assert, type LogIndex } from '@copycat/utils'
 import { Heap } from '@copycat/utils/internal'
 import { type Due, isBefore } from './timer-order.ts'

@@ -1,6 +1,12 @@
 import { Command, type Operation, Query, ScheduledCommand } from '@copycat/protocol'
-import { type ClientSession, type Commit, type Executor, StateMachine, VersionedMap } from '@copycat/state-machine'
-import type { CompactionMode } from '@copycat/state-machine/internal'
+import {
+  type ClientSession,
+  type Commit,
+  type CompactionMode,
+  type Executor,
+  StateMachine,
+  VersionedMap,
+} from '@copycat/state-machine'
 import type { SeededRandom } from '@copycat/utils/testing'
 
 /** Sets a value; it replaces what earlier commands did to the key. */

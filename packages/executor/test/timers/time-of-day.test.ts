@@ -1,7 +1,6 @@
 import { runCount } from '@copycat-tooling/vitest-config/runs'
 import { Command, Query, ScheduledCommand } from '@copycat/protocol'
-import { type DatedPosition, type Executor, StateMachine } from '@copycat/state-machine'
-import type { CompactionMode } from '@copycat/state-machine/internal'
+import { type CompactionMode, type DatedPosition, type Executor, StateMachine } from '@copycat/state-machine'
 import { describe, expect, it } from 'vitest'
 import { testStateMachine } from '../../src/conformance/index.ts'
 import { StateMachineTester } from '../../src/testing/index.ts'

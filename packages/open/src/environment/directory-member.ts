@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { readIdentity, ReadOnlyFileSystem, StorageMismatchError } from '@copycat/storage/internal'
+import { readIdentity, ReadOnlyFileSystem } from '@copycat/storage/internal'
+import { StorageMismatchError } from '@copycat/storage'
 import { checksumTable } from '@copycat/utils'
 import type { Placement, TemporaryPlacement } from './placement.ts'
 import type { Settings } from './settings.ts'

@@ -1,6 +1,5 @@
 import { isIP } from 'node:net'
-import type { Member } from '@copycat/protocol'
-import { parseAddress } from '@copycat/protocol/internal'
+import { type Member, parseAddress } from '@copycat/protocol'
 import { ConfigurationError } from '@copycat/utils'
 
 /** Maximum length of a range such as `{0..2}`. It is far more than a cluster should have, so a longer one is a typing mistake. */

@@ -1,5 +1,5 @@
-import type { Member } from '@copycat/protocol'
-import { checkClusterId, parseAddress } from '@copycat/protocol/internal'
+import { type Member, parseAddress } from '@copycat/protocol'
+import { checkClusterId } from '@copycat/protocol/internal'
 import type { TcpTransportOptions } from '@copycat/transport-tcp'
 import { checkInteger, ConfigurationError, definedOptions } from '@copycat/utils'
 import { parseMembers } from './member-list.ts'

@@ -19,6 +19,7 @@ export const countField: FieldCodec<number> = {
   read: (input) => input.varint(),
 }
 
+/** A boolean, in one byte. */
 export const flagField: FieldCodec<boolean> = {
   write: (out, value) => void out.writeVarint(value ? 1 : 0),
   read: (input) => {
@@ -28,6 +29,7 @@ export const flagField: FieldCodec<boolean> = {
   },
 }
 
+/** A string, as its length and its UTF-8 bytes. */
 export const textField: FieldCodec<string> = {
   write: (out, value) => void out.writeString(value),
   read: (input) => input.text(),

@@ -8,7 +8,25 @@
  */
 export { defineCommand, defineQuery, defineScheduledCommand } from './define-operation.ts'
 export type { CommandType, QueryType, ScheduledCommandType } from './define-operation.ts'
-export { bytesField, longField, noField, opaqueField, opaqueListField, restField, signedField } from './field-codecs.ts'
+export {
+  bytesField,
+  choiceField,
+  countField,
+  decodeField,
+  encodeField,
+  flagField,
+  listField,
+  longField,
+  noField,
+  opaqueField,
+  opaqueListField,
+  optionalField,
+  rangeField,
+  recordField,
+  restField,
+  signedField,
+  textField,
+} from './field-codecs.ts'
 export {
   booleanResult,
   countResult,
@@ -23,17 +41,5 @@ export {
 export type { ResultCodec, Versioned } from './result-codecs.ts'
 export { opaqueBytes, opaqueText, writeSizedOpaque } from './opaque.ts'
 export type { Opaque } from './opaque.ts'
-export {
-  choiceField,
-  countField,
-  decodeField,
-  encodeField,
-  flagField,
-  listField,
-  optionalField,
-  rangeField,
-  recordField,
-  textField,
-} from './field-codecs.ts'
 export type { FieldCodec, Fields } from './field-codecs.ts'
 export { OpaqueReader } from './opaque-reader.ts'

@@ -5,12 +5,18 @@ import {
   encodeSessionListRequest,
   maxSessionPage,
   type SessionListRequest,
-} from '@copycat/client-service/internal'
-import { type ClusterMember, type Member, NotLeaderError, type ResourceStatus, type SessionStatus } from '@copycat/protocol'
-import type { ClientOrigin, SessionOrigin } from '@copycat/protocol/internal'
-import { AuditLog, defaultLimits } from '@copycat/replicated-state/internal'
-import type { Storage } from '@copycat/storage'
-import type { StoredSnapshot } from '@copycat/storage/internal'
+} from '@copycat/client-service'
+import {
+  type ClientOrigin,
+  type ClusterMember,
+  type Member,
+  NotLeaderError,
+  type ResourceStatus,
+  type SessionOrigin,
+  type SessionStatus,
+} from '@copycat/protocol'
+import { AuditLog, defaultLimits } from '@copycat/replicated-state'
+import type { Storage, StoredSnapshot } from '@copycat/storage'
 import {
   ClosedError,
   ConfigurationError,

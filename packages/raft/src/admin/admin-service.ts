@@ -1,19 +1,8 @@
-import type { Member, MemberReport } from '@copycat/protocol'
-import {
-  type AdminCall,
-  type AdminMethods,
-  claimedName,
-  type ClientOrigin,
-  decodeAdminCall,
-  decodeSnapshotRead,
-  encodeJson,
-  type MembershipOptions,
-  originText,
-  ProtocolError,
-  shortText,
-} from '@copycat/protocol/internal'
-import { clientLimitRules, clusterLimitRules } from '@copycat/replicated-state/internal'
-import type { StateMachineRuntime } from '@copycat/state-machine/internal'
+import { type ClientOrigin, type Member, type MemberReport, type MembershipOptions, ProtocolError } from '@copycat/protocol'
+import { type AdminCall, decodeAdminCall, decodeSnapshotRead, encodeJson } from '@copycat/protocol/wire'
+import { type AdminMethods, claimedName, originText, shortText } from '@copycat/protocol/internal'
+import { clientLimitRules, clusterLimitRules } from '@copycat/replicated-state'
+import type { StateMachineRuntime } from '@copycat/state-machine/runtime'
 import { checkDuration, checkInteger, checkOptions, ConfigurationError, CopycatError, definedOptions } from '@copycat/utils'
 import type { MembershipRequest } from '../wire/membership.ts'
 import type { Cluster } from './cluster.ts'

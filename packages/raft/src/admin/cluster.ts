@@ -1,5 +1,5 @@
-import { type ClusterMember, ClusterAdmin, type SessionStatus } from '@copycat/protocol'
-import type { AdminCall, MembershipOptions } from '@copycat/protocol/internal'
+import { ClusterAdmin, type ClusterMember, type MembershipOptions, type SessionStatus } from '@copycat/protocol'
+import type { AdminCall } from '@copycat/protocol/wire'
 import { checkInteger, type Listener, type MemberId, type SessionId, type Term } from '@copycat/utils'
 import type { ClusterLimits } from '@copycat/raft-types'
 import type { MemberChange } from '../membership/member-listeners.ts'

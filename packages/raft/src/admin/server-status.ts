@@ -1,9 +1,8 @@
-import type { Health, MemberReport } from '@copycat/protocol'
-import type { MemoryStatus, SlowCommand } from '@copycat/protocol/internal'
+import type { Health, MemberReport, MemoryStatus, SlowCommand } from '@copycat/protocol'
 import type { ClientUsage } from '@copycat/utils/internal'
 import type { LogIndex, MemberId, Term } from '@copycat/utils'
+import type { Role } from '@copycat/consensus'
 import type { Cluster } from './cluster.ts'
-import type { Role } from '@copycat/consensus/internal'
 
 /** The current Raft role or lifecycle state of a server. `starting` means that it does not know its cluster yet. @inline */
 export type ServerState = Role | 'starting' | 'closed' | 'failed'

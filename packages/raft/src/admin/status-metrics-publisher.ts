@@ -1,5 +1,5 @@
 import type { Health } from '@copycat/protocol'
-import type { StateMachineRuntime } from '@copycat/state-machine/internal'
+import type { StateMachineRuntime } from '@copycat/state-machine/runtime'
 import { type Channel, type Context, CopycatError, type MetricEvent, metricsChannel, type MemberId } from '@copycat/utils'
 import type { ClientUsage, ConsensusMetrics } from '@copycat/utils/internal'
 import { copycatVersion } from '../base/version.ts'

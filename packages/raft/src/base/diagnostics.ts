@@ -1,9 +1,8 @@
-import type { QueriesAnswered } from '@copycat/client-service/internal'
-import type { RaftCore } from '@copycat/consensus'
-import type { PersistEffect, RaftMessage } from '@copycat/consensus/internal'
-import type { ReplicatedStateEvent } from '@copycat/replicated-state/internal'
+import type { QueriesAnswered } from '@copycat/client-service'
+import type { PersistEffect, RaftCore, RaftMessage } from '@copycat/consensus'
+import type { ReplicatedStateEvent } from '@copycat/replicated-state'
 import type { Block, Incarnation, LogPosition } from '@copycat/raft-types'
-import type { Log } from '@copycat/storage/internal'
+import type { Log } from '@copycat/storage'
 import type { MemberId } from '@copycat/utils'
 
 /**

@@ -1,5 +1,5 @@
-import type { Alarm, RequestHandler, ServiceRequest } from '@copycat/client-service/internal'
-import type { RoleEffect } from '@copycat/consensus/internal'
+import type { Alarm, RequestHandler, ServiceRequest } from '@copycat/client-service'
+import type { RoleEffect } from '@copycat/consensus'
 import type { Configuration, Incarnation } from '@copycat/raft-types'
 
 /** The kinds of requests that clients, other members and operators send to a leader. */

@@ -1,5 +1,5 @@
 import type { RaftCore } from '@copycat/consensus'
-import { decodeResponse, isOk } from '@copycat/protocol/internal'
+import { decodeResponse, isOk } from '@copycat/protocol/wire'
 import type { Block } from '@copycat/raft-types'
 import type { DurationMetrics } from '@copycat/utils/internal'
 import {

@@ -1,5 +1,4 @@
-import type { ReplicatedState } from '@copycat/replicated-state'
-import { encodeClockChange } from '@copycat/replicated-state/internal'
+import { encodeClockChange, type ReplicatedState } from '@copycat/replicated-state'
 import type { Context, Timer } from '@copycat/utils'
 import type { Incarnation } from '@copycat/raft-types'
 import { isUnsetClock } from '../base/unset-clock.ts'

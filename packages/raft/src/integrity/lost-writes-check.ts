@@ -1,5 +1,5 @@
 import type { RaftCore } from '@copycat/consensus'
-import type { MemberStorage } from '@copycat/storage/internal'
+import type { MemberStorage } from '@copycat/storage'
 import { LostWritesError } from '../base/errors.ts'
 
 /**

@@ -1,5 +1,4 @@
-import { StorageCorruptionError } from '@copycat/storage'
-import type { BootstrapRecord, MemberStorage } from '@copycat/storage/internal'
+import { type BootstrapRecord, type MemberStorage, StorageCorruptionError } from '@copycat/storage'
 import { LostWritesError } from '../base/errors.ts'
 import type { ResolvedRaftServerOptions } from '../base/options.ts'
 

@@ -1,5 +1,5 @@
 import type { HealthProblem } from '@copycat/protocol'
-import type { BootstrapRecord } from '@copycat/storage/internal'
+import type { BootstrapRecord } from '@copycat/storage'
 import type { MemberId } from '@copycat/utils'
 import type { Configuration, Server } from '@copycat/raft-types'
 import type { ResolvedRaftServerOptions } from '../base/options.ts'

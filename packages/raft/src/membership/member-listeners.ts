@@ -1,4 +1,4 @@
-import { finishedServers, isChanging } from '@copycat/consensus/internal'
+import { finishedServers, isChanging } from '@copycat/consensus'
 import type { Member } from '@copycat/protocol'
 import { type Listener, Listeners, type Logger } from '@copycat/utils'
 import type { Configuration, Incarnation, Server } from '@copycat/raft-types'

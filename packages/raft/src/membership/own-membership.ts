@@ -1,6 +1,6 @@
 import type { RaftCore } from '@copycat/consensus'
 import type { Member } from '@copycat/protocol'
-import { decodeResponse } from '@copycat/protocol/internal'
+import { decodeResponse } from '@copycat/protocol/wire'
 import { type Context, CopycatError, type Logger, type Timer } from '@copycat/utils'
 import type { Configuration, Incarnation, LoggedConfiguration, LogPosition, Server } from '@copycat/raft-types'
 import { cover } from '@copycat/utils/instruments'

@@ -1,6 +1,5 @@
-import { NotLeaderError } from '@copycat/protocol'
-import { IndeterminateError } from '@copycat/protocol/internal'
-import { limitsOf } from '@copycat/replicated-state/internal'
+import { IndeterminateError, NotLeaderError } from '@copycat/protocol'
+import { limitsOf } from '@copycat/replicated-state'
 import { type ClientLimits, ConfigurationError, type CopycatError, type LogIndex } from '@copycat/utils'
 import type { ClusterLimits, ClusterSettings } from '@copycat/raft-types'
 import type { Driver } from '../replication/driver.ts'

@@ -1,4 +1,4 @@
-import type { BootstrapRecord } from '@copycat/storage/internal'
+import type { BootstrapRecord } from '@copycat/storage'
 import { ConfigurationError, type CopycatError, type Timer } from '@copycat/utils'
 import type { ResolvedRaftServerOptions } from '../base/options.ts'
 

@@ -1,6 +1,6 @@
 import type { Member } from '@copycat/protocol'
 import { decodeConfiguration } from '@copycat/replicated-state'
-import type { BootstrapRecord, Log } from '@copycat/storage/internal'
+import type { BootstrapRecord, Log } from '@copycat/storage'
 import type { LogIndex } from '@copycat/utils'
 import type { Configuration, LoggedConfiguration } from '@copycat/raft-types'
 

@@ -1,5 +1,5 @@
 import { NotLeaderError } from '@copycat/protocol'
-import { encodeFailure } from '@copycat/protocol/internal'
+import { encodeFailure } from '@copycat/protocol/wire'
 import type { Respond } from '@copycat/transport'
 import { CopycatError } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'

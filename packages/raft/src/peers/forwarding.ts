@@ -1,5 +1,5 @@
 import { NotLeaderError, OverloadedError } from '@copycat/protocol'
-import { MessageType } from '@copycat/protocol/internal'
+import { MessageType } from '@copycat/protocol/wire'
 import type { MemberId } from '@copycat/utils'
 import { Quota } from '@copycat/utils/flow'
 import { requestMemoryLimits } from '@copycat/utils/internal'

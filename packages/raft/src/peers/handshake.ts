@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
-import type { Backup, BootstrapRecord, Identity, InitialMember } from '@copycat/storage/internal'
-import { bootstrapWith } from '@copycat/storage/internal'
+import { type Backup, bootstrapWith } from '@copycat/storage/internal'
+import type { BootstrapRecord, Identity, InitialMember } from '@copycat/storage'
 import { CopycatError, type LogIndex, type MemberId } from '@copycat/utils'
 import { BootstrapMismatchError, IdentityError, VersionError, WrongMemberError } from '../base/errors.ts'
 import type { ResolvedRaftServerOptions } from '../base/options.ts'

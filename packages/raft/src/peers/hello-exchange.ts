@@ -1,6 +1,6 @@
 import type { Member } from '@copycat/protocol'
-import type { Capabilities } from '@copycat/state-machine/internal'
-import type { BootstrapRecord, Identity, InitialMember } from '@copycat/storage/internal'
+import type { Capabilities } from '@copycat/state-machine/runtime'
+import type { BootstrapRecord, Identity, InitialMember } from '@copycat/storage'
 import type { MemberId } from '@copycat/utils'
 import type { Configuration, Incarnation, Server } from '@copycat/raft-types'
 import { anyAddresses } from '../base/options.ts'

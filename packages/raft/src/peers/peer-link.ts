@@ -1,4 +1,4 @@
-import { decodeResponse } from '@copycat/protocol/internal'
+import { decodeResponse } from '@copycat/protocol/wire'
 import { type Address, type Connection, type Parts, type Transport, TransportError } from '@copycat/transport'
 import {
   ClosedError,

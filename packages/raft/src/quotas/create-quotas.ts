@@ -1,4 +1,4 @@
-import type { WriteGate } from '@copycat/client-service/internal'
+import type { WriteGate } from '@copycat/client-service'
 import type { MemberId } from '@copycat/utils'
 import type { Feature } from '../base/feature.ts'
 import type { FeatureDependencies } from '../replication/create-replication.ts'

@@ -1,5 +1,5 @@
 import type { RaftCore } from '@copycat/consensus'
-import type { DiskPressure, Log, MemberStorage } from '@copycat/storage/internal'
+import type { DiskPressure, Log, MemberStorage } from '@copycat/storage'
 import type { Context, MemberId } from '@copycat/utils'
 import type { Incarnation } from '@copycat/raft-types'
 import { cover } from '@copycat/utils/instruments'

@@ -1,5 +1,5 @@
 import type { RaftCore } from '@copycat/consensus'
-import type { Log, MemberStorage } from '@copycat/storage/internal'
+import type { Log, MemberStorage } from '@copycat/storage'
 import type { Context, Logger, MemberId } from '@copycat/utils'
 import type { Peers } from '../peers/peers.ts'
 import type { Snapshotter } from '../snapshots/snapshotter.ts'

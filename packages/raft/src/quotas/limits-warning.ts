@@ -1,4 +1,4 @@
-import { clusterLimitNames, defaultLimits } from '@copycat/replicated-state/internal'
+import { clusterLimitNames, defaultLimits } from '@copycat/replicated-state'
 import type { ClusterLimits } from '@copycat/raft-types'
 import type { Logger } from '@copycat/utils'
 

@@ -1,5 +1,5 @@
 import type { ReplicatedState } from '@copycat/replicated-state'
-import type { AccountVisitor, MemoryCount } from '@copycat/state-machine/internal'
+import type { AccountVisitor, MemoryCount } from '@copycat/state-machine/runtime'
 import type { Context, Logger } from '@copycat/utils'
 import { TimeSlice } from '@copycat/utils/flow'
 import type { Snapshotter } from '../snapshots/snapshotter.ts'

@@ -1,5 +1,4 @@
-import type { ReplicatedState } from '@copycat/replicated-state'
-import { hasAlarms } from '@copycat/replicated-state/internal'
+import { hasAlarms, type ReplicatedState } from '@copycat/replicated-state'
 import type { MemberId } from '@copycat/utils'
 import type { Snapshotter } from '../snapshots/snapshotter.ts'
 import type { MemberMemory } from '../wire/hello.ts'

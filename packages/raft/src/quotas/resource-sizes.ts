@@ -1,5 +1,5 @@
-import type { QuotaAlarms } from '@copycat/replicated-state/internal'
-import type { AccountVisitor, MemoryAccount, QuotaTarget } from '@copycat/state-machine/internal'
+import type { QuotaAlarms } from '@copycat/replicated-state'
+import type { AccountVisitor, MemoryAccount, QuotaTarget } from '@copycat/state-machine/runtime'
 
 /** Thresholds of the memory alarms, as fractions of the memory quota. */
 export const thresholds = {

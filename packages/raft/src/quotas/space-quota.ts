@@ -1,4 +1,4 @@
-import type { Alarm } from '@copycat/client-service/internal'
+import type { Alarm } from '@copycat/client-service'
 import { OverloadedError } from '@copycat/protocol'
 import { bytesText } from '@copycat/utils/internal'
 import { cover } from '@copycat/utils/instruments'

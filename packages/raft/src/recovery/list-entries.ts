@@ -1,26 +1,19 @@
-import type { ClientOrigin, SessionOrigin } from '@copycat/protocol/internal'
-import {
-  decodeError,
-  isRefused,
-  originText,
-  payloadStart,
-  recordEnd,
-  recordSequence,
-  recordSession,
-} from '@copycat/protocol/internal'
-import { decodeConfiguration } from '@copycat/replicated-state'
+import type { ClientOrigin, SessionOrigin } from '@copycat/protocol'
+import { decodeError, isRefused, payloadStart, recordEnd, recordSequence, recordSession } from '@copycat/protocol/wire'
+import { originText } from '@copycat/protocol/internal'
 import {
   clockChangeOf,
+  decodeConfiguration,
   decodeControlRecord,
   decodeSessionRecord,
   hasAlarms,
   readState,
   type SessionRecord,
-} from '@copycat/replicated-state/internal'
+} from '@copycat/replicated-state'
 import { runToEnd } from '@copycat/state-machine'
 import type { Block, BlockKind, Configuration } from '@copycat/raft-types'
 import type { LogIndex, SessionId, Term } from '@copycat/utils'
-import type { StoredSnapshot } from '@copycat/storage/internal'
+import type { StoredSnapshot } from '@copycat/storage'
 import { readChunks } from '../snapshots/load-snapshot.ts'
 
 /** An entry of the log, described so that an operator can read it. */

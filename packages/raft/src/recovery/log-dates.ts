@@ -1,5 +1,5 @@
 import { HeapBuffer } from '@copycat/buffer'
-import { type ClockChange, clockChangeOf, readHeader } from '@copycat/replicated-state/internal'
+import { type ClockChange, clockChangeOf, readHeader } from '@copycat/replicated-state'
 import type { Position } from '@copycat/state-machine'
 import type { Block } from '@copycat/raft-types'
 import type { LogIndex } from '@copycat/utils'

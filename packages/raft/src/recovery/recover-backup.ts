@@ -1,9 +1,9 @@
 import { StateMachineExecutor } from '@copycat/executor'
 import { ReplicatedState } from '@copycat/replicated-state'
 import { StateMachine } from '@copycat/state-machine'
-import type { StateMachineRuntime } from '@copycat/state-machine/internal'
-import { Storage } from '@copycat/storage'
-import { type Log, salvageDirectory } from '@copycat/storage/internal'
+import type { StateMachineRuntime } from '@copycat/state-machine/runtime'
+import { type Log, Storage } from '@copycat/storage'
+import { salvageDirectory } from '@copycat/storage/internal'
 import {
   checkOptions,
   ConfigurationError,

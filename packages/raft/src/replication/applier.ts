@@ -1,7 +1,7 @@
-import { recordEnd } from '@copycat/protocol/internal'
+import { recordEnd } from '@copycat/protocol/wire'
 import type { ReplicatedState } from '@copycat/replicated-state'
 import type { Block } from '@copycat/raft-types'
-import type { Log } from '@copycat/storage/internal'
+import type { Log } from '@copycat/storage'
 import type { Context, LogIndex } from '@copycat/utils'
 import { buggify, cover } from '@copycat/utils/instruments'
 

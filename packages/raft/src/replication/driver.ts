@@ -1,32 +1,34 @@
-import type { Effect, Input, RaftCore } from '@copycat/consensus'
 import type {
   AppendEntriesRequest,
   BlockRange,
   ChangeRefusal,
+  Effect,
+  Input,
   PersistEffect,
   PersistId,
+  RaftCore,
   RaftMessage,
   ReceiveSnapshotEffect,
   ReplicateEffect,
   RoleEffect,
   SendEffect,
   SendSnapshotEffect,
-} from '@copycat/consensus/internal'
+} from '@copycat/consensus'
 import { decodeConfiguration, encodeConfiguration } from '@copycat/replicated-state'
 import type { Block, Incarnation } from '@copycat/raft-types'
-import type { Log } from '@copycat/storage/internal'
-import { cutBlock } from '@copycat/storage/internal'
+import { cutBlock, type Log } from '@copycat/storage'
 import {
   assert,
   type Channel,
   type Context,
   CopycatError,
+  InvariantError,
   type Logger,
   type LogIndex,
   type MemberId,
   type Timer,
 } from '@copycat/utils'
-import { InvariantError, raftChannel } from '@copycat/utils/internal'
+import { raftChannel } from '@copycat/utils/internal'
 import { buggify, cover } from '@copycat/utils/instruments'
 import type { RaftEvent } from '../base/diagnostics.ts'
 import type { Peers } from '../peers/peers.ts'

@@ -1,6 +1,6 @@
-import type { PersistEffect } from '@copycat/consensus/internal'
+import type { PersistEffect } from '@copycat/consensus'
 import type { Block, HardState } from '@copycat/raft-types'
-import type { Log, MemberStorage } from '@copycat/storage/internal'
+import type { Log, MemberStorage } from '@copycat/storage'
 import type { Context } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
 import type { MetricsRecorder } from '../base/metrics-recorder.ts'

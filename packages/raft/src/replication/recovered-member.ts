@@ -1,6 +1,6 @@
 import { RaftCore } from '@copycat/consensus'
 import type { ReplicatedState } from '@copycat/replicated-state'
-import type { BootstrapRecord, Log, MemberStorage } from '@copycat/storage/internal'
+import type { BootstrapRecord, Log, MemberStorage } from '@copycat/storage'
 import type { LoggedConfiguration } from '@copycat/raft-types'
 import type { ResolvedRaftServerOptions } from '../base/options.ts'
 import { maxAppendBytes } from '../wire/raft-message.ts'

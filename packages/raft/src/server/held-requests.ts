@@ -1,5 +1,5 @@
 import { NotLeaderError } from '@copycat/protocol'
-import { encodeFailure } from '@copycat/protocol/internal'
+import { encodeFailure } from '@copycat/protocol/wire'
 import type { Respond } from '@copycat/transport'
 import { Quota } from '@copycat/utils/flow'
 import { requestMemoryLimits } from '@copycat/utils/internal'

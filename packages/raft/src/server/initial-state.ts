@@ -1,5 +1,4 @@
-import type { StateMachineRuntime } from '@copycat/state-machine/internal'
-import { noClockOffset } from '@copycat/state-machine/internal'
+import { noClockOffset, type StateMachineRuntime } from '@copycat/state-machine/runtime'
 
 /**
  * Remembers the state of a state machine that has applied nothing yet.

@@ -1,5 +1,4 @@
-import type { Caller } from '@copycat/client-service/internal'
-import { guarded } from '@copycat/client-service/internal'
+import { type Caller, guarded } from '@copycat/client-service'
 import type { RaftCore } from '@copycat/consensus'
 import { NotLeaderError } from '@copycat/protocol'
 import { retainBytes, type Respond } from '@copycat/transport'

@@ -1,16 +1,16 @@
-import type { ClientService } from '@copycat/client-service'
-import type { Caller } from '@copycat/client-service/internal'
 import {
   type CalledFrame,
+  type Caller,
   clientRequestTypes,
+  type ClientService,
   decodeReadIndexRequest,
   encodeReadIndex,
   guarded,
   memberCaller,
-} from '@copycat/client-service/internal'
-import type { RaftMessage } from '@copycat/consensus/internal'
-import { NotLeaderError } from '@copycat/protocol'
-import { encodeFailure, encodeOk, ProtocolError } from '@copycat/protocol/internal'
+} from '@copycat/client-service'
+import type { RaftMessage } from '@copycat/consensus'
+import { NotLeaderError, ProtocolError } from '@copycat/protocol'
+import { encodeFailure, encodeOk } from '@copycat/protocol/wire'
 import { type Connection, retainBytes, type Respond } from '@copycat/transport'
 import type { Context, Logger, Term } from '@copycat/utils'
 import type { Incarnation } from '@copycat/raft-types'

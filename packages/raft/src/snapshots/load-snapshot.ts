@@ -1,7 +1,6 @@
 import type { ReplicatedState } from '@copycat/replicated-state'
 import { type SnapshotInstallation, runToEnd } from '@copycat/state-machine'
-import { StorageCorruptionError } from '@copycat/storage'
-import type { Log, StoredSnapshot } from '@copycat/storage/internal'
+import { type Log, StorageCorruptionError, type StoredSnapshot } from '@copycat/storage'
 import type { Logger } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
 

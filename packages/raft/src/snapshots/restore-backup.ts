@@ -1,5 +1,6 @@
 import type { ReplicatedState } from '@copycat/replicated-state'
-import type { Backup, Log, MemberStorage } from '@copycat/storage/internal'
+import type { Backup } from '@copycat/storage/internal'
+import type { Log, MemberStorage } from '@copycat/storage'
 import type { LogIndex } from '@copycat/utils'
 import { readChunks } from './load-snapshot.ts'
 

@@ -1,5 +1,5 @@
-import type { ReceiveSnapshotEffect } from '@copycat/consensus/internal'
-import type { SnapshotReceiver as SnapshotFile, SnapshotStore, StoredSnapshot } from '@copycat/storage/internal'
+import type { ReceiveSnapshotEffect } from '@copycat/consensus'
+import type { SnapshotReceiver as SnapshotFile, SnapshotStore, StoredSnapshot } from '@copycat/storage'
 import { type Context, CopycatError, type Logger } from '@copycat/utils'
 import type { LogPosition } from '@copycat/raft-types'
 import { cover } from '@copycat/utils/instruments'

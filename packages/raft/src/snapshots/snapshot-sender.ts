@@ -1,6 +1,5 @@
-import type { RaftCore } from '@copycat/consensus'
-import type { SendSnapshotEffect } from '@copycat/consensus/internal'
-import type { SnapshotStore } from '@copycat/storage/internal'
+import type { RaftCore, SendSnapshotEffect } from '@copycat/consensus'
+import type { SnapshotStore } from '@copycat/storage'
 import { CopycatError, type Logger } from '@copycat/utils'
 import type { Incarnation } from '@copycat/raft-types'
 import { buggify, cover } from '@copycat/utils/instruments'

@@ -1,6 +1,6 @@
 import type { RaftCore } from '@copycat/consensus'
 import type { ReplicatedState } from '@copycat/replicated-state'
-import type { Log, SnapshotStore, SnapshotWriter, StoredSnapshot } from '@copycat/storage/internal'
+import type { Log, SnapshotStore, SnapshotWriter, StoredSnapshot } from '@copycat/storage'
 import { ClosedError, type Context, type Logger, type LogIndex } from '@copycat/utils'
 import type { LogPosition } from '@copycat/raft-types'
 import { TimeSlice } from '@copycat/utils/flow'

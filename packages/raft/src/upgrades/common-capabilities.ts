@@ -1,5 +1,11 @@
-import type { Capabilities, TypeCapabilities, UnavailableReasons } from '@copycat/state-machine/internal'
-import { capabilitiesAt, definitionPrefix, notActiveYet } from '@copycat/state-machine/internal'
+import {
+  type Capabilities,
+  capabilitiesAt,
+  definitionPrefix,
+  type TypeCapabilities,
+  type UnavailableReasons,
+} from '@copycat/state-machine/runtime'
+import { notActiveYet } from '@copycat/state-machine/internal'
 import type { MemberId } from '@copycat/utils'
 
 /** What this server knows about the resource types, code revisions and operations that a member can run. */

@@ -1,4 +1,4 @@
-import type { Alarm } from '@copycat/client-service/internal'
+import type { Alarm } from '@copycat/client-service'
 import { definitionVersion, type MemberCapabilities } from './member-capabilities.ts'
 import type { MemberId } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'

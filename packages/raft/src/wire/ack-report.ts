@@ -1,4 +1,4 @@
-import type { AckReport } from '@copycat/consensus/internal'
+import type { AckReport } from '@copycat/consensus'
 import { countField, encodeField, flagField, listField, recordField, textField } from '@copycat/protocol/codecs'
 import { decodeMessage } from '@copycat/protocol/internal'
 import type { AcknowledgedEntry } from '@copycat/raft-types'

@@ -1,4 +1,4 @@
-import type { DiskPressure } from '@copycat/storage/internal'
+import type { DiskPressure } from '@copycat/storage'
 import type { LogIndex } from '@copycat/utils'
 import { choiceField, countField, decodeField, encodeField, recordField } from '@copycat/protocol/codecs'
 

@@ -1,8 +1,8 @@
 import { HeapBuffer } from '@copycat/buffer'
-import { ProtocolError } from '@copycat/protocol/internal'
-import { readCapabilities, writeCapabilities } from '@copycat/replicated-state/internal'
-import type { Capabilities } from '@copycat/state-machine/internal'
-import type { BootstrapRecord } from '@copycat/storage/internal'
+import { ProtocolError } from '@copycat/protocol'
+import { readCapabilities, writeCapabilities } from '@copycat/replicated-state'
+import type { Capabilities } from '@copycat/state-machine/runtime'
+import type { BootstrapRecord } from '@copycat/storage'
 import { readBootstrap, writeBootstrap } from '@copycat/storage/internal'
 import type { MemberId } from '@copycat/utils'
 

@@ -1,6 +1,6 @@
 import { MalformedBytesError } from '@copycat/buffer'
-import type { AppendEntriesRequest, InstallSnapshotRequest, RaftMessage } from '@copycat/consensus/internal'
-import { ProtocolError } from '@copycat/protocol/internal'
+import type { AppendEntriesRequest, InstallSnapshotRequest, RaftMessage } from '@copycat/consensus'
+import { ProtocolError } from '@copycat/protocol'
 import type { Block, BlockKind } from '@copycat/raft-types'
 import { assert } from '@copycat/utils'
 import { decodeAckReport, encodeAckReport } from './ack-report.ts'

@@ -1,4 +1,4 @@
-import { OutdatedCodeError } from '@copycat/state-machine/internal'
+import { OutdatedCodeError } from '@copycat/state-machine/runtime'
 
 /** Sent by a member that stops with an error, so that `health()` of the others can report why it is missing. */
 export interface StopNotification {

@@ -1,5 +1,5 @@
 import { RaftClient } from '@copycat/client'
-import { decodeSessionList, encodeEndSession, encodeSessionListRequest } from '@copycat/client-service/internal'
+import { decodeSessionList, encodeEndSession, encodeSessionListRequest } from '@copycat/client-service'
 import { Consistency } from '@copycat/protocol'
 import {
   decodeResponse,
@@ -8,7 +8,7 @@ import {
   encodeRegisterRequest,
   encodeUnregisterRequest,
   MessageType,
-} from '@copycat/protocol/internal'
+} from '@copycat/protocol/wire'
 import type { Connection } from '@copycat/transport'
 import { TcpTransport } from '@copycat/transport-tcp'
 import { type SessionId, silentLogger } from '@copycat/utils'

@@ -1,6 +1,6 @@
 import { TestAuthority } from '@copycat-tooling/vitest-config/certificates'
 import { RaftClient } from '@copycat/client'
-import { decodeResponse } from '@copycat/protocol/internal'
+import { decodeResponse } from '@copycat/protocol/wire'
 import { Storage } from '@copycat/storage'
 import type { Address, Connection, PeerIdentity, Transport } from '@copycat/transport'
 import { TcpTransport } from '@copycat/transport-tcp'

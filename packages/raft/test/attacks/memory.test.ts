@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net'
 import { Consistency, Query, writeOperation } from '@copycat/protocol'
-import { encodeQueryFrameHeader, MessageType } from '@copycat/protocol/internal'
+import { encodeQueryFrameHeader, MessageType } from '@copycat/protocol/wire'
 import { HeapBuffer } from '@copycat/buffer'
 import { Serializer } from '@copycat/serializer'
 import type { Executor } from '@copycat/state-machine'

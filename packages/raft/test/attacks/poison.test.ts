@@ -5,7 +5,7 @@ import {
   MessageType,
   recordHeaderBytes,
   writeRecordHeader,
-} from '@copycat/protocol/internal'
+} from '@copycat/protocol/wire'
 import type { Connection } from '@copycat/transport'
 import type { SessionId } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'

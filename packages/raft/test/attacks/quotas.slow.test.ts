@@ -1,6 +1,6 @@
 import { HeapBuffer } from '@copycat/buffer'
 import { Command, writeOperation } from '@copycat/protocol'
-import { decodeResults, encodeCommandFrameHeader, finishRecord, MessageType, writeRecordHeader } from '@copycat/protocol/internal'
+import { decodeResults, encodeCommandFrameHeader, finishRecord, MessageType, writeRecordHeader } from '@copycat/protocol/wire'
 import { Serializer } from '@copycat/serializer'
 import type { Executor } from '@copycat/state-machine'
 import type { Connection } from '@copycat/transport'

@@ -6,7 +6,7 @@ import {
   MessageType,
   recordHeaderBytes,
   writeRecordHeader,
-} from '@copycat/protocol/internal'
+} from '@copycat/protocol/wire'
 import type { Executor } from '@copycat/state-machine'
 import { joinBytes } from '@copycat/utils'
 import { describe, expect, it, onTestFinished } from 'vitest'

@@ -9,7 +9,7 @@ import {
   MessageType,
   recordHeaderBytes,
   writeRecordHeader,
-} from '@copycat/protocol/internal'
+} from '@copycat/protocol/wire'
 import { MemoryFileSystem } from '@copycat/storage'
 import type { Connection } from '@copycat/transport'
 import { describe, expect, it, onTestFinished } from 'vitest'

@@ -1,4 +1,4 @@
-import type { BootstrapRecord } from '@copycat/storage/internal'
+import type { BootstrapRecord } from '@copycat/storage'
 import { expect, it } from 'vitest'
 import type { ResolvedRaftServerOptions } from '../../src/base/options.ts'
 import { BootstrapSteps } from '../../src/peers/bootstrap-steps.ts'

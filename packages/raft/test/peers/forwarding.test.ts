@@ -1,4 +1,4 @@
-import { MessageType } from '@copycat/protocol/internal'
+import { MessageType } from '@copycat/protocol/wire'
 import { describe, expect, it } from 'vitest'
 import { Forwarding } from '../../src/peers/forwarding.ts'
 import { forwardedOffset } from '../../src/wire/server-message-type.ts'

@@ -1,4 +1,4 @@
-import { encodeOk } from '@copycat/protocol/internal'
+import { encodeOk } from '@copycat/protocol/wire'
 import type { Address, Connection, Transport } from '@copycat/transport'
 import { type Context, joinBytes, silentLogger } from '@copycat/utils'
 import { expect, it } from 'vitest'

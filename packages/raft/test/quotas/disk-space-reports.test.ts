@@ -1,4 +1,4 @@
-import type { DiskPressure, DiskStatus } from '@copycat/storage/internal'
+import type { DiskPressure, DiskStatus } from '@copycat/storage'
 import type { Server } from '@copycat/raft-types'
 import { describe, expect, it } from 'vitest'
 import { DiskSpaceReports, pressureOfMajority } from '../../src/quotas/disk-space-reports.ts'

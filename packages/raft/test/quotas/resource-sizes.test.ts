@@ -1,5 +1,6 @@
-import { noAlarms, type QuotaAlarms } from '@copycat/replicated-state/internal'
-import type { MemoryAccount } from '@copycat/state-machine/internal'
+import { noAlarms } from '@copycat/replicated-state/test/white-box'
+import type { QuotaAlarms } from '@copycat/replicated-state'
+import type { MemoryAccount } from '@copycat/state-machine/runtime'
 import { describe, expect, it } from 'vitest'
 import { type MemoryUsage, ResourceSizes } from '../../src/quotas/resource-sizes.ts'
 

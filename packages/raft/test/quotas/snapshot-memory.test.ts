@@ -1,4 +1,5 @@
-import { defaultLimits, noAlarms } from '@copycat/replicated-state/internal'
+import { defaultLimits } from '@copycat/replicated-state'
+import { noAlarms } from '@copycat/replicated-state/test/white-box'
 import { silentLogger } from '@copycat/utils'
 import { expect, it } from 'vitest'
 import { MemoryQuota } from '../../src/quotas/memory-quota.ts'

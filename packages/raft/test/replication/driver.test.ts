@@ -1,5 +1,4 @@
-import type { Effect, Input } from '@copycat/consensus'
-import type { Role } from '@copycat/consensus/internal'
+import type { Effect, Input, Role } from '@copycat/consensus'
 import { StorageCorruptionError } from '@copycat/storage'
 import type { Block } from '@copycat/raft-types'
 import { silentLogger, SystemContext } from '@copycat/utils'

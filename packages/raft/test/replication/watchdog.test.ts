@@ -1,5 +1,4 @@
-import type { Input, RaftCore } from '@copycat/consensus'
-import type { Role } from '@copycat/consensus/internal'
+import type { Input, RaftCore, Role } from '@copycat/consensus'
 import { describe, expect, it } from 'vitest'
 import { Watchdog } from '../../src/replication/watchdog.ts'
 import { fake } from '../fake.ts'

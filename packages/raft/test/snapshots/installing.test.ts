@@ -1,6 +1,6 @@
 import type { RaftClient } from '@copycat/client'
 import { Command, Query } from '@copycat/protocol'
-import { decodeResponse, encodeUnregisterRequest, MessageType } from '@copycat/protocol/internal'
+import { decodeResponse, encodeUnregisterRequest, MessageType } from '@copycat/protocol/wire'
 import type { Executor, SnapshotInstallation } from '@copycat/state-machine'
 import { MemoryFileSystem } from '@copycat/storage'
 import { afterEach, expect, it } from 'vitest'

@@ -1,6 +1,5 @@
 import type { Input } from '@copycat/consensus'
-import { StorageCorruptionError } from '@copycat/storage'
-import { StorageFailedError, type StoredSnapshot } from '@copycat/storage/internal'
+import { StorageCorruptionError, StorageFailedError, type StoredSnapshot } from '@copycat/storage'
 import { silentLogger } from '@copycat/utils'
 import { expect, it } from 'vitest'
 import { SnapshotReceiver } from '../../src/snapshots/snapshot-receiver.ts'

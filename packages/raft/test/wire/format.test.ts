@@ -1,4 +1,4 @@
-import type { RaftMessage } from '@copycat/consensus/internal'
+import type { RaftMessage } from '@copycat/consensus'
 import { joinBytes } from '@copycat/utils'
 import { describeGolden, type Sample, sample } from '@copycat-tooling/vitest-config/golden'
 import { expect, it } from 'vitest'

@@ -1,5 +1,5 @@
-import { decodeReadIndex, encodeReadIndex } from '@copycat/client-service/internal'
-import type { RaftMessage } from '@copycat/consensus/internal'
+import { decodeReadIndex, encodeReadIndex } from '@copycat/client-service'
+import type { RaftMessage } from '@copycat/consensus'
 import { describe, expect, it } from 'vitest'
 import { decodeRaftMessage, encodeRaftMessage } from '../../src/wire/raft-message.ts'
 

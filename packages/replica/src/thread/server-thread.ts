@@ -1,8 +1,8 @@
 import { type ResourceLimits, Worker } from 'node:worker_threads'
 import type { Health, Member } from '@copycat/protocol'
-import { Cluster, type DrainOptions, type ServerStatus } from '@copycat/raft'
-import type { ClusterPorts, MemberChange, ServerState } from '@copycat/raft/internal'
-import { defaultLimits } from '@copycat/replicated-state/internal'
+import { Cluster, type DrainOptions, type MemberChange, type ServerState, type ServerStatus } from '@copycat/raft'
+import type { ClusterPorts } from '@copycat/raft/internal'
+import { defaultLimits } from '@copycat/replicated-state'
 import type { Connection } from '@copycat/transport'
 import { ThreadTransport } from '@copycat/transport-local'
 import {

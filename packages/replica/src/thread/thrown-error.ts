@@ -1,6 +1,6 @@
 import { inspect } from 'node:util'
-import { decodeError, encodeError } from '@copycat/protocol/internal'
-import { LeadershipTransferError } from '@copycat/raft/internal'
+import { decodeError, encodeError } from '@copycat/protocol/wire'
+import { LeadershipTransferError } from '@copycat/raft'
 import { ConfigurationError, CopycatError } from '@copycat/utils'
 
 /** An error as plain data, for another thread. */

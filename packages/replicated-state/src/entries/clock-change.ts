@@ -10,6 +10,7 @@ export interface ClockChange {
 
 const changeBytes = 16
 
+/** Encodes a change of the time of day as the body of an entry. */
 export function encodeClockChange({ from, to }: ClockChange): Uint8Array {
   return HeapBuffer.allocate(changeBytes).writeDouble(from).writeDouble(to).flip().readBytes(changeBytes)
 }

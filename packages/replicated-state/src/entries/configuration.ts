@@ -1,5 +1,5 @@
 import { HeapBuffer } from '@copycat/buffer'
-import { ProtocolError } from '@copycat/protocol/internal'
+import { ProtocolError } from '@copycat/protocol'
 import type { ClientLimits } from '@copycat/utils'
 import type { ClusterLimits, Configuration, LimitedClient, Server } from '@copycat/raft-types'
 import { clientLimitRules, clusterLimitNames } from './cluster-limits.ts'

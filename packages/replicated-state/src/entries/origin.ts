@@ -1,5 +1,5 @@
 import { HeapBuffer } from '@copycat/buffer'
-import type { ClientOrigin } from '@copycat/protocol/internal'
+import type { ClientOrigin } from '@copycat/protocol'
 
 /** Encodes a client's origin as three strings: account, name and address. */
 export function writeOrigin(out: HeapBuffer, { account, name, address }: ClientOrigin): HeapBuffer {

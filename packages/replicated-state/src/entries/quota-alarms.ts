@@ -12,11 +12,15 @@ export interface QuotaAlarms {
 
 export const noAlarms: QuotaAlarms = Object.freeze({ isMemoryFull: false, isDiskFull: false, resources: new Set<number>() })
 
+/** Whether the cluster or any resource is over quota. */
 export function hasAlarms({ isMemoryFull, isDiskFull, resources }: QuotaAlarms): boolean {
   return isMemoryFull || isDiskFull || resources.size > 0
 }
 
-/** @param resource the id of a resource's memory account. Without it, only the cluster-wide alarms count. */
+/**
+ * Whether the cluster or the given resource is over quota.
+ * @param resource the id of a resource's memory account. Without it, only the cluster-wide alarms count.
+ */
 export function isOverQuota({ isMemoryFull, isDiskFull, resources }: QuotaAlarms, resource?: number): boolean {
   return isMemoryFull || isDiskFull || (resource !== undefined && resources.has(resource))
 }

@@ -1,9 +1,8 @@
 import { HeapBuffer } from '@copycat/buffer'
 import { readSafeInteger, writeSafeInteger } from '@copycat/buffer/internal'
-import type { ClientOrigin } from '@copycat/protocol/internal'
-import { recordEnd, sessionKeyBytes } from '@copycat/protocol/internal'
-import type { LogIndex, SessionId } from '@copycat/utils'
-import { InvariantError } from '@copycat/utils/internal'
+import type { ClientOrigin } from '@copycat/protocol'
+import { recordEnd, sessionKeyBytes } from '@copycat/protocol/wire'
+import { InvariantError, type LogIndex, type SessionId } from '@copycat/utils'
 import { encodeOrigin, readOrigin } from './origin.ts'
 
 /**
@@ -54,6 +53,7 @@ const fieldBytes: Readonly<Record<SessionRecord['kind'], number>> = {
   reconnect: 8,
 }
 
+/** Encodes one entry of a `session` block. */
 export function encodeSessionRecord(record: SessionRecord): Uint8Array {
   const origin = record.kind === 'register' ? encodeOrigin(record.origin) : []
   const bytes = new Uint8Array(5 + fieldBytes[record.kind] + origin.length)

@@ -1,6 +1,6 @@
 import { latin1FromBytes, writeLatin1 } from '@copycat/buffer/internal'
 import { type EncodedResult, QuotaError } from '@copycat/protocol'
-import { decodeError, encodeError, type OperationResult } from '@copycat/protocol/internal'
+import { decodeError, encodeError, type OperationResult } from '@copycat/protocol/wire'
 import { CopycatError } from '@copycat/utils'
 
 /**

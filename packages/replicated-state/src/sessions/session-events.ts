@@ -1,4 +1,4 @@
-import type { EventBatch } from '@copycat/protocol/internal'
+import type { EventBatch } from '@copycat/protocol/wire'
 import type { LogIndex } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
 

@@ -1,7 +1,7 @@
 import { latin1FromBytes } from '@copycat/buffer/internal'
 import { SessionExpiredError } from '@copycat/protocol'
 import { forEachInSlices, type SnapshotInstallation, type Position } from '@copycat/state-machine'
-import type { SessionEnd, StateMachineRuntime } from '@copycat/state-machine/internal'
+import type { SessionEnd, StateMachineRuntime } from '@copycat/state-machine/runtime'
 import type { CopycatError, LogIndex, SessionId } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
 import { Account, type ClientAccounts } from './client-accounts.ts'

@@ -1,7 +1,7 @@
 import type { ResourceType } from '@copycat/core'
 import { encodeCreation, lacksDefinition, type ResourceId } from '@copycat/core/internal'
 import type { StateMachineExecutor } from '@copycat/executor'
-import type { MemoryAccount } from '@copycat/state-machine/internal'
+import type { MemoryAccount } from '@copycat/state-machine/runtime'
 import type { SessionId } from '@copycat/utils'
 import type { SmallState } from './small-state.ts'
 

@@ -3,16 +3,15 @@ import type { DefinedStateMachine } from '@copycat/defined-state'
 import { type ResourceId, resourceTypeKey } from '@copycat/core/internal'
 import type { StateMachineExecutor } from '@copycat/executor'
 import type { HealthProblem, StateSummary } from '@copycat/protocol'
-import { forEachInSlices, type SnapshotInstallation, memoryOf } from '@copycat/state-machine'
+import { forEachInSlices, KeyTable, memoryOf, type SnapshotInstallation } from '@copycat/state-machine'
 import {
   type AccountVisitor,
   HaltError,
-  KeyTable,
   type MemoryAccount,
   type MemoryCount,
   type StatePart,
   type StoredVersions,
-} from '@copycat/state-machine/internal'
+} from '@copycat/state-machine/runtime'
 import type { SessionId } from '@copycat/utils'
 import { SortedPaths } from './sorted-paths.ts'
 import { ManagedResource } from './managed-resource.ts'

@@ -1,5 +1,5 @@
 import { resourceTypeKey } from '@copycat/core/internal'
-import type { StoredVersions } from '@copycat/state-machine/internal'
+import type { StoredVersions } from '@copycat/state-machine/runtime'
 import type { ManagedResource } from './managed-resource.ts'
 
 /** Counts the resources of each type by the oldest code revision that they need, so that `health()` need not scan them all. */

@@ -1,5 +1,5 @@
 import { resourceTypeKey } from '@copycat/core/internal'
-import type { StateMachineRuntime, StatePart } from '@copycat/state-machine/internal'
+import type { StateMachineRuntime, StatePart } from '@copycat/state-machine/runtime'
 import type { ManagedResource } from './managed-resource.ts'
 
 /** Between this many and twice this many most recently changed resources are remembered. */

@@ -2,8 +2,9 @@ import { HeapBuffer, type BufferOutput } from '@copycat/buffer'
 import type { SessionLease } from '@copycat/client'
 import type { OperationClient } from '@copycat/core'
 import { ApplicationError, type EncodedResult, SessionExpiredError } from '@copycat/protocol'
-import { decodeResults, ResultsWriter, unreadableResult } from '@copycat/protocol/internal'
-import { type SessionEnd, type StateMachineRuntime, stopsServer } from '@copycat/state-machine/internal'
+import { decodeResults, ResultsWriter } from '@copycat/protocol/wire'
+import { unreadableResult } from '@copycat/protocol/internal'
+import { type SessionEnd, type StateMachineRuntime, stopsServer } from '@copycat/state-machine/runtime'
 import {
   bindAsyncContext,
   type Channel,

@@ -1,5 +1,6 @@
 import { MemoryFileSystem } from '@copycat/storage'
-import { blockHeaderBytes, segmentHeaderBytes } from '@copycat/storage/internal'
+import { blockHeaderBytes } from '../../src/log/block-format.ts'
+import { segmentHeaderBytes } from '../../src/log/segment-format.ts'
 import { describe, expect, it } from 'vitest'
 import { randomOf } from '../random-of.ts'
 import { openMember, RecordedMember } from '../recorded-member.ts'

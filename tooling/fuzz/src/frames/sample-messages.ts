@@ -1,5 +1,5 @@
 import { HeapBuffer } from '@copycat/buffer'
-import { Consistency, NotLeaderError } from '@copycat/protocol'
+import { Consistency, IndeterminateError, NotLeaderError, SequenceError } from '@copycat/protocol'
 import {
   checkCommandFrame,
   checkQueryFrame,
@@ -27,14 +27,12 @@ import {
   encodeSnapshotRead,
   encodeUnregisterRequest,
   finishRecord,
-  IndeterminateError,
   recordHeaderBytes,
   ResultsWriter,
-  SequenceError,
   sessionKeyBytes,
   writeRecordHeader,
-} from '@copycat/protocol/internal'
-import { decodeHello, decodeRaftMessage, encodeHello, encodeRaftMessage } from '@copycat/raft/internal'
+} from '@copycat/protocol/wire'
+import { decodeHello, decodeRaftMessage, encodeHello, encodeRaftMessage } from '@copycat/raft/test/white-box'
 import type { SystemContext } from '@copycat/utils'
 import { carriedError } from '../tally.ts'
 

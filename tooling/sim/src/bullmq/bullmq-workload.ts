@@ -1,4 +1,4 @@
-import { CopycatBackend, Host } from '@copycat/bullmq/internal'
+import { CopycatBackend, Host } from '@copycat/bullmq/test/white-box'
 import { BullMQQueues } from '@copycat/bullmq/resource'
 import { ResourceClient } from '@copycat/core'
 import { DistributedMap } from '@copycat/resources-collections'

@@ -1,4 +1,4 @@
-import type { CopycatBackend } from '@copycat/bullmq/internal'
+import type { CopycatBackend } from '@copycat/bullmq/test/white-box'
 import type { Transaction } from '@copycat/core'
 import type { DistributedMap } from '@copycat/resources-collections'
 import { type Actor, type Calls, deadline } from '../resources/calls.ts'

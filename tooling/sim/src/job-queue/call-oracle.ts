@@ -1,5 +1,5 @@
 import type { AddedJob, JobInfo, JobState } from '@copycat/resources-jobs'
-import type { JobCleanFilter } from '@copycat/resources-jobs/internal'
+import type { JobCleanFilter } from '@copycat/resources-jobs/test/white-box'
 import type { Chore } from './client-process.ts'
 import { describe, type Fail, isOpen, type ModelJob, type ModelState, type TaggedOptions } from './model-state.ts'
 

@@ -1,6 +1,6 @@
 import type { Transaction } from '@copycat/core'
 import { JobFailedError, type JobInfo, JobNotFoundError, type JobState } from '@copycat/resources-jobs'
-import type { JobCleanFilter, JobQueueSettingsChange, JobReference } from '@copycat/resources-jobs/internal'
+import type { JobCleanFilter, JobQueueSettingsChange, JobReference } from '@copycat/resources-jobs/test/white-box'
 import type { SeededRandom } from '../env/index.ts'
 import { CopycatError } from '@copycat/utils'
 import { type Calls, deadline } from '../resources/calls.ts'

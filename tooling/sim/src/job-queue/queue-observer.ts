@@ -1,10 +1,10 @@
 import { EventType, type ResourceType } from '@copycat/core'
 import { Query } from '@copycat/protocol'
 import { DistributedJobQueue, type JobState } from '@copycat/resources-jobs'
-import type { JobRateLimit } from '@copycat/resources-jobs/internal'
+import type { JobRateLimit } from '@copycat/resources-jobs/test/white-box'
 import { Serializer } from '@copycat/serializer'
 import type { Commit, DatedPosition, Executor, StateMachine } from '@copycat/state-machine'
-import type { StateMachineRuntime } from '@copycat/state-machine/internal'
+import type { StateMachineRuntime } from '@copycat/state-machine/runtime'
 
 // Only this file knows the operations and the records of a job queue, which are not public.
 

@@ -1,4 +1,4 @@
-import type { JobRateLimit } from '@copycat/resources-jobs/internal'
+import type { JobRateLimit } from '@copycat/resources-jobs/test/white-box'
 import { describe, type Fail, type ModelJob, type ModelState, type ModelWorker } from './model-state.ts'
 
 /** Milliseconds of the windows that clients configure. */

@@ -2,6 +2,7 @@ import { ResourceClient } from '@copycat/core'
 import { DistributedMap } from '@copycat/resources-collections'
 import { DistributedJobQueue } from '@copycat/resources-jobs'
 import { Serializer } from '@copycat/serializer'
+import type { StateMachineRuntime } from '@copycat/state-machine/runtime'
 import { SeededRandom } from '../env/index.ts'
 import {
   type ClientWorld,
@@ -13,7 +14,6 @@ import {
   type WorkloadPorts,
 } from '../simulator/index.ts'
 import type { StateMachine } from '@copycat/state-machine'
-import type { StateMachineRuntime } from '@copycat/state-machine/internal'
 import { CopycatError, silentLogger } from '@copycat/utils'
 import { type Actor, Calls, deadline } from '../resources/calls.ts'
 import { type Flood, floods } from './floods.ts'

@@ -1,4 +1,4 @@
-import type { RaftEvent } from '@copycat/raft/internal'
+import type { RaftEvent } from '@copycat/raft/test/white-box'
 import {
   Scheduler,
   SeededRandom,

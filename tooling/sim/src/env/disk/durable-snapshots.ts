@@ -5,7 +5,7 @@ import {
   SnapshotCheck,
   snapshotEndBytes,
   snapshotHeaderBytes,
-} from '@copycat/storage/internal'
+} from '@copycat/storage/test/white-box'
 import type { LogPosition } from '@copycat/raft-types'
 import { crc32 } from 'node:zlib'
 import type { DurableFiles } from './log-coverage.ts'

@@ -1,4 +1,4 @@
-import { parseSegmentFileName } from '@copycat/storage/internal'
+import { parseSegmentFileName } from '@copycat/storage/test/white-box'
 import { assert, type LogIndex, type MemberId } from '@copycat/utils'
 import type { LogPosition } from '@copycat/raft-types'
 import type { CorruptionGuard } from './corruption-guard.ts'

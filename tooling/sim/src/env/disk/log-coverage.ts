@@ -8,7 +8,7 @@ import {
   parseSegmentFileName,
   segmentHeaderBytes,
   segmentSeed,
-} from '@copycat/storage/internal'
+} from '@copycat/storage/test/white-box'
 import { folderOf } from './name-table.ts'
 
 /** The durable files of a disk. */

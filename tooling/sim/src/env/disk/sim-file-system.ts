@@ -1,5 +1,4 @@
-import type { File, FileLock, FileSystem } from '@copycat/storage'
-import { StorageLockedError } from '@copycat/storage/internal'
+import { type File, type FileLock, type FileSystem, StorageLockedError } from '@copycat/storage'
 import { DiskError } from './disk-error.ts'
 import type { DiskState } from './disk-state.ts'
 import { FileImage } from './file-image.ts'

@@ -1,6 +1,6 @@
 import type { Block, LogPosition } from '@copycat/raft-types'
 import type { LogIndex, Term } from '@copycat/utils'
-import { cutBlock } from '@copycat/storage/internal'
+import { cutBlock } from '@copycat/storage'
 import { crc32 } from 'node:zlib'
 import { ByIndex, type IndexOrigin } from './by-index.ts'
 import { type ChainedEntry, MirrorLog } from './entry-chain.ts'

@@ -1,4 +1,4 @@
-import type { RaftMessage } from '@copycat/consensus/internal'
+import type { RaftMessage } from '@copycat/consensus'
 import type { Incarnation, Server } from '@copycat/raft-types'
 import type { Term } from '@copycat/utils'
 import type { CheckPorts } from './check-ports.ts'

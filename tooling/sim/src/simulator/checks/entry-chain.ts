@@ -1,4 +1,4 @@
-import { recordEnd } from '@copycat/protocol/internal'
+import { recordEnd } from '@copycat/protocol/wire'
 import type { Block } from '@copycat/raft-types'
 import type { LogIndex, Term } from '@copycat/utils'
 import { ByIndex, type IndexOrigin } from './by-index.ts'

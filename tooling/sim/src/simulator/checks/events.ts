@@ -1,4 +1,4 @@
-import type { RaftEvent } from '@copycat/raft/internal'
+import type { RaftEvent } from '@copycat/raft/test/white-box'
 import type { LogIndex, MemberId, SessionId } from '@copycat/utils'
 import { crc32 } from 'node:zlib'
 import type { CheckPorts } from './check-ports.ts'

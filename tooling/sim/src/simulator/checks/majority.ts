@@ -1,4 +1,4 @@
-import { finishedServers } from '@copycat/consensus/internal'
+import { finishedServers } from '@copycat/consensus'
 import type { Configuration, Server } from '@copycat/raft-types'
 
 /**

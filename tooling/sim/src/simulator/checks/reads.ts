@@ -1,5 +1,5 @@
 import { Consistency } from '@copycat/protocol'
-import type { RaftEvent } from '@copycat/raft/internal'
+import type { RaftEvent } from '@copycat/raft/test/white-box'
 import type { LogIndex, MemberId } from '@copycat/utils'
 import type { CheckPorts } from './check-ports.ts'
 import type { ServerView } from './server-view.ts'

@@ -1,4 +1,4 @@
-import type { AppendEntriesResponse, PersistEffect, RaftMessage } from '@copycat/consensus/internal'
+import type { AppendEntriesResponse, PersistEffect, RaftMessage } from '@copycat/consensus'
 import type { Block, Incarnation, LogPosition, Server } from '@copycat/raft-types'
 import type { LogIndex } from '@copycat/utils'
 import type { CheckPorts } from './check-ports.ts'

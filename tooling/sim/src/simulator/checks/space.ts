@@ -1,4 +1,4 @@
-import { smallLogBytes } from '@copycat/raft/internal'
+import { smallLogBytes } from '@copycat/raft/test/white-box'
 import { type DurableFiles, snapshotNames } from '../../env/index.ts'
 import { dataDirectory, type SimServer } from '../cluster/sim-server.ts'
 

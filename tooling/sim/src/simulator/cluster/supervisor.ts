@@ -1,6 +1,6 @@
-import type { Role } from '@copycat/consensus/internal'
+import type { Role } from '@copycat/consensus'
+import { OutdatedCodeError } from '@copycat/state-machine/runtime'
 import type { Scheduler, SeededRandom, FaultAtlas } from '../../env/index.ts'
-import { OutdatedCodeError } from '@copycat/state-machine/internal'
 import { CopycatError } from '@copycat/utils'
 import { errorText } from '../error-text.ts'
 import type { SimClient } from './sim-client.ts'

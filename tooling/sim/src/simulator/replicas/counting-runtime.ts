@@ -1,4 +1,4 @@
-import type { AccountVisitor, MemoryAccount, MemoryCount } from '@copycat/state-machine/internal'
+import type { AccountVisitor, MemoryAccount, MemoryCount } from '@copycat/state-machine/runtime'
 import { ObservedRuntime } from './observed-runtime.ts'
 
 /**

@@ -4,7 +4,6 @@ import {
   type AccessNeeded,
   type Capabilities,
   type ClockOffset,
-  installationOf,
   type Preparer,
   type QuotaTarget,
   type SessionEnd,
@@ -13,7 +12,8 @@ import {
   type StatePart,
   stopsServer,
   VoidEntryError,
-} from '@copycat/state-machine/internal'
+} from '@copycat/state-machine/runtime'
+import { installationOf } from '@copycat/state-machine/internal'
 import { CopycatError, type LogIndex, type SessionId } from '@copycat/utils'
 import { crc32 } from 'node:zlib'
 import type { CheckedMachine } from '../workload/store-machine.ts'

@@ -1,4 +1,4 @@
-import type { StateMachineRuntime } from '@copycat/state-machine/internal'
+import type { StateMachineRuntime } from '@copycat/state-machine/runtime'
 import type { LogIndex, MemberId, SessionId } from '@copycat/utils'
 import { errorText } from '../error-text.ts'
 import { CountingRuntime } from './counting-runtime.ts'

@@ -1,6 +1,6 @@
 import type { ClientCore } from '@copycat/client/internal'
+import type { StateMachineRuntime } from '@copycat/state-machine/runtime'
 import { SeededRandom } from '../../env/index.ts'
-import type { StateMachineRuntime } from '@copycat/state-machine/internal'
 import { CopycatError, type MemberId, type SessionId } from '@copycat/utils'
 import type { ClientWorld } from '../cluster/sim-client.ts'
 import type { Workload, WorkloadPorts } from '../workload/workload.ts'

@@ -1,6 +1,6 @@
+import type { StateMachineRuntime } from '@copycat/state-machine/runtime'
 import type { SimClock } from '../../env/index.ts'
 import type { StateMachine } from '@copycat/state-machine'
-import type { StateMachineRuntime } from '@copycat/state-machine/internal'
 import type { MemberId, SessionId } from '@copycat/utils'
 import type { ClientWorld } from '../cluster/sim-client.ts'
 

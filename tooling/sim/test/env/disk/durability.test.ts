@@ -1,4 +1,4 @@
-import { StorageLockedError } from '@copycat/storage/internal'
+import { StorageLockedError } from '@copycat/storage'
 import { describe, expect, it } from 'vitest'
 import { ProcessEnded } from '@copycat-tooling/virtual-time/scheduler'
 import { filled, Machine, tally } from './machine.ts'

@@ -1,6 +1,5 @@
-import { Storage } from '@copycat/storage'
+import { type Log, type MemberStorage, Storage } from '@copycat/storage'
 import type { Block } from '@copycat/raft-types'
-import type { Log, MemberStorage } from '@copycat/storage/internal'
 import { silentLogger } from '@copycat/utils'
 import { tuned } from '@copycat/utils/flow'
 import { describe, expect, it } from 'vitest'

@@ -1,4 +1,4 @@
-import { InvariantError } from '@copycat/utils/internal'
+import { InvariantError } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { correctCluster, first, second, violationAfter } from './correct-cluster.ts'
 import { acknowledgement, appendEntries, commands } from './watched-cluster.ts'

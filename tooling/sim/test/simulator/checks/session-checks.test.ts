@@ -1,4 +1,4 @@
-import type { Role } from '@copycat/consensus/internal'
+import type { Role } from '@copycat/consensus'
 import type { Block } from '@copycat/raft-types'
 import { describe, expect, it } from 'vitest'
 import { violationAfter } from './correct-cluster.ts'

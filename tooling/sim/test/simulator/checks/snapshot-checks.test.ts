@@ -1,4 +1,4 @@
-import type { InstallSnapshotRequest, InstallSnapshotResponse } from '@copycat/consensus/internal'
+import type { InstallSnapshotRequest, InstallSnapshotResponse } from '@copycat/consensus'
 import type { LogPosition } from '@copycat/raft-types'
 import { describe, expect, it } from 'vitest'
 import { correctCluster, violationAfter } from './correct-cluster.ts'

@@ -4,7 +4,7 @@ import {
   snapshotEndBytes,
   snapshotHeaderBytes,
   snapshotSeed,
-} from '@copycat/storage/internal'
+} from '@copycat/storage/test/white-box'
 import type { LogPosition } from '@copycat/raft-types'
 import { crc32 } from 'node:zlib'
 
