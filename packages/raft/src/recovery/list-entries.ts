@@ -112,6 +112,10 @@ function sessionChange(record: SessionRecord, index: LogIndex): Pick<ListedEntry
       return { session: record.session, text: 'expires' }
     case 'end':
       return { session: record.session, text: 'is ended by an operator' }
+    case 'disconnect':
+      return { session: record.session, text: 'loses its connection' }
+    case 'reconnect':
+      return { session: record.session, text: 'is connected again' }
   }
 }
 
