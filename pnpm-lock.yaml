@@ -61,9 +61,6 @@ importers:
       '@vitest/coverage-v8':
         specifier: 4.1.12
         version: 4.1.12(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))(vitest@4.1.12)
-      cross-env:
-        specifier: 'catalog:'
-        version: 10.1.0
       dependency-cruiser:
         specifier: ^17.4.3
         version: 17.4.3
