@@ -329,9 +329,6 @@ importers:
       '@copycat/storage':
         specifier: workspace:*
         version: link:../storage
-      '@copycat/transport':
-        specifier: workspace:^
-        version: link:../transport
       '@copycat/transport-tcp':
         specifier: workspace:^
         version: link:../transport-tcp
@@ -351,6 +348,9 @@ importers:
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
+      '@copycat/transport':
+        specifier: workspace:^
+        version: link:../transport
       tsup:
         specifier: 'catalog:'
         version: 8.5.1(@microsoft/api-extractor@7.61.0(@types/node@20.19.43))(jiti@2.7.0)(postcss@8.5.33)(supports-color@7.2.0)(tsx@4.23.15)(typescript@6.0.3)(yaml@2.9.1)
