@@ -125,7 +125,7 @@ importers:
         specifier: workspace:^
         version: link:../replica
       '@copycat/resource-manager':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../resource-manager
       '@copycat/resources-atomic':
         specifier: workspace:^
@@ -567,7 +567,7 @@ importers:
         specifier: workspace:*
         version: link:../core
       '@copycat/defined-state':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../defined-state
       '@copycat/kit':
         specifier: workspace:^
@@ -624,9 +624,6 @@ importers:
       '@copycat/buffer':
         specifier: workspace:*
         version: link:../buffer
-      '@copycat/core':
-        specifier: workspace:^
-        version: link:../core
       '@copycat/kit':
         specifier: workspace:^
         version: link:../kit
@@ -1250,7 +1247,7 @@ importers:
         specifier: workspace:*
         version: link:../consensus
       '@copycat/executor':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../executor
       '@copycat/protocol':
         specifier: workspace:*
@@ -1342,7 +1339,7 @@ importers:
         specifier: workspace:*
         version: link:../core
       '@copycat/executor':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../executor
       '@copycat/protocol':
         specifier: workspace:*
@@ -1467,7 +1464,7 @@ importers:
         specifier: workspace:*
         version: link:../core
       '@copycat/defined-state':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../defined-state
       '@copycat/executor':
         specifier: workspace:*
@@ -1824,7 +1821,7 @@ importers:
         specifier: workspace:^
         version: link:../core
       '@copycat/executor':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../executor
       '@copycat/raft':
         specifier: workspace:*
@@ -1833,7 +1830,7 @@ importers:
         specifier: workspace:^
         version: link:../replica
       '@copycat/resource-manager':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../resource-manager
       '@copycat/storage':
         specifier: workspace:^

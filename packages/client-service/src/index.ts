@@ -2,6 +2,8 @@
  * The server's side of the interaction with clients (chapter 6 of the Raft dissertation): sessions, commands that take effect
  * exactly once, queries, permissions and flow control. It reaches the rest of a server only through three interfaces.
  *
+ * This package is a building block and not for applications. These exports can change in any release.
+ *
  * @packageDocumentation
  */
 

@@ -4,7 +4,7 @@ import {
   encodeUnregisterRequest,
   MessageType,
   sessionKeyBytes,
-} from '@copycat/protocol/internal'
+} from '@copycat/protocol/wire'
 import { describe, expect, it } from 'vitest'
 import { decodeReadIndex } from '../src/queries/read-index.ts'
 import { decodeSessionList, encodeEndSession, encodeSessionListRequest } from '../src/sessions/session-list.ts'

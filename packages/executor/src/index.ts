@@ -1,6 +1,8 @@
 /**
  * Runs a `StateMachine`: it calls the handlers, fires the timers and takes the snapshots. Only servers and tests need it.
  *
+ * This package is a building block and not for applications. These exports can change in any release.
+ *
  * @example
  * const runtime = new StateMachineExecutor(new Counter())
  *

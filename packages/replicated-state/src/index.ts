@@ -2,6 +2,8 @@
  * Everything that the log keeps equal on all members of a cluster: sessions with their results and events, and the
  * state machine. It applies committed entries, and writes and reads snapshots. It uses no network and no disk.
  *
+ * This package is a building block and not for applications. These exports can change in any release.
+ *
  * @packageDocumentation
  */
 

@@ -103,7 +103,7 @@ function* chunksOf(
   }
 }
 
-/** Reads what {@link writeState} has written. @throws {RangeError} when it is no such snapshot, or of a newer version. */
+/** Reads what `writeState` has written. @throws {RangeError} when it is no such snapshot, or of a newer version. */
 export function* readState(chunks: Iterable<Uint8Array>): SnapshotInstallation<RestoredState> {
   const iterator = chunks[Symbol.iterator]()
   const next = (): HeapBuffer => {

@@ -1,6 +1,8 @@
 /**
  * Runs many resources on one replicated log. `CopycatReplica` constructs the manager, and clients do not need it.
  *
+ * This package is a building block and not for applications. These exports can change in any release.
+ *
  * @example
  * const runtime = new ResourceManager([DistributedMap, DistributedLock])
  *

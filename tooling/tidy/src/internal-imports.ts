@@ -1,47 +1,68 @@
 import ts from 'typescript'
 import { fault } from './finding.ts'
 import type { Finding } from './finding.ts'
-import type { Package, TextFile, Workspace } from './workspace.ts'
+import type { Package, PackageMap, TextFile, Workspace } from './workspace.ts'
 
-/** Resources and adapters. They use only what is public, which proves that others can write packages like them. */
-const extensions = /^(resources-.+|transport-.+|.+-adapter|bullmq|keyv|express-session)$/
+/** Resources, transports and adapters. They use only what is public, which proves that others can write packages like them. */
+const extensions = /^packages\/(resources-[^/]+|transport-[^/]+|[^/]+-adapter|bullmq|keyv|express-session)\//
+
+/** What readers copy from. The `src` and `test` folders beside the templates hold our own checks of them. */
+const documentation =
+  /^[^/]+\.md$|^packages\/([^/]+\/(README\.md$|examples\/)|docs\/manual\/|examples\/(?!templates\/(src|test)\/))/
 
 /** pnpm publishes this range as the exact version. */
 const exactVersion = 'workspace:*'
 
 /**
- * An `internal` entry point may change in any release. So resources and adapters import none, not even in their tests, and other
- * packages depend on the exact version of its package.
+ * An `internal` entry point may change in any release. So resources, transports, adapters and the documentation import none, not
+ * even in tests, and other packages depend on the exact version of its package. A building block is as unstable, but tests and
+ * documentation may use it.
  */
-export function checkInternalImports(workspace: Workspace): Finding[] {
-  return workspace.packages.flatMap((one) => (extensions.test(one.folder) ? forbidden(one, workspace) : unpinned(one)))
+export function checkInternalImports({ files, map, packages }: Workspace): Finding[] {
+  return [
+    ...files.flatMap((file) => forbidden(file, map)),
+    ...packages.filter(({ folder }) => !extensions.test(`packages/${folder}/`)).flatMap((one) => unpinned(one, map)),
+  ]
 }
 
-function forbidden({ folder }: Package, { files }: Workspace): Finding[] {
-  return files
-    .filter((file) => file.path.startsWith(`packages/${folder}/`))
-    .flatMap((file) =>
-      internalsOf(file).map((name) =>
-        fault(file.path, `imports ${name}/internal, but resources and adapters use only what is public`),
-      ),
-    )
-}
-
-function unpinned({ folder, manifest, sources }: Package): Finding[] {
-  return [...new Set(sources.flatMap(internalsOf))]
-    .filter((name) => manifest.dependencies?.[name] !== exactVersion)
+function forbidden(file: TextFile, map: PackageMap): Finding[] {
+  const isExtension = extensions.test(file.path) && !file.path.endsWith('.api.md')
+  if (!isExtension && !documentation.test(file.path)) return []
+  const isShipped = isExtension && file.path.split('/')[2] === 'src'
+  return importsOf(file)
+    .filter((name) => isInternal(name) || (isShipped && isBuildingBlock(name, map)))
     .map((name) =>
-      fault(
-        `packages/${folder}/package.json`,
-        `must depend on ${name} as "${exactVersion}", because it imports ${name}/internal`,
-      ),
+      fault(file.path, `imports ${name}, but resources, transports, adapters and documentation use only public APIs`),
     )
 }
 
-/** The packages whose `internal` entry point a file imports. */
-function internalsOf(file: TextFile): string[] {
-  if (!/\.(ts|js|mjs)$/.test(file.path) || !file.text.includes('/internal')) return []
-  return ts
-    .preProcessFile(file.text, true, true)
-    .importedFiles.flatMap(({ fileName }) => /^(@copycat\/[^/]+)\/internal(?:\/|$)/.exec(fileName)?.[1] ?? [])
+function unpinned({ folder, manifest, sources }: Package, map: PackageMap): Finding[] {
+  return [...new Set(sources.flatMap(importsOf))]
+    .filter((name) => isInternal(name) || isBuildingBlock(name, map))
+    .flatMap((name) => {
+      const dependency = name.split('/', 2).join('/')
+      if (manifest.dependencies?.[dependency] === exactVersion) return []
+      return fault(
+        `packages/${folder}/package.json`,
+        `must depend on ${dependency} as "${exactVersion}", because ${name} can change in any release`,
+      )
+    })
+}
+
+function isInternal(name: string): boolean {
+  return name.split('/')[2] === 'internal'
+}
+
+function isBuildingBlock(name: string, map: PackageMap): boolean {
+  return map[name.slice('@copycat/'.length)]?.status === 'building block'
+}
+
+/** Our own modules that a source file imports, or that the code blocks of a page import. */
+function importsOf({ path, text }: TextFile): string[] {
+  if (!/\.(ts|js|mjs|md)$/.test(path)) return []
+  const programs = path.endsWith('.md') ? text.split(/^ *```.*$/m).filter((_, at) => at % 2 === 1) : [text]
+  return programs
+    .flatMap((program) => ts.preProcessFile(program, true, true).importedFiles)
+    .map(({ fileName }) => fileName)
+    .filter((name) => name.startsWith('@copycat/'))
 }

@@ -8,7 +8,7 @@ const end = '<!-- /packages -->'
 /** The page of the manual that lists the packages. */
 export const packagesPagePath = 'packages/docs/manual/introduction/packages.md'
 
-/** The packages that people install, in the order of the page. All others are building blocks. */
+/** The packages that most people install, in the order of the page. */
 const installed: readonly string[] = [
   'all',
   'open',
@@ -42,7 +42,7 @@ export function withPackageTable(page: string, workspace: Workspace): string {
   return page.slice(0, page.indexOf(begin) + begin.length) + packageTable(workspace) + page.slice(page.indexOf(end))
 }
 
-/** Returns two tables: the packages that people install, and the building blocks, the lowest layer first. */
+/** Returns two tables: the packages that most people install, and all others with the lowest layer first. */
 export function packageTable({ map, packages }: Workspace): string {
   const layers = Object.keys(map)
   const inOrder = (folders: readonly string[]): Package[] =>
@@ -50,18 +50,18 @@ export function packageTable({ map, packages }: Workspace): string {
   const row = ({ folder, manifest }: Package): string => {
     const lower = layers.filter((name) => manifest.dependencies?.[`@copycat/${name}`] !== undefined)
     const buildsOn = lower.map((name) => `\`${name}\``).join(', ')
-    return `| [\`${manifest.name}\`](../../../${folder}) | ${manifest.description ?? ''} | ${buildsOn} |`
+    return `| [\`${manifest.name}\`](../../../${folder}) | ${map[folder]?.status ?? 'stable'} | ${manifest.description ?? ''} | ${buildsOn} |`
   }
   const table = (title: string, folders: readonly string[]): string[] => [
     '',
     `## ${title}`,
     '',
-    '| Package | Purpose | Builds on |',
-    '|---|---|---|',
+    '| Package | Status | Purpose | Builds on |',
+    '|---|---|---|---|',
     ...inOrder(folders).map(row),
   ]
-  const buildingBlocks = layers.filter((name) => !installed.includes(name))
-  return ['', ...table('Top-level packages', installed), ...table('Building blocks', buildingBlocks), '', ''].join('\n')
+  const others = layers.filter((name) => !installed.includes(name))
+  return ['', ...table('Top-level packages', installed), ...table('All other packages', others), '', ''].join('\n')
 }
 
 function sectionOf(page: string): string | undefined {

@@ -37,6 +37,8 @@ export interface MapEntry {
   readonly browser: boolean
   /** Folders of `src` that browsers do not load. Each is an export path of its own. */
   readonly nodeOnly?: readonly string[]
+  /** What users may rely on. A package without a status is stable. */
+  readonly status?: 'experimental' | 'building block'
 }
 
 export type PackageMap = Readonly<Record<string, MapEntry>>

@@ -23,6 +23,35 @@ describe('checkInternalImports', () => {
     expect(places(plantedPackage('resources-jobs'), test)).toEqual([test.path])
   })
 
+  it.each(['SECURITY.md', 'packages/upper/README.md', 'packages/docs/manual/io/index.md'])(
+    'rejects it in the code of %s, but not in its prose',
+    (path) => {
+      expect(places(plantedPackage('upper'), { path, text: `Here's how:\n\n\`\`\`ts\n${text}\`\`\`\n` })).toEqual([path])
+      expect(places(plantedPackage('upper'), { path, text: `Never ${text}` })).toEqual([])
+    },
+  )
+
+  it.each(['packages/docs/manual/io/snippets/a.ts', 'packages/examples/recipes/a.mjs', 'packages/upper/examples/a.ts'])(
+    'rejects it in the example %s',
+    (path) => {
+      expect(places(plantedPackage('upper'), { path, text })).toEqual([path])
+    },
+  )
+
+  it('treats a building block like an internal entry point in published code', () => {
+    const map = { lower: { mayImport: [], browser: true, status: 'building block' } } as const
+    const sources = { 'a.ts': "import { a } from '@copycat/lower'\n" }
+    const packages = [
+      plantedPackage('keyv', sources, pinned),
+      plantedPackage('upper', sources, ranged),
+      plantedPackage('raft', sources, pinned),
+    ]
+    expect(checkInternalImports({ ...plantedWorkspace(packages), map }).map(({ place }) => place)).toEqual([
+      'packages/keyv/src/a.ts',
+      'packages/upper/package.json',
+    ])
+  })
+
   it('allows it to other packages, if they depend on the exact version', () => {
     expect(places(plantedPackage('upper', { 'a.ts': text }, pinned))).toEqual([])
     expect(places(plantedPackage('upper', { 'a.ts': text, 'b.ts': text }, ranged))).toEqual(['packages/upper/package.json'])

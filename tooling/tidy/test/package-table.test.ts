@@ -11,20 +11,25 @@ const messages = (page: string): string[] =>
 describe('the table of packages', () => {
   it('is accepted after it was generated', () => {
     const generated = withPackageTable(frame(''), plantedWorkspace([]))
-    expect(generated).toContain('| [`@copycat/upper`](../../../upper) | About upper. |  |')
+    expect(generated).toContain('| [`@copycat/upper`](../../../upper) | stable | About upper. |  |')
     expect(generated).toMatch(/The end\.\n$/)
     expect(messages(generated)).toEqual([])
   })
 
-  it('lists what people install before the building blocks, each with the dependencies of its manifest', () => {
+  it('lists what people install before the other packages, each with the dependencies of its manifest', () => {
     const all = plantedPackage('all', {}, { dependencies: { '@copycat/lower': 'workspace:^', ws: '8.0.0' } })
     const lines = withPackageTable(frame(''), plantedWorkspace([plantedPackage('lower'), all])).split('\n')
     expect(lines.filter((line) => /^(## |\| \[)/.test(line))).toEqual([
       '## Top-level packages',
-      '| [`@copycat/all`](../../../all) | About all. | `lower` |',
-      '## Building blocks',
-      '| [`@copycat/lower`](../../../lower) | About lower. |  |',
+      '| [`@copycat/all`](../../../all) | stable | About all. | `lower` |',
+      '## All other packages',
+      '| [`@copycat/lower`](../../../lower) | stable | About lower. |  |',
     ])
+  })
+
+  it('shows the status that the map gives a package', () => {
+    const map = { lower: { mayImport: [], browser: true, status: 'experimental' } } as const
+    expect(withPackageTable(frame(''), { ...plantedWorkspace([]), map })).toContain('| experimental | About lower. |')
   })
 
   it('is out of date when a description has changed', () => {

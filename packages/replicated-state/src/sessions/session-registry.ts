@@ -123,7 +123,7 @@ export class SessionRegistry {
     return this.sum
   }
 
-  /** Captures all sessions as they are now. The caller must {@link SessionCapture.close close} the capture. */
+  /** Captures all sessions as they are now. The caller must `close` the capture. */
   capture(): SessionCapture {
     const capture: SessionCapture = new SessionCapture([...this.sessions.values()], [...this.reasons], () =>
       this.captures.delete(capture),
