@@ -1,0 +1,158 @@
+import { HeapBuffer } from '@copycat/buffer'
+import { notActiveYet } from '@copycat/state-machine/internal'
+import { describe, expect, it } from 'vitest'
+import { isResourcePath, ResourceHeldError } from '../src/index.ts'
+import { encodeCreation, encodeKeys, operationResource, readForce } from '../src/internal.ts'
+import { ScriptedClient, watch } from './scripted-client.ts'
+import { id, refusal, Shelf } from './shelf.ts'
+
+const creation = encodeCreation({ id, type: 'shelf', version: 1 })
+
+describe('ResourceClient', () => {
+  it.each([
+    ['a slash', true, '/'],
+    ['1,024 characters', true, '/'.repeat(1024)],
+    ['1,025 characters', false, '/'.repeat(1025)],
+    ['a relative path', false, 'shelf'],
+    ['half of a surrogate pair', false, '/\ud800'],
+  ])('takes %s as a path: %s', async (_, isValid, path) => {
+    const client = new ScriptedClient()
+    watch(client.resources.exists(path))
+    expect([isResourcePath(path), await client.waiting()]).toEqual([isValid, isValid ? ['exists'] : []])
+  })
+
+  it.each([
+    ['must be a resource class', {}],
+    ['.type', class {}],
+    ['.version', Object.assign(class {}, { type: 'a', version: 0 })],
+    ['.stateMachine', Object.assign(class {}, { type: 'a', version: 1 })],
+  ])('says what is wrong with a resource class (%s)', async (message, type) => {
+    await expect(new ScriptedClient().resources.create('/a', type as never)).rejects.toThrow(message)
+  })
+
+  it('looks up resources without creating them', async () => {
+    const client = new ScriptedClient()
+    const { resources } = client
+    const found = [resources.exists('/a'), resources.typeOf('/a'), resources.get('/a', Shelf), resources.get('/b', Shelf)]
+    await client.answer('exists', Uint8Array.of(1))
+    for (const answer of [creation, creation, undefined]) await client.answer('get', answer)
+    expect(await Promise.all(found)).toEqual([true, 'shelf', expect.any(Shelf), undefined])
+  })
+
+  it.each([
+    ['drawer', 1],
+    ['shelf', 2],
+  ])('refuses to open %s/%i as shelf/1', async (type, version) => {
+    const client = new ScriptedClient()
+    const created = watch(client.resources.create('/a', Shelf))
+    await client.answer('create', encodeCreation({ id, type, version }))
+    expect(created.error).toMatchObject({ code: 'COPYCAT_RESOURCE_TYPE', requested: 'shelf/1', actual: `${type}/${version}` })
+  })
+
+  it.each(['COPYCAT_FORBIDDEN', 'COPYCAT_QUOTA'] as const)('opens only a resource that exists after %s', async (code) => {
+    const client = new ScriptedClient()
+    const [existing, missing] = ['/a', '/b'].map((path) => watch(client.resources.create(path, Shelf)))
+    await client.fail('create', refusal(code))
+    await client.fail('create', refusal(code))
+    await client.answer('get', creation)
+    await client.answer('get')
+    expect(existing?.value).toBeInstanceOf(Shelf)
+    expect(missing?.error).toMatchObject({ code })
+  })
+
+  it('lists paths in pages, each after the last path of the page before', async () => {
+    const client = new ScriptedClient()
+    const page = Array.from({ length: 1_000 }, (_, at) => `/a/${at}`)
+    const keys = client.resources.keys('/a')
+    await client.answer('keys', encodeKeys(page))
+    const second = HeapBuffer.wrap((await client.answer('keys', encodeKeys(['/a/z']))).bytes.subarray(1))
+    expect([second.readString(), second.readString()]).toEqual(['/a', '/a/999'])
+    expect(await keys).toEqual([...page, '/a/z'])
+  })
+
+  it.each([true, false])('deletes with force: %s', async (force) => {
+    const client = new ScriptedClient()
+    const deleted = client.resources.delete('/a', { force })
+    const sent = HeapBuffer.wrap((await client.answer('delete', Uint8Array.of(0))).bytes.subarray(1))
+    expect([sent.readString(), readForce(sent), await deleted]).toEqual(['/a', force, false])
+  })
+
+  it('names the resource that cannot be deleted because it is held', async () => {
+    const client = new ScriptedClient()
+    const deleted = watch(client.resources.delete('/a'))
+    await client.fail('delete', refusal('COPYCAT_RESOURCE_HELD'))
+    expect(deleted.error).toBeInstanceOf(ResourceHeldError)
+    expect(deleted.error).toMatchObject({ path: '/a' })
+  })
+
+  it('creates again, in the time that is left, if the leader is about to activate the type', async () => {
+    const client = new ScriptedClient()
+    const created = client.resources.create('/a', Shelf, { timeout: 100 })
+    await client.advance(40)
+    await client.fail('create', refusal('COPYCAT_UNKNOWN_RESOURCE', notActiveYet('shelf/1')))
+    await client.answer('get')
+    expect((await client.answer('create', creation)).options).toEqual({ timeout: 60 })
+    await (await created).waitUntilCreated()
+  })
+})
+
+describe('a resource whose type some members lack', () => {
+  async function postponed(): Promise<{ client: ScriptedClient; shelf: Shelf }> {
+    const client = new ScriptedClient()
+    const created = client.resources.create('/shelf', Shelf)
+    await client.fail('create', refusal('COPYCAT_UNKNOWN_RESOURCE', 'member 3 lacks it'))
+    await client.answer('get')
+    await client.answer('unavailableReason', 'member 3 lacks it')
+    return { client, shelf: await created }
+  }
+
+  async function finishUpdate(client: ScriptedClient): Promise<void> {
+    await client.advance(250)
+    await client.answer('unavailableReason', '')
+  }
+
+  it('rejects calls with the latest reason, and warns once a minute', async () => {
+    const { client, shelf } = await postponed()
+    for (let round = 0; round < 300; round++) {
+      await client.advance(250)
+      await client.answer('unavailableReason', 'member 2 lacks it')
+    }
+    await expect(shelf.put('jam')).rejects.toThrow('member 2 lacks it')
+    await expect(shelf.count('jam')).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_RESOURCE' })
+    expect(client.logged).toEqual([expect.stringContaining('member 3'), expect.stringContaining('member 2')])
+    expect(client.resources.waits).toHaveLength(1)
+  })
+
+  it('is created after the update despite a passing error, and then starts its listeners and takers', async () => {
+    const { client, shelf } = await postponed()
+    await shelf.onAdded('', () => {})
+    void shelf.take({}, { isForWork: true })
+    await finishUpdate(client)
+    await client.fail('create', refusal('COPYCAT_SESSION_EXPIRED'))
+    await finishUpdate(client)
+    await client.answer('create', creation)
+    expect(operationResource((await client.next('subscribe')).bytes, 0)).toBe(id)
+    expect([await client.waiting(), client.resources.waits]).toEqual([['take'], []])
+  })
+
+  it('fails for good if another type has taken the path', async () => {
+    const { client, shelf } = await postponed()
+    await finishUpdate(client)
+    await client.answer('create', encodeCreation({ id, type: 'drawer', version: 1 }))
+    await expect(shelf.put('jam')).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_TYPE' })
+    expect(client.logged.at(-1)).toContain('cannot be created')
+  })
+
+  it.each<[string, (client: ScriptedClient, controller: AbortController) => unknown]>([
+    ['COPYCAT_TIMEOUT', (client) => client.advance(100)],
+    ['COPYCAT_ABORTED', (_, controller) => controller.abort()],
+    ['COPYCAT_CLOSED', (client) => client.beginClosing()],
+    ['COPYCAT_RESOURCE_DELETED', (client) => client.resources.delete('/shelf')],
+  ])('ends waitUntilCreated with %s', async (code, cause) => {
+    const { client, shelf } = await postponed()
+    const controller = new AbortController()
+    const created = shelf.waitUntilCreated({ timeout: 100, signal: controller.signal })
+    cause(client, controller)
+    await expect(created).rejects.toMatchObject({ code, outcome: 'not-applied' })
+  })
+})

@@ -1,0 +1,91 @@
+import { TimeoutError } from '@copycat/utils'
+import { describe, expect, it } from 'vitest'
+import { deletion, redacted, skipped, subscribed } from '../src/internal.ts'
+import { watch } from './scripted-client.ts'
+import { added, id, openShelf, refusal } from './shelf.ts'
+
+async function listening(topic = '') {
+  const { client, shelf } = await openShelf()
+  const heard: string[] = []
+  const listener = shelf.onAdded(topic, (item) => heard.push(item), {
+    onGap: () => heard.push('gap'),
+    onDelete: () => heard.push('deleted'),
+  })
+  const first = await client.answer('subscribe')
+  return { client, shelf, heard, first, listener: await listener }
+}
+
+describe('a subscription', () => {
+  it('delivers the events after its own confirmation, even before the response', async () => {
+    const { client, shelf } = await openShelf()
+    const heard: string[] = []
+    void shelf.onAdded('', (item) => heard.push(item))
+    client.publish(id, subscribed.of(2), added.of('early'), subscribed.of(1), added.of('jam'))
+    expect(heard).toEqual(['jam'])
+  })
+
+  it('delivers the events on its topic, and those without one', async () => {
+    const { client, heard } = await listening('food')
+    client.publish(id, ['added', 'jam', 'food'], ['added', 'saw', 'tools'], ['added', 'oil', ['tools', 'food']], added.of('bag'))
+    expect(heard).toEqual(['jam', 'oil', 'bag'])
+  })
+
+  it('unsubscribes once when it is closed, and then stays silent', async () => {
+    const { client, heard, listener } = await listening()
+    listener.close()
+    listener.close()
+    client.publish(id, added.of('jam'))
+    client.loseEvents()
+    expect([heard, await client.waiting()]).toEqual([[], ['unsubscribe']])
+  })
+
+  it.each([
+    ['not-applied', []],
+    ['unknown', ['unsubscribe']],
+  ] as const)('unsubscribes after a failure only if it may exist (%s)', async (outcome, sent) => {
+    const { client, shelf } = await openShelf()
+    const listener = watch(shelf.onAdded('', () => {}))
+    await client.fail('subscribe', new TimeoutError('late', { outcome }))
+    expect(listener.error).toBeInstanceOf(TimeoutError)
+    expect(await client.waiting()).toEqual(sent)
+  })
+
+  it('renews itself under the same id after a gap, and reports the gap once it listens again', async () => {
+    const { client, heard, first } = await listening()
+    client.loseEvents()
+    client.loseEvents()
+    await client.answer('subscribe')
+    expect(heard).toEqual([])
+    expect((await client.answer('subscribe')).bytes).toEqual(first.bytes)
+    client.publish(id, added.of('jam'), skipped.of(null))
+    expect(heard).toEqual(['gap', 'jam', 'gap'])
+  })
+
+  it('reports the gap and backs off after three renewals over the quota', async () => {
+    const { client, heard } = await listening()
+    client.loseEvents()
+    for (let attempt = 0; attempt < 3; attempt++) await client.fail('subscribe', refusal('COPYCAT_QUOTA'))
+    expect([heard, await client.waiting()]).toEqual([['gap'], []])
+    await client.advance(500)
+    await client.answer('subscribe')
+    expect(heard).toEqual(['gap', 'gap'])
+  })
+
+  describe.each([
+    ['the resource is deleted', deletion, 'COPYCAT_RESOURCE_DELETED', [['deleted'], [], 0]],
+    ['the client may no longer read', redacted, 'COPYCAT_FORBIDDEN', [['gap'], ['unsubscribe'], 1]],
+  ] as const)('ends when %s', (_, event, code, end) => {
+    it('and an event says so', async () => {
+      const { client, heard } = await listening()
+      client.publish(id, event.of(null), added.of('late'))
+      expect([heard, await client.waiting(), client.logged.length]).toEqual(end)
+    })
+
+    it('during a gap', async () => {
+      const { client, heard } = await listening()
+      client.loseEvents()
+      await client.fail('subscribe', refusal(code))
+      expect([heard, await client.waiting(), client.logged.length]).toEqual(end)
+    })
+  })
+})

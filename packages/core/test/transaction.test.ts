@@ -1,0 +1,162 @@
+import { readOperation, SessionExpiredError } from '@copycat/protocol'
+import { opaqueText, optionalCountResult } from '@copycat/protocol/codecs'
+import { describe, expect, it, vi } from 'vitest'
+import type { Guard, Transaction } from '../src/index.ts'
+import { encodeAnswers, isMet, operationHeaderBytes, readTransaction } from '../src/internal.ts'
+import { type Call, serializer, watch } from './scripted-client.ts'
+import { Count, openShelf, Put, type Shelf } from './shelf.ts'
+
+const encoded = (value: unknown): string => opaqueText(serializer.encode(value))
+const unmet = optionalCountResult.encodeResult
+const guardOf = (resource: Shelf): Guard => ({ precondition: () => ({ resource, query: new Count('key'), answer: 1 }) })
+
+function partsOf({ bytes }: Call): { expects: string[]; puts: unknown[] } {
+  const { conditions, commands } = readTransaction(bytes, 0, bytes.length)
+  const fields = operationHeaderBytes + 1 + 'put'.length
+  return {
+    expects: conditions.map(({ comparison, expected }) => (comparison === 'equals' ? expected : comparison)),
+    puts: commands.map(({ start, end }) => readOperation(Put, bytes, start + fields, end, serializer).item),
+  }
+}
+
+const increment = (shelf: Shelf, onCommit: (count: number) => void = () => {}) =>
+  async function (t: Transaction): Promise<number> {
+    const count = ((await t.on(shelf).read(new Count('jam'))) ?? 0) + 1
+    t.on(shelf).write(new Put(count))
+    t.on(shelf).onCommit(() => onCommit(count))
+    return count
+  }
+
+describe('a transaction', () => {
+  it('makes its reads conditions of its writes, and runs again on fresh values after a conflict', async () => {
+    const { client, shelf } = await openShelf()
+    const onCommit = vi.fn()
+    const result = client.resources.transaction(increment(shelf, onCommit))
+    await client.answer('count')
+    expect(partsOf(await client.answer('transaction', unmet(0)))).toEqual({ expects: ['absent'], puts: [1] })
+    await client.answer('readAll', encodeAnswers([encoded(5)]))
+    expect(partsOf(await client.answer('transaction'))).toEqual({ expects: [encoded(5)], puts: [6] })
+    expect([await result, onCommit.mock.calls]).toEqual([6, [[6]]])
+  })
+
+  it('takes turns with the other transactions of its client that lost on the same read', async () => {
+    const { client, shelf } = await openShelf()
+    const both = [1, 2].map(() => client.resources.transaction(increment(shelf)))
+    await client.answer('count')
+    await client.answer('count')
+    await client.answer('transaction', unmet(0))
+    await client.answer('transaction', unmet(0))
+    for (const count of [5, 6]) {
+      await client.answer('readAll', encodeAnswers([encoded(count)]))
+      await client.answer('transaction')
+    }
+    expect(await Promise.all(both)).toEqual([6, 7])
+  })
+
+  it('sends the last write for each key, before any later call of the client', async () => {
+    const { client, shelf } = await openShelf()
+    void client.resources.transaction((t) => {
+      for (const item of ['a1', 'b1', 'a2']) t.on(shelf).write(new Put(item), item[0])
+    })
+    void shelf.put('later')
+    expect(partsOf(await client.next('transaction')).puts).toEqual(['b1', 'a2'])
+  })
+
+  it('sends a repeated read once, and need not verify it', async () => {
+    const { client, shelf } = await openShelf()
+    const result = client.resources.transaction((t) => Promise.all([1, 2].map(() => t.on(shelf).read(new Count('jam')))))
+    await client.answer('count', encoded(3))
+    expect([await client.waiting(), await result]).toEqual([[], [3, 3]])
+  })
+
+  it('passes on an error of its function only if the reads were consistent, and writes nothing', async () => {
+    const { client, shelf } = await openShelf()
+    const result = watch(
+      client.resources.transaction(async (t) => {
+        t.on(shelf).write(new Put('never'))
+        throw new Error(`${await t.on(shelf).read(new Count('a'))} and ${await t.on(shelf).read(new Count('b'))}`)
+      }),
+    )
+    for (const count of [1, 2]) await client.answer('count', encoded(count))
+    await client.answer('verify', unmet(0))
+    await client.answer('readAll', encodeAnswers([encoded(3), undefined]))
+    expect([await client.waiting(), result.error]).toEqual([[], new Error('3 and undefined')])
+  })
+
+  it('checks its guards first, and does not run again when one is lost', async () => {
+    const { client, shelf } = await openShelf()
+    const result = watch(client.resources.transaction((t) => increment(shelf)(t).then(() => t.require(guardOf(shelf)))))
+    await client.answer('count')
+    expect(partsOf(await client.answer('transaction', unmet(0))).expects).toEqual([encoded(1), 'absent'])
+    expect(result.error).toMatchObject({ code: 'COPYCAT_LOCK_LOST', outcome: 'not-applied' })
+  })
+
+  it.each([
+    ['not-applied', ['transaction']],
+    ['unknown', []],
+  ] as const)('runs again in the next session only if it cannot have committed (%s)', async (outcome, sent) => {
+    const { client, shelf } = await openShelf()
+    watch(client.resources.transaction((t) => t.on(shelf).write(new Put('jam'))))
+    await client.fail('transaction', new SessionExpiredError('ended', { outcome }))
+    expect(await client.waiting()).toEqual(sent)
+  })
+
+  it('runs again despite an unknown outcome if it consumes a guard, and keeps that outcome if the guard is gone', async () => {
+    const { client, shelf } = await openShelf()
+    const result = watch(
+      client.resources.transaction((t) => {
+        t.on(shelf).consume(guardOf(shelf))
+        t.on(shelf).write(new Put('jam'))
+      }),
+    )
+    await client.fail('transaction', new SessionExpiredError('ended', { outcome: 'unknown' }))
+    await client.answer('transaction', unmet(0))
+    expect(result.error).toMatchObject({ code: 'COPYCAT_LOCK_LOST', outcome: 'unknown' })
+  })
+
+  it.each(['COPYCAT_TIMEOUT', 'COPYCAT_ABORTED'])('writes nothing after it has ended with %s', async (code) => {
+    const { client, shelf } = await openShelf()
+    const controller = new AbortController()
+    const result = watch(client.resources.transaction(increment(shelf), { timeout: 100, signal: controller.signal }))
+    if (code === 'COPYCAT_ABORTED') controller.abort()
+    await client.advance(100)
+    await client.answer('count')
+    expect(result.error).toMatchObject({ code, outcome: 'not-applied' })
+    expect(await client.waiting()).toEqual([])
+  })
+
+  it.each<[string, (t: Transaction, shelf: Shelf, foreign: Shelf) => void]>([
+    ['missing an await', (t, shelf) => void t.on(shelf).read(new Count('jam'))],
+    ['must be a resource', (t) => void t.on({} as Shelf)],
+    ['must come from the client', (t, _, foreign) => void t.on(foreign)],
+    ['must be a lock handle', (t) => t.require({} as Guard)],
+    ['at most 1024', (t, shelf) => Array.from({ length: 1025 }).forEach(() => t.on(shelf).write(new Put(1)))],
+  ])('rejects a mistake in its function (%s)', async (message, body) => {
+    const [{ client, shelf }, foreign] = [await openShelf(), await openShelf()]
+    await expect(client.resources.transaction((t) => body(t, shelf, foreign.shelf))).rejects.toThrow(message)
+  })
+
+  it('is malformed when it is truncated', async () => {
+    const { client, shelf } = await openShelf()
+    void client.resources.transaction(increment(shelf))
+    await client.answer('count')
+    const { bytes } = await client.next('transaction')
+    for (let end = 1; end < bytes.length; end++) expect(() => readTransaction(bytes, 0, end)).toThrow('malformed')
+  })
+})
+
+describe('a condition', () => {
+  it.each([
+    ['absent', '', undefined, true],
+    ['absent', '', '', false],
+    ['equals', '', undefined, false],
+    ['equals', 'ab', 'ab', true],
+    ['equals', 'ab', 'abc', false],
+    ['equals', 'ab', 'ac', false],
+    ['startsWith', 'ab', 'abc', true],
+    ['startsWith', 'ab', 'a', false],
+  ] as const)('%s %o is met by %o: %s', (comparison, expected, answer, met) => {
+    for (const form of [answer, answer === undefined ? undefined : Buffer.from(answer)])
+      expect(isMet({ comparison, expected }, form)).toBe(met)
+  })
+})
