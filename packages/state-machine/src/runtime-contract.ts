@@ -1,6 +1,6 @@
 /**
- * The contract between a server and the {@link StateMachineRuntime} to which it applies the log. `@copycat/executor` implements it
- * for one state machine, and `@copycat/resource-manager` for many. Authors of state machines need none of this.
+ * The contract between a server and the {@link StateMachineRuntime} to which it applies the log. `@copycat/executor` implements
+ * it for one state machine, and `@copycat/resource-manager` for many. Authors of state machines need none of this.
  *
  * @packageDocumentation
  */

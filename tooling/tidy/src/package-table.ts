@@ -50,7 +50,8 @@ export function packageTable({ map, packages }: Workspace): string {
   const row = ({ folder, manifest }: Package): string => {
     const lower = layers.filter((name) => manifest.dependencies?.[`@copycat/${name}`] !== undefined)
     const buildsOn = lower.map((name) => `\`${name}\``).join(', ')
-    return `| [\`${manifest.name}\`](../../../${folder}) | ${map[folder]?.status ?? 'stable'} | ${manifest.description ?? ''} | ${buildsOn} |`
+    const status = map[folder]?.status ?? 'stable'
+    return `| [\`${manifest.name}\`](../../../${folder}) | ${status} | ${manifest.description ?? ''} | ${buildsOn} |`
   }
   const table = (title: string, folders: readonly string[]): string[] => [
     '',
