@@ -1848,15 +1848,6 @@ importers:
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
-      '@copycat/kit':
-        specifier: workspace:*
-        version: link:../kit
-      '@copycat/protocol':
-        specifier: workspace:^
-        version: link:../protocol
-      '@copycat/resources-atomic':
-        specifier: workspace:^
-        version: link:../resources-atomic
       '@copycat/resources-collections':
         specifier: workspace:^
         version: link:../resources-collections
@@ -1866,9 +1857,6 @@ importers:
       '@copycat/resources-jobs':
         specifier: workspace:^
         version: link:../resources-jobs
-      '@copycat/state-machine':
-        specifier: workspace:^
-        version: link:../state-machine
       tsup:
         specifier: 'catalog:'
         version: 8.5.1(@microsoft/api-extractor@7.61.0(@types/node@20.19.43))(jiti@2.7.0)(postcss@8.5.33)(supports-color@7.2.0)(tsx@4.23.15)(typescript@6.0.3)(yaml@2.9.1)

@@ -49,7 +49,7 @@ export function replicaOptions(
 export async function openCluster(
   size: number,
   resources: (memberId: number) => readonly ResourceType[] = () => [DistributedMap],
-  changes: Pick<CopycatReplicaOptions, 'context' | 'recovery' | 'sessionTimeout'> = {},
+  changes: Pick<CopycatReplicaOptions, 'checkDeterminism' | 'context' | 'recovery' | 'sessionTimeout'> = {},
 ): Promise<Cluster> {
   const network = new LocalNetwork()
   const members = Array.from({ length: size }, (_, at) => ({ id: at + 1, host: `member-${at + 1}`, port: 5001 }))

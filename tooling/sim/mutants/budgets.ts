@@ -1,7 +1,7 @@
 import type { Mutant } from './mutant.ts'
 
 const memory = 'raft/test/quotas/memory-quota.test.ts'
-const floods = 'testing/test/quotas.slow.test.ts'
+const floods = 'all/test/quotas.slow.test.ts'
 const shares = { file: 'raft/test/attacks/quotas.slow.test.ts', title: 'leaves others on its host their share' }
 
 /** Budgets that do not hold. Simulated servers all have the same memory, and clients are modest, so tests catch some of these. */
@@ -121,7 +121,7 @@ export const budgets: readonly Mutant[] = [
     row: 'P3',
     bug: 'A command that no quota refuses leaves a note of its session, so sessions without end fill the memory.',
     caughtBy: [],
-    test: { file: 'all/test/frees.test.ts', title: 'leaves no note of its session' },
+    test: { file: 'resources-collections/test/frees.test.ts', title: 'leaves no note of its session' },
     edits: [
       {
         file: 'resource-manager/src/table/resource-table.ts',

@@ -317,7 +317,7 @@ export const membership: readonly Mutant[] = [
     row: 'M16',
     bug: 'New servers bootstrap with each other although their lists differ, so each list begins a cluster.',
     caughtBy: [],
-    test: { file: 'testing/test/join-or-bootstrap.test.ts', title: 'M16' },
+    test: { file: 'replica/test/join-or-bootstrap.test.ts', title: 'M16' },
     edits: [
       {
         file: 'raft/src/peers/handshake.ts',
@@ -339,7 +339,7 @@ export const membership: readonly Mutant[] = [
     row: 'M17',
     bug: 'A removed member that is started with an empty directory joins by itself.',
     caughtBy: [],
-    test: { file: 'testing/test/join-or-bootstrap.test.ts', title: 'M17' },
+    test: { file: 'replica/test/join-or-bootstrap.test.ts', title: 'M17' },
     edits: [{ file: 'raft/src/membership/membership-changes.ts', replace: 'removedIds.includes(id) || ', by: '' }],
   },
   {
@@ -347,7 +347,7 @@ export const membership: readonly Mutant[] = [
     row: 'M18',
     bug: 'Members that have all lost their volumes bootstrap a second cluster, although they know the id of the first.',
     caughtBy: [],
-    test: { file: 'testing/test/join-or-bootstrap.test.ts', title: 'keeps all' },
+    test: { file: 'replica/test/join-or-bootstrap.test.ts', title: 'keeps all' },
     edits: [{ file: 'raft/src/peers/handshake.ts', replace: 'join || clusterId !== undefined', by: 'join' }],
   },
 ]

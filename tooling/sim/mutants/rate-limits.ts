@@ -7,7 +7,7 @@ const test = { file, title: 'lets no window see more than max' }
 const requests = 'resources-coordination/src/rate/token-requests.ts'
 const table = 'resources-coordination/src/rate/account-table.ts'
 const machineTest = 'resources-coordination/test/token-state-machine.test.ts'
-const clusterTest = 'testing/test/rate-limit.test.ts'
+const clusterTest = 'all/test/rate-limit.test.ts'
 
 /** Bugs that let a rate limit allow too many calls, refuse honest ones, or fill the memory. */
 export const rateLimits: readonly Mutant[] = [

@@ -53,7 +53,7 @@ export const restores: readonly Mutant[] = [
     row: 'M8',
     bug: 'A single initial member abandons its cluster for an older one although clients have written to it.',
     caughtBy: [],
-    test: { file: 'testing/test/one-cluster.test.ts', title: 'stops permanently and names both clusters' },
+    test: { file: 'replica/test/one-cluster.test.ts', title: 'stops permanently and names both clusters' },
     edits: [{ file: 'raft/src/integrity/split-brain.ts', replace: "hasWrites ? 'stop' : 'return'", by: "'return'" }],
   },
 ]

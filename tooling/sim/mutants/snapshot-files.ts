@@ -90,7 +90,7 @@ export const snapshotFiles: readonly Mutant[] = [
     bug: 'A member of a second cluster reports its failure before the note is stored that keeps it from serving again.',
     // It takes an application that exits when it hears of the failure.
     caughtBy: [],
-    test: { file: 'testing/test/one-cluster.test.ts', title: 'has stored why it stops' },
+    test: { file: 'replica/test/one-cluster.test.ts', title: 'has stored why it stops' },
     edits: [
       {
         file: 'raft/src/server/node-bootstrap.ts',

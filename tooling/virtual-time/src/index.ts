@@ -2,9 +2,6 @@ import { type Context, silentLogger, SystemContext } from '@copycat/utils'
 import { onTestFinished } from 'vitest'
 import { Scheduler, SimContext, SimProcess } from './scheduler.ts'
 
-/** Virtual microseconds after which the clock stops, so that a test which waits in vain does not keep a processor busy. */
-const lifetime = 600_000_000
-
 /**
  * The clock of one test. It runs by itself until the test has finished, and jumps ahead whenever everybody waits for a timer.
  * Random numbers have a fixed seed, so a test takes the same course on every machine, however busy that is.
@@ -16,12 +13,16 @@ export class VirtualTime {
   readonly context: Context
   private readonly process: SimProcess
 
-  /** The clock of the test that runs now. All its clusters share it. */
-  static ofTest(): VirtualTime {
-    return (VirtualTime.current ??= new VirtualTime())
+  /**
+   * The clock of the test that runs now. All its clusters share it.
+   * @param lifetime virtual milliseconds after which the clock stops, so that a test which waits in vain does not keep a
+   * processor busy. Only the first call of a test sets it.
+   */
+  static ofTest(lifetime: number = 600_000): VirtualTime {
+    return (VirtualTime.current ??= new VirtualTime(lifetime))
   }
 
-  private constructor() {
+  private constructor(lifetime: number) {
     const scheduler = new Scheduler()
     // It keeps its channels alive. Once Node.js 20 has collected a channel, it may drop later subscribers to the same name.
     const system = new SystemContext()
@@ -36,7 +37,7 @@ export class VirtualTime {
     // Without any timer, the scheduler would jump to the end at once.
     const tick = (): void => void this.context.timer(this.now() + 100, tick)
     tick()
-    void scheduler.run(lifetime)
+    void scheduler.run(lifetime * 1_000)
     onTestFinished(() => {
       scheduler.stop()
       VirtualTime.current = undefined

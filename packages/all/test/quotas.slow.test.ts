@@ -2,8 +2,8 @@ import { noResult } from '@copycat/kit'
 import { Command, type MemoryStatus, type OperationCodec } from '@copycat/protocol'
 import { DistributedMap } from '@copycat/resources-collections'
 import { DistributedJobQueue } from '@copycat/resources-jobs'
+import { TestCluster } from '@copycat/testing'
 import { describe, expect, it } from 'vitest'
-import { TestCluster } from '../src/index.ts'
 
 const quota = 4 * 2 ** 20
 const refused = { code: 'COPYCAT_QUOTA', outcome: 'not-applied' }

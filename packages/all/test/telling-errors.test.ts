@@ -1,8 +1,8 @@
 import { DistributedMap, DistributedQueue } from '@copycat/resources-collections'
 import { DistributedLeaderElection, DistributedLock } from '@copycat/resources-coordination'
+import { TestCluster } from '@copycat/testing'
 import { ClosedError, TimeoutError } from '@copycat/utils'
 import { expect, it, onTestFinished } from 'vitest'
-import { TestCluster } from '../src/index.ts'
 
 async function open(size: number) {
   const warnings: string[] = []

@@ -1,7 +1,7 @@
 import { DistributedRateLimiter, type RateLimitResult } from '@copycat/resources-coordination'
 import { DistributedJobQueue } from '@copycat/resources-jobs'
+import { TestCluster } from '@copycat/testing'
 import { expect, it } from 'vitest'
-import { TestCluster } from '../src/index.ts'
 
 const resources = [DistributedJobQueue, DistributedRateLimiter]
 const loginRule = { max: 5, duration: 900_000 }

@@ -1,7 +1,7 @@
 // @module-tag heavy
 import { DistributedMap } from '@copycat/resources-collections'
+import { TestCluster } from '@copycat/testing'
 import { describe, expect, it } from 'vitest'
-import { TestCluster } from '../src/index.ts'
 
 const mebibyte = 1024 * 1024
 const keys = [1, 2, 3]

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { RaftClient } from '@copycat/client'
 import { StateMachineTester } from '@copycat/executor/testing'
-import { RaftServer } from '@copycat/raft'
 import { Storage } from '@copycat/storage'
 import { LocalNetwork, LocalTransport } from '@copycat/transport-local'
 import { describe, expect, expectTypeOf, it } from 'vitest'
+import { RaftServer } from '../src/index.ts'
 import { Auction, Bid, Highest } from './auction.ts'
 
 const source = readFileSync(new URL('./auction.ts', import.meta.url), 'utf8')

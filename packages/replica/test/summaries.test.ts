@@ -1,20 +1,17 @@
 import { AdminClient } from '@copycat/client'
-import { silentLogger } from '@copycat/utils'
-import { expect, it } from 'vitest'
+import { DistributedMap, DistributedQueue } from '@copycat/resources-collections'
 import {
-  allResources,
-  CopycatReplica,
   DistributedBarrier,
   DistributedCountDownLatch,
   DistributedGroup,
   DistributedLock,
-  DistributedMap,
-  DistributedQueue,
   DistributedSemaphore,
-  LocalNetwork,
-  LocalTransport,
-  Storage,
-} from '../src/index.ts'
+} from '@copycat/resources-coordination'
+import { Storage } from '@copycat/storage'
+import { LocalNetwork, LocalTransport } from '@copycat/transport-local'
+import { silentLogger } from '@copycat/utils'
+import { expect, it } from 'vitest'
+import { CopycatReplica } from '../src/index.ts'
 
 it('an operator sees what is in resources, who holds them and how many wait', async () => {
   const network = new LocalNetwork()
@@ -26,7 +23,15 @@ it('an operator sees what is in resources, who holds them and how many wait', as
     members,
     transport,
     storage: new Storage({ level: 'MEMORY' }),
-    resources: allResources,
+    resources: [
+      DistributedBarrier,
+      DistributedCountDownLatch,
+      DistributedGroup,
+      DistributedLock,
+      DistributedSemaphore,
+      DistributedMap,
+      DistributedQueue,
+    ],
     logger: silentLogger,
   })
   await using admin = new AdminClient({ members, transport: new LocalTransport({ network, logger: silentLogger }) })

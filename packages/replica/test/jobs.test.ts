@@ -1,6 +1,9 @@
+import { DistributedJobQueue } from '@copycat/resources-jobs'
+import { Storage } from '@copycat/storage'
+import { LocalNetwork, LocalTransport } from '@copycat/transport-local'
 import { silentLogger } from '@copycat/utils'
 import { expect, it } from 'vitest'
-import { allResources, CopycatReplica, DistributedJobQueue, LocalNetwork, LocalTransport, Storage } from '../src/index.ts'
+import { CopycatReplica } from '../src/index.ts'
 
 function open(): Promise<CopycatReplica> {
   return CopycatReplica.open({
@@ -8,7 +11,7 @@ function open(): Promise<CopycatReplica> {
     members: [{ id: 1, host: 'member', port: 5001 }],
     transport: new LocalTransport({ network: new LocalNetwork(), logger: silentLogger }),
     storage: new Storage({ level: 'MEMORY' }),
-    resources: allResources,
+    resources: [DistributedJobQueue],
     logger: silentLogger,
   })
 }

@@ -5,8 +5,8 @@ import { DistributedMap } from '@copycat/resources-collections'
 import { DistributedRateLimiter } from '@copycat/resources-coordination'
 import { DistributedJobQueue, type Job } from '@copycat/resources-jobs'
 import { jobsChannel, type JobsEvent } from '@copycat/resources-jobs/internal'
+import { TestCluster } from '@copycat/testing'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { TestCluster } from '../src/index.ts'
 
 const [second, minute, hour] = [1_000, 60_000, 3_600_000]
 

@@ -1,6 +1,10 @@
-import { CopycatReplica, DistributedAtomicValue, DistributedMap, LocalNetwork, LocalTransport, Storage } from '../src/index.ts'
+import { DistributedAtomicValue } from '@copycat/resources-atomic'
+import { DistributedMap } from '@copycat/resources-collections'
+import { Storage } from '@copycat/storage'
+import { LocalNetwork, LocalTransport } from '@copycat/transport-local'
 import { silentLogger } from '@copycat/utils'
 import { expect, it } from 'vitest'
+import { CopycatReplica } from '../src/index.ts'
 
 const bytes = (megabytes: number): Uint8Array => new Uint8Array(megabytes * 1_000_000)
 

@@ -1,14 +1,15 @@
 import { ResourceClient } from '@copycat/core'
+import { ResourceManager } from '@copycat/resource-manager'
 import { StateMachineClient, StateMachineCluster } from '@copycat/resource-manager/testing'
 import { Serializer } from '@copycat/serializer'
 import { expect, it } from 'vitest'
-import { allResources, DistributedMap, ResourceManager } from '../src/index.ts'
+import { DistributedMap } from '../src/index.ts'
 
 const entries = 1_000_000
 const batchSize = 500
 
 it('a million keys that expire together never block the event loop for 100 ms', async () => {
-  const cluster = new StateMachineCluster(new ResourceManager(allResources))
+  const cluster = new StateMachineCluster(new ResourceManager([DistributedMap]))
   const map = await new ResourceClient(new StateMachineClient(cluster), new Serializer()).create('/map', DistributedMap)
   for (let from = 0; from < entries; from += batchSize) {
     const batch = Array.from({ length: batchSize }, (_, at) => [`key ${from + at}`, 'x'.repeat(100)] as const)

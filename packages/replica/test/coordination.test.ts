@@ -1,14 +1,9 @@
+import { CopycatClient } from '@copycat/core'
+import { DistributedLeaderElection, DistributedLock, DistributedTopic } from '@copycat/resources-coordination'
+import { Storage } from '@copycat/storage'
+import { LocalNetwork, LocalTransport } from '@copycat/transport-local'
 import { describe, expect, it } from 'vitest'
-import {
-  CopycatClient,
-  CopycatReplica,
-  DistributedLeaderElection,
-  DistributedLock,
-  DistributedTopic,
-  LocalNetwork,
-  LocalTransport,
-  Storage,
-} from '../src/index.ts'
+import { CopycatReplica } from '../src/index.ts'
 
 describe('coordination on a real cluster', () => {
   it('grants locks, elects leaders and delivers messages across replicas', async () => {

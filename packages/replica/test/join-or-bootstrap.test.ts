@@ -1,7 +1,7 @@
-import type { CopycatReplica, CopycatReplicaOptions } from '@copycat/replica'
 import { DistributedMap } from '@copycat/resources-collections'
 import { Storage } from '@copycat/storage'
 import { describe, expect, it } from 'vitest'
+import type { CopycatReplica, CopycatReplicaOptions } from '../src/index.ts'
 import { Machines, memberAt } from './machines.ts'
 
 type Options = Partial<CopycatReplicaOptions>
@@ -25,7 +25,7 @@ async function waits(machines: Machines, opening: Promise<unknown>): Promise<boo
   let isPending = true
   const settle = (): void => void (isPending = false)
   opening.then(settle, settle)
-  await machines.time.advance(20_000)
+  await machines.time.sleep(20_000)
   return isPending
 }
 
@@ -106,7 +106,7 @@ describe('the option clusterId', () => {
     expect(await waits(machines, start(machines, [1, 2, 3], 3, { clusterId, signal: giveUp.signal }))).toBe(true)
     expect(machines.warnings).toContainEqual(expect.stringContaining(`is waiting for a member of cluster ${clusterId}`))
     giveUp.abort()
-    await machines.time.advance(1_000)
+    await machines.time.sleep(1_000)
     for (const [id, volume] of volumes) machines.disks.set(id, volume)
     expect(await readOrder(machines, (await machines.until(start(machines, [1, 2, 3], 3, { clusterId })))[0]!)).toBe('paid')
   })

@@ -1,8 +1,8 @@
 import type { CopycatClient } from '@copycat/core'
 import { DistributedRateLimiter } from '@copycat/resources-coordination'
+import { TestCluster } from '@copycat/testing'
 import { SeededRandom } from '@copycat/utils/testing'
 import { expect, it } from 'vitest'
-import { TestCluster } from '../src/index.ts'
 
 const rule = { max: 300, duration: 2_000, onUnreachable: 'deny' } as const
 const seeds = Array.from({ length: Number(process.env['COPYCAT_MODEL_RUNS'] ?? 3) }, (_, at) => at + 1)

@@ -1,10 +1,10 @@
-import type { CopycatReplica } from '@copycat/replica'
 import { DistributedIdGenerator } from '@copycat/resources-atomic'
 import { DistributedMap, type WatchOptions } from '@copycat/resources-collections'
 import { DistributedLeaderElection, DistributedLock } from '@copycat/resources-coordination'
 import { DistributedJobQueue } from '@copycat/resources-jobs'
 import { MemoryFileSystem } from '@copycat/storage'
 import { describe, expect, it } from 'vitest'
+import type { CopycatReplica } from '../src/index.ts'
 import { Machines, memberAt } from './machines.ts'
 
 const resources = [DistributedIdGenerator, DistributedLeaderElection, DistributedLock, DistributedMap, DistributedJobQueue]
@@ -91,7 +91,7 @@ describe('after a restore', () => {
     const backup = await site.backup()
     await site.close(site.replicas)
     site.skews.set(3, 3_600_000)
-    const second = Math.floor(site.time.wall() / 1_000) + 3_600
+    const second = Math.floor(site.time.context.wall() / 1_000) + 3_600
     await site.restore(backup)
     const newcomer = await site.until(site.start(4, [memberAt(4), memberAt(1)], { join: true }))
     const seconds = [...site.replicas, newcomer].map(({ server }) => Math.floor(server.status.firstIndex / 2 ** 20))
@@ -101,7 +101,7 @@ describe('after a restore', () => {
   it('no request of the backup holds or gets a lock with its old token', async () => {
     await using site = await Site.open()
     for (const replica of site.replicas) (await replica.create('/lock', DistributedLock)).lock().catch(() => undefined)
-    await site.time.advance(0)
+    await site.time.sleep(100)
     await site.restore(await site.backup())
     const handle = await (await site.copycat.create('/lock', DistributedLock)).tryLock()
     expect(handle?.token).toBeGreaterThan(2 ** 50)

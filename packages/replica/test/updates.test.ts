@@ -1,25 +1,59 @@
 import type { ResourceType } from '@copycat/core'
-import { silentLogger } from '@copycat/utils'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { TestCluster, type TestClusterOptions } from '../src/index.ts'
+import type { CopycatReplicaOptions } from '../src/index.ts'
 import { release } from './counter-releases.ts'
+import { Machines, memberAt } from './machines.ts'
 
 const [first, second] = [release({}), release({ revision: 2 })]
 
-async function open(options: Partial<TestClusterOptions> = {}) {
-  const cluster = await TestCluster.open({ resources: [first], ...options })
-  onTestFinished(() => cluster.close())
-  const warnings: string[] = []
-  const client = await cluster.client({
-    sessionTimeout: 60_000,
-    logger: { ...silentLogger, warn: (line) => void warnings.push(line) },
-  })
+type Options = Partial<CopycatReplicaOptions>
+
+/** Machines that get new releases one by one. */
+class Deployment extends Machines {
+  readonly members: readonly number[]
+  private readonly options: Options
+  private readonly releases = new Map<number, Options>()
+
+  constructor(size: number, options: Options) {
+    super([first])
+    this.members = Array.from({ length: size }, (_, at) => at + 1)
+    this.options = { checkDeterminism: true, ...options }
+  }
+
+  async restart(id: number): Promise<void> {
+    const members = this.members.map((each) => memberAt(each))
+    await this.until(this.start(id, members, { ...this.options, ...this.releases.get(id) }))
+  }
+
+  /** Resolves when the member may vote again, and rejects if it stops. */
+  async update(id: number, resources: readonly ResourceType[]): Promise<void> {
+    await this.until(this.replica(id).drain())
+    await this.kill(id)
+    this.releases.set(id, { resources })
+    await this.restart(id)
+    const { server } = this.replica(id)
+    await this.time.until(() => server.status.mayVote || server.state === 'failed')
+    if (server.status.failure !== undefined) throw server.status.failure
+  }
+
+  async leader(): Promise<number> {
+    const leads = (id: number): boolean => this.replica(id).isOpen && this.replica(id).server.state === 'leader'
+    await this.time.until(() => this.members.some(leads))
+    return this.members.find(leads)!
+  }
+}
+
+async function open({ size = 3, ...options }: Options & { size?: number } = {}) {
+  const cluster = new Deployment(size, options)
+  onTestFinished(() => cluster[Symbol.asyncDispose]())
+  await Promise.all(cluster.members.map((id) => cluster.restart(id)))
+  const addresses = cluster.members.map((id) => memberAt(id))
+  const client = await cluster.client(addresses, { sessionTimeout: 60_000 })
   const counter = await client.create('/c', first)
   return {
     cluster,
     client,
     counter,
-    warnings,
     add: (count: number) => cluster.until(Promise.all(Array.from({ length: count }, () => counter.add()))),
     problems: async (id: number) => (await cluster.replica(id).health()).problems.map(({ message }) => message).join('\n'),
     upgrade: async () => cluster.until(cluster.replica(await cluster.leader()).server.cluster.upgrade()),
@@ -47,7 +81,7 @@ describe('a new operation', () => {
         message: "operation 'double' of counter/1 is not known to member 3",
       })
       await add(1_100)
-      await cluster.advance(1_500)
+      await cluster.time.sleep(1_500)
       expect(await Promise.all(cluster.members.map(problems))).toEqual(['', '', ''])
       await update([3], doubling)
       expect(await cluster.until(counter.double())).toBe(2_202)
@@ -65,7 +99,7 @@ describe('a new operation', () => {
   it('is an answer, and no stop, if no member has it', async () => {
     const { cluster, counter, problems } = await open()
     await expect(counter.double()).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION', outcome: 'not-applied' })
-    await cluster.advance(500)
+    await cluster.time.sleep(500)
     expect(await Promise.all(cluster.members.map(problems))).toEqual(['', '', ''])
   })
 
@@ -74,7 +108,7 @@ describe('a new operation', () => {
     await add(1)
     await counter.double()
     await expect(update([3], first)).rejects.toThrow(/entry \d+ needs operation 'double' of counter\/1/)
-    await cluster.advance(100)
+    await cluster.time.sleep(100)
     expect(await cluster.until(counter.double())).toBe(4)
     await update([3], doubling)
   })
@@ -87,13 +121,13 @@ describe('a new revision', () => {
     expect(await problems(1)).toBe('counter/1: revision 2 is waiting for member 2, which is running an older release')
     await expect(upgrade()).rejects.toMatchObject({ code: 'COPYCAT_VERSION' })
     await update([2], second)
-    await cluster.advance(7_000)
+    await cluster.time.sleep(7_000)
     await expect(counter.reset()).rejects.toThrow('needs revision 2, but revision 1 is active')
     await update([2], first)
     await update([2], second)
-    await cluster.advance(7_000)
+    await cluster.time.sleep(7_000)
     expect(await add(1)).toEqual([1])
-    await cluster.advance(5_000)
+    await cluster.time.sleep(5_000)
     expect(await problems(1)).toBe('')
     expect(await counter.look()).toEqual({ value: 1, revision: 1 })
     expect(await add(1)).toEqual([200])
@@ -104,7 +138,7 @@ describe('a new revision', () => {
     const { cluster, update, upgrade } = await open()
     await update([1, 2, 3], second)
     await cluster.kill(3)
-    await cluster.advance(2_000)
+    await cluster.time.sleep(2_000)
     await expect(upgrade()).rejects.toThrow('is waiting for member 3, which is not connected')
   })
 
@@ -145,7 +179,7 @@ describe('a state machine that was changed without a new revision', () => {
     }
     for (const id of cluster.members) {
       await expect(update([id], release({ marksFrom: 0 }))).rejects.toMatchObject({ code: 'COPYCAT_DIVERGED' })
-      await cluster.advance(5_000)
+      await cluster.time.sleep(5_000)
       const others = cluster.members.filter((other) => other !== id)
       expect(others.flatMap((other) => cluster.replica(other).server.status.failure ?? [])).toEqual([])
       await update([id], first)
@@ -159,7 +193,7 @@ describe('a state machine that was changed without a new revision', () => {
     await update([1], release({ marksFrom: 500 }))
     expect(await cluster.leader()).not.toBe(1)
     await add(1)
-    await cluster.advance(200)
+    await cluster.time.sleep(200)
     const { message } = cluster.replica(1).server.status.failure!
     expect(message).toMatch(
       /Since the hashes last matched, the resource '\/c' \(counter\/1\) ran 'add' at entry \d+\. If a state machine/,

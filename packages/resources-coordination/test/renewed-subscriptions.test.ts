@@ -1,9 +1,11 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import { ResourceClient } from '@copycat/core'
 import { QuotaError } from '@copycat/protocol'
+import { ResourceManager } from '@copycat/resource-manager'
 import { StateMachineClient } from '@copycat/resource-manager/testing'
 import { Serializer } from '@copycat/serializer'
 import { expect, it, vi } from 'vitest'
-import { DistributedTopic, ResourceClient, ResourceManager } from '../src/index.ts'
+import { DistributedTopic } from '../src/index.ts'
 
 /** What becomes of a renewal while the cluster has no room. */
 const failures: Readonly<Record<string, (client: StateMachineClient) => void>> = {

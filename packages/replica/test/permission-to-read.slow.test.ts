@@ -1,20 +1,15 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { CopycatClient } from '@copycat/core'
+import { DistributedMap, DistributedQueue } from '@copycat/resources-collections'
+import { DistributedCountDownLatch, DistributedTopic } from '@copycat/resources-coordination'
+import { DistributedJobQueue } from '@copycat/resources-jobs'
+import { Storage } from '@copycat/storage'
+import { TcpTransport } from '@copycat/transport-tcp'
 import { silentLogger } from '@copycat/utils'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import {
-  allResources,
-  CopycatClient,
-  CopycatReplica,
-  DistributedCountDownLatch,
-  DistributedJobQueue,
-  DistributedMap,
-  DistributedQueue,
-  DistributedTopic,
-  Storage,
-  TcpTransport,
-} from '../src/index.ts'
+import { CopycatReplica } from '../src/index.ts'
 
 const forbidden = { code: 'COPYCAT_FORBIDDEN' }
 const clients = { web: ['the secret of the client web'] }
@@ -29,7 +24,7 @@ async function open(writable: string) {
       members: [{ id: 1, host: '127.0.0.1', port }],
       transport: new TcpTransport({ secrets: { members: ['the secret of all members'], clients }, logger: silentLogger }),
       storage: new Storage({ directory }),
-      resources: allResources,
+      resources: [DistributedCountDownLatch, DistributedTopic, DistributedJobQueue, DistributedMap, DistributedQueue],
       permissions: [{ access: ['create'] }, { path, access: ['write'] }],
       sessionTimeout: 30_000,
       logger: silentLogger,

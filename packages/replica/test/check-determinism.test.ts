@@ -2,7 +2,7 @@ import { Resource } from '@copycat/core'
 import { Command } from '@copycat/protocol'
 import { type Executor, StateMachine } from '@copycat/state-machine'
 import { expect, it } from 'vitest'
-import { TestCluster } from '../src/index.ts'
+import { openCluster } from './clusters.ts'
 
 class Next extends Command<number> {
   static readonly operation = 'next'
@@ -33,15 +33,15 @@ it.each([
   ['new Date()', () => new Date()],
   ['Math.random()', () => Math.random()],
 ])('an initial value of %s is rejected at the start, with its path', async (_, initial) => {
-  await expect(TestCluster.open({ size: 1, resources: [ticketsWith(initial)], checkDeterminism: true })).rejects.toThrow(
+  await expect(openCluster(1, () => [ticketsWith(initial)], { checkDeterminism: true })).rejects.toThrow(
     'Tickets.state.openedAt must have the same initial value',
   )
 })
 
 it('a command fails if a copy of its resource that was restored from a snapshot answers differently', async () => {
   const type = ticketsWith(() => new Date(0))
-  await using cluster = await TestCluster.open({ size: 1, resources: [type], checkDeterminism: true })
-  const tickets = await (await cluster.client()).create('/tickets', type)
+  const { replicas } = await openCluster(1, () => [type], { checkDeterminism: true })
+  const tickets = await replicas[0]!.create('/tickets', type)
   expect(await tickets.next()).toBe(1)
   await expect(tickets.next()).rejects.toThrow('produced a different result or event on a copy of Tickets')
 })

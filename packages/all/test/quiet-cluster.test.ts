@@ -1,8 +1,8 @@
 import { DistributedMap } from '@copycat/resources-collections'
 import { DistributedRateLimiter } from '@copycat/resources-coordination'
 import { DistributedJobQueue } from '@copycat/resources-jobs'
+import { TestCluster } from '@copycat/testing'
 import { describe, expect, it } from 'vitest'
-import { TestCluster } from '../src/index.ts'
 
 const resources = [DistributedJobQueue, DistributedMap, DistributedRateLimiter]
 

@@ -3,8 +3,7 @@ import { Command, ScheduledCommand } from '@copycat/protocol'
 import { DistributedMap } from '@copycat/resources-collections'
 import { type Executor, StateMachine } from '@copycat/state-machine'
 import { describe, expect, it } from 'vitest'
-import { TestCluster } from '../src/index.ts'
-import { Machines } from './machines.ts'
+import { Machines, memberAt } from './machines.ts'
 
 const minute = 60_000
 const hour = 60 * minute
@@ -54,25 +53,26 @@ class AlarmClock extends Resource {
 describe('the time of day', () => {
   it('counts an outage of ten minutes, and a time to live does not', async () => {
     const timing = { electionTimeout: 6_000, heartbeatInterval: 2_000, sessionTimeout: minute }
-    await using cluster = await TestCluster.open({ size: 1, resources: [AlarmClock, DistributedMap], ...timing })
+    await using machines = new Machines([AlarmClock, DistributedMap])
+    await machines.start(1, [memberAt(1)], { bootstrap: 'single', ...timing })
     const read = async (...alarms: number[]): Promise<Reading> =>
-      (await cluster.replica(1).create('/a', AlarmClock)).read(...alarms)
-    const map = (): Promise<DistributedMap<string, number>> => cluster.replica(1).create('/m', DistributedMap<string, number>)
-    const start = cluster.now()
+      (await machines.replica(1).create('/a', AlarmClock)).read(...alarms)
+    const map = (): Promise<DistributedMap<string, number>> => machines.replica(1).create('/m', DistributedMap<string, number>)
+    const start = Math.round(machines.time.context.wall())
     await (await map()).set('reminder', 1, { ttl: 20 * minute })
     const before = await read(start + 5 * minute, start + 20 * minute)
-    await cluster.kill(1)
-    await cluster.advance(10 * minute)
-    await cluster.restart(1)
+    await machines.kill(1)
+    await machines.time.sleep(10 * minute)
+    await machines.start(1, [memberAt(1)], timing)
 
     const after = await read()
-    expect(after.timeOfDay).toBeCloseTo(cluster.now(), -1)
+    expect(after.timeOfDay).toBeCloseTo(machines.time.context.wall(), -1)
     expect(after.time - before.time).toBeLessThan(minute)
     expect(after.rung.map((date) => Math.round((date - start) / minute))).toEqual([10])
-    await cluster.advance(19 * minute)
+    await machines.time.sleep(19 * minute)
     expect((await read()).rung.slice(1)).toEqual([start + 20 * minute])
     expect(await (await map()).has('reminder')).toBe(true)
-    await cluster.advance(2 * minute)
+    await machines.time.sleep(2 * minute)
     expect(await (await map()).has('reminder')).toBe(false)
   })
 
@@ -81,38 +81,38 @@ describe('the time of day', () => {
     machines.skews.set(wrong, hour)
     const replicas = await machines.openThree()
     const clock = await replicas[0]!.create('/a', AlarmClock)
-    expect((await clock.read(machines.time.wall() + minute)).timeOfDay).toBeCloseTo(machines.time.wall(), -1)
+    expect((await clock.read(machines.time.context.wall() + minute)).timeOfDay).toBeCloseTo(machines.time.context.wall(), -1)
 
     const leader = replicas.find(({ server }) => server.state === 'leader')!
     await machines.until(leader.server.cluster.transferLeadership(leader.server.memberId === wrong ? undefined : wrong))
-    await machines.time.advance(3_000)
-    expect(await clock.read()).toMatchObject({ timeOfDay: expect.closeTo(machines.time.wall(), -3) as number, rung: [] })
+    await machines.time.sleep(3_000)
+    expect(await clock.read()).toMatchObject({ timeOfDay: expect.closeTo(machines.time.context.wall(), -3) as number, rung: [] })
   })
 
   it('steps back with a majority of the clocks, while logged time goes on and alarms wait for their date', async () => {
     await using machines = new Machines([AlarmClock])
     const [replica] = await machines.openThree()
     const clock = await replica!.create('/a', AlarmClock)
-    const alarm = Math.round(machines.time.wall()) + 5_000
+    const alarm = Math.round(machines.time.context.wall()) + 5_000
     const before = await clock.read(alarm)
     machines.skews.set(1, -8_000).set(2, -hour)
 
-    await machines.time.advance(10_000)
+    await machines.time.sleep(10_000)
     const after = await clock.read()
     expect(after.time - before.time).toBeCloseTo(10_000, -1)
     expect(after.timeOfDay - before.timeOfDay).toBeCloseTo(2_000, -1)
     expect(after.rung).toEqual([])
-    await machines.time.advance(4_000)
+    await machines.time.sleep(4_000)
     expect((await clock.read()).rung).toEqual([alarm])
   })
 
   it('costs no entry while the clocks move by less than a second', async () => {
     await using machines = new Machines([AlarmClock])
     const [replica] = await machines.openThree()
-    await machines.time.advance(3_000)
+    await machines.time.sleep(3_000)
     const { lastIndex } = replica!.server.status
     for (const id of [1, 2, 3]) machines.skews.set(id, 900)
-    await machines.time.advance(5_000)
+    await machines.time.sleep(5_000)
     expect(replica!.server.status.lastIndex).toBe(lastIndex)
   })
 })

@@ -1,8 +1,8 @@
 import { DistributedMap, DistributedQueue } from '@copycat/resources-collections'
 import { DistributedLeaderElection, DistributedLock } from '@copycat/resources-coordination'
+import { TestCluster } from '@copycat/testing'
 import { CopycatError } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
-import { TestCluster } from '../src/index.ts'
 
 /** What becomes of each call: `open`, `ok`, or the code and outcome of its error. */
 function watch(calls: Readonly<Record<string, PromiseLike<unknown>>>): Record<string, string> {

@@ -1,7 +1,7 @@
-import type { CopycatReplica, CopycatReplicaOptions } from '@copycat/replica'
 import { DistributedMap } from '@copycat/resources-collections'
 import { type MemoryFileSystem, Storage } from '@copycat/storage'
 import { describe, expect, it } from 'vitest'
+import type { CopycatReplica, CopycatReplicaOptions } from '../src/index.ts'
 import { Machines, memberAt } from './machines.ts'
 
 const Orders = DistributedMap<string, string>
@@ -29,9 +29,9 @@ async function comeBack(
 }
 
 async function healAfterTenSeconds(machines: Machines): Promise<void> {
-  await machines.time.advance(10_000)
+  await machines.time.sleep(10_000)
   machines.network.heal()
-  await machines.time.advance(10_000)
+  await machines.time.sleep(10_000)
 }
 
 const clusterOf = ({ server }: CopycatReplica): string => server.status.clusterId!
@@ -136,7 +136,7 @@ describe('a single-member bootstrap', () => {
     const back = await comeBack(machines, first, alone, 9)
     const warning = `reached two clusters: ${clusterOf(second)} before, and now ${clusterOf(back)} at 10.0.0.9:5001`
     await machines.close([second, third])
-    await machines.time.advance(10_000)
+    await machines.time.sleep(10_000)
     expect(machines.warnings).toContainEqual(expect.stringContaining(warning))
   })
 })

@@ -1,15 +1,24 @@
 import { setImmediate as settled } from 'node:timers/promises'
+import { ResourceClient } from '@copycat/core'
 import { ForbiddenError } from '@copycat/protocol'
+import { ResourceManager } from '@copycat/resource-manager'
+import { StateMachineClient, StateMachineCluster } from '@copycat/resource-manager/testing'
+import { Serializer } from '@copycat/serializer'
 import { describe, expect, it, vi } from 'vitest'
 import { DistributedMap } from '../src/index.ts'
-import { openShops } from './shop.ts'
+
+function connect(cluster: StateMachineCluster) {
+  const [client, serializer] = [new StateMachineClient(cluster), new Serializer()]
+  return { client, serializer, copycat: new ResourceClient(client, serializer) }
+}
 
 /** Two accounts with 100 in total. One client has a copy of each, and another one moves money. */
 async function openBank() {
-  const [shop, other] = await openShops()
-  const open = ({ copycat }: typeof shop) =>
+  const cluster = new StateMachineCluster(new ResourceManager([DistributedMap]))
+  const [reader, other] = [connect(cluster), connect(cluster)]
+  const open = ({ copycat }: typeof reader) =>
     Promise.all([copycat.create('/a', DistributedMap<string, unknown>), copycat.create('/b', DistributedMap<string, unknown>)])
-  const [[a, b], theirs] = [await open(shop), await open(other)]
+  const [[a, b], theirs] = [await open(reader), await open(other)]
   const move = (toA: number, more: (t: Parameters<Parameters<typeof other.copycat.transaction>[0]>[0]) => void = () => {}) =>
     other.copycat.transaction((t) => {
       t.on(theirs[0]).set('money', toA)
@@ -21,7 +30,7 @@ async function openBank() {
   const look = (): void => void totals.push(Number(ofA.get('money')) + Number(ofB.get('money')))
   const [ofA, ofB] = [await a.local({ onDecodeError: look }), await b.local({ onDecodeError: look })]
   for (const copy of [ofA, ofB]) copy.onChange(look)
-  return { ...shop, other, a, theirs, ofA, ofB, move, totals }
+  return { ...reader, other, a, theirs, ofA, ofB, move, totals }
 }
 
 describe('The local copies of one client', () => {
