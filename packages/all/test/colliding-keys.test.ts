@@ -19,7 +19,7 @@ function countRiskyKeys(): () => number {
 describe('Keys that a writer has chosen to collide', () => {
   const keys = [...longKeys, ...numberKeys]
 
-  it('get into no Map of a local copy, from its state or from its changes', async () => {
+  it('never become Map keys in a local copy, whether it loads or follows them', async () => {
     const [{ copycat }] = await openShops()
     const map = await copycat.create('/map', DistributedMap)
     await map.setAll(keys.map((key) => [key, 'old']))
@@ -32,7 +32,7 @@ describe('Keys that a writer has chosen to collide', () => {
     expect([copy.size, [...copy.keys()].length, copy.get(String(numberKeys[1]))]).toEqual([39, 39, undefined])
   })
 
-  it('get into no Map of a watch', async () => {
+  it('never become Map keys in a watch', async () => {
     const [{ copycat }] = await openShops()
     const map = await copycat.create('/map', DistributedMap)
     await map.setAll(keys.map((key) => [key, 1]))
@@ -42,7 +42,7 @@ describe('Keys that a writer has chosen to collide', () => {
     expect([count(), seen]).toEqual([0, keys.length])
   })
 
-  it('get into no Set of a multimap, on the server or on the client', async () => {
+  it('never become Set members in a multimap, on the server or on the client', async () => {
     const [{ copycat }] = await openShops()
     const multiMap = await copycat.create('/multi', DistributedMultiMap)
     const count = countRiskyKeys()

@@ -70,7 +70,7 @@ async function liveBytes(): Promise<number> {
 beforeAll(() => times(4, liveBytes), 120_000)
 
 it.each(Object.entries(fills))(
-  'the memory that is counted for %s is about what the engine needs, and rather more',
+  'the memory estimate for %s is close to the real use, and errs on the high side',
   async (_, fill) => {
     const manager = new ResourceManager(allResources)
     const empty = [...manager.snapshot()]

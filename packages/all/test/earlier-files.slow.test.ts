@@ -104,7 +104,7 @@ function advise(cause: unknown): never {
   )
 }
 
-it.runIf(updatesGolden)('writes the files of this version, unless it has some that work', { timeout: 60_000 }, async () => {
+it.runIf(updatesGolden)('writes the golden files of this version unless working ones exist', { timeout: 60_000 }, async () => {
   const [check] = await Promise.allSettled([expectData(copycatVersion).then(() => expectBackup(copycatVersion))])
   if (check.status === 'fulfilled') return
   const [directory, release] = [newPath(), path.join(golden, copycatVersion)]

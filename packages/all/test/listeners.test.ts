@@ -15,7 +15,7 @@ import {
   ResourceManager,
 } from '../src/index.ts'
 
-it('what an asynchronous listener of any resource rejects with goes to the logger, and ends no process (X16)', async () => {
+it('the rejection of an async listener is logged and does not end the process, for every resource (X16)', async () => {
   const told: string[] = []
   const logger = {
     ...silentLogger,

@@ -114,7 +114,7 @@ describe('A local copy', () => {
     expect([copy.size, ...['0', '1', '1000', 'new'].map((key) => copy.get(key))]).toEqual([1_001, undefined, 1, 1, 1])
   })
 
-  it('goes on while its session is lost, grows older, and then reports the differences', async () => {
+  it('keeps serving while its session is lost, and reports the differences afterwards', async () => {
     const [{ cluster, client, stock }, other] = await openShops()
     await stock.setAll(Object.entries({ same: 1, changed: 1, removed: 1 }))
     const [copy, strict] = [await stock.local(), await stock.local({ maxAge: 100 })]

@@ -170,7 +170,7 @@ describe('a new type in a rolling update', () => {
     expect((await client.health()).problems).toEqual([])
   })
 
-  it.each(['close', 'drain'] as const)('ends what waits on %s, and creates nothing afterwards', async (end) => {
+  it.each(['close', 'drain'] as const)('ends waiting calls on %s, and creates nothing afterwards', async (end) => {
     const { cluster, client, finishUpdate } = await open()
     const { settings, seen } = await cluster.until(startUp(client))
     const waits = Promise.allSettled([settings.waitUntilCreated(), settings.watch().next()])

@@ -130,7 +130,7 @@ describe('restoreResource', () => {
     expect([await restored.poll(), await restored.poll(), await restored.poll()]).toEqual(['first', 'second', undefined])
   })
 
-  it('leaves out what has expired or belongs to a session, and other values keep the end of their lives', async () => {
+  it('skips expired and ephemeral values, and keeps the expiry times of the others', async () => {
     const { replica, restore, backup } = await open()
     const map = await replica.create('/map', DistributedMap<string, number>)
     await map.set('lasting', 1)

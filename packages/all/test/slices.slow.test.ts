@@ -56,7 +56,7 @@ class Bench {
 }
 
 describe('values that expire together', () => {
-  it('go in slices and in order, and do not hold up the timers of another resource', async () => {
+  it('are removed in slices and in order, without delaying the timers of another resource', async () => {
     const bench = new Bench()
     const [large, small] = [
       await bench.greedy.create('/large', DistributedMap),
@@ -73,7 +73,7 @@ describe('values that expire together', () => {
     expect(expired).toEqual(numbers(many))
   })
 
-  it('in many resources go in slices too, and a command does not find a value of its own resource late', async () => {
+  it('are removed in slices across many resources, and a command never sees an expired value', async () => {
     const bench = new Bench()
     const maps = await Promise.all(numbers(30).map((at) => bench.greedy.create(`/${at}`, DistributedMap)))
     for (const map of maps) await map.setAll(pairs(100), { ttl: 10 })
@@ -85,7 +85,7 @@ describe('values that expire together', () => {
     expect(await bench.finish()).toBe(2)
   })
 
-  it('in several resources go in the same order on a server that has started from a snapshot', async () => {
+  it('are removed in the same order across resources on a server that started from a snapshot', async () => {
     const heardWith = async (restarts: boolean): Promise<string[]> => {
       const { cluster, greedy } = new Bench()
       const heard: string[] = []
@@ -105,7 +105,7 @@ describe('values that expire together', () => {
     expect(await heardWith(true)).toEqual(heard)
   })
 
-  it('do not go between the parts of a transaction', async () => {
+  it('are not removed between the parts of a transaction', async () => {
     const bench = new Bench()
     const map = await bench.greedy.create('/map', DistributedMap)
     await map.setAll(pairs(many), { ttl: 1 })
@@ -117,7 +117,7 @@ describe('values that expire together', () => {
     expect(heard.slice(-3)).toEqual(['expire', 'put', 'put'])
   })
 
-  it('go at least as fast as a writer adds them', async () => {
+  it('are removed at least as fast as a writer adds them', async () => {
     const { cluster, greedy } = new Bench()
     const map = await greedy.create('/map', DistributedMap)
     for (const round of numbers(5)) {
@@ -185,7 +185,7 @@ describe('the end of a session', () => {
     expect([expired.length, new Set(expired).size, await map.size(), await map.get(last)]).toEqual([many, many, 1, 'new'])
   })
 
-  it('leaves values that a range of a sorted map passes in steps, when it is read or cleared', async () => {
+  it('leaves values that a sorted map skips in steps when it reads or clears a range', async () => {
     const bench = new Bench()
     const entries = numbers(2 * many).map((at): [string, number] => [`b${at}`, at])
     await (await bench.greedy.create('/map', DistributedSortedMap)).setAll(entries, { persistence: 'EPHEMERAL' })

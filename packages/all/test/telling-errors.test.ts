@@ -84,7 +84,7 @@ it('calls that wait by design take their callTimeout also when the cluster has b
   expect(errors).toMatchObject(Array.from({ length: 4 }, () => ({ code: 'COPYCAT_TIMEOUT', outcome: 'not-applied', message })))
 })
 
-it('a promise as a key, as a value or inside of one is a missing await', async () => {
+it('a promise in a key or a value is reported as a missing await', async () => {
   const { map } = await open(1)
   const promise = Promise.resolve(1)
   await expect(map.set('a', promise)).rejects.toThrow('did you forget an await?')

@@ -160,7 +160,7 @@ describe('A handler that throws keeps its changes', () => {
 })
 
 describe('Machines that compact by live entries', () => {
-  it('take no part', async () => {
+  it('cannot be used in a transaction', async () => {
     const [shop] = await openShops(LoggedSeats)
     const seats = await shop.copycat.create('/seats', LoggedSeats)
     expect(String(await refusal(shop, (t) => t.on(seats).write(new Book(1))))).toContain('compacted by entries')
@@ -176,7 +176,7 @@ describe('Exactly once', () => {
   })
 })
 
-describe('Reads that starve, functions that see two moments', () => {
+describe('Inconsistent reads', () => {
   it.each(['returns', 'throws'])('end with the second run beside a busy writer, if the function %s what it saw', async (how) => {
     const [{ copycat, stock }, other] = await openShops()
     const keys = 'abcdefghijkl'.split('')
@@ -230,7 +230,7 @@ describe('Reads that starve, functions that see two moments', () => {
   })
 })
 
-describe('t.require(…), the end of a job', () => {
+describe('Transactions with a guard', () => {
   const kinds: Record<string, (shop: Shop) => Promise<Guard & AsyncDisposable>> = {
     lock: async ({ copycat }) => (await copycat.create('/lock', DistributedLock)).lock(),
     leadership: async ({ copycat }) => (await copycat.create('/leader', DistributedLeaderElection)).campaign(),
@@ -252,7 +252,7 @@ describe('t.require(…), the end of a job', () => {
     await expect(shop.copycat.transaction((t) => t.require(held))).rejects.toThrow(LockLostError)
   })
 
-  it.each(Object.entries(kinds))('count even if the function catches the error about its %s', async (_, obtain) => {
+  it.each(Object.entries(kinds))('fail even if the function catches the error about its %s', async (_, obtain) => {
     const [shop] = await openShops()
     const held = await obtain(shop)
     await held[Symbol.asyncDispose]()
@@ -370,7 +370,7 @@ describe('A resource of another client, or deleted meanwhile', () => {
     expect(await refusal(shop, (t) => t.require(handle))).toBeInstanceOf(ConfigurationError)
   })
 
-  it.each(['read', 'written'])('lets nothing happen if it was %s before its deletion', async (how) => {
+  it.each(['read', 'written'])('fails the whole transaction if it was %s before its deletion', async (how) => {
     const [shop, other] = await openShops()
     const error = await refusal(shop, async (t) => {
       if (how === 'read') await t.on(shop.stock).get('a')

@@ -51,7 +51,7 @@ describe('An unreadable value', () => {
     expect(older.logged).toEqual([])
   }
 
-  it.each([DistributedMap, DistributedSortedMap])('stops no iteration, watch or listener of a $type', async (type) => {
+  it.each([DistributedMap, DistributedSortedMap])('does not stop an iteration, watch or listener of a $type', async (type) => {
     const [map, writer] = await open(type as ResourceType<DistributedMap<string, unknown>>)
     await map.onChange(({ value }) => hear(value), options)
     await writer.setAll(Object.entries({ a: new Invoice(), b: 'fine' }))
@@ -63,7 +63,7 @@ describe('An unreadable value', () => {
     expectReports('a', 'a', 'a', 'c', 'c')
   })
 
-  it('stops nothing if it is a key', async () => {
+  it('does not stop readers if it is a key', async () => {
     const [map, writer] = await open(DistributedMap)
     for (const key of values) await writer.set(key, 1)
     expect([await listed(map.keys(options)), await listed(map.entries(options))]).toEqual([['fine'], [['fine', 1]]])
@@ -81,7 +81,7 @@ describe('An unreadable value', () => {
     expectReports(1)
   })
 
-  it('stops nothing in a set', async () => {
+  it('does not stop the readers of a set', async () => {
     const [set, writer] = await open(DistributedSet)
     await set.onAdd(hear, options)
     for (const value of values) await writer.add(value)
@@ -89,7 +89,7 @@ describe('An unreadable value', () => {
     expectReports(undefined, undefined, undefined)
   })
 
-  it('stops nothing in a multimap', async () => {
+  it('does not stop the readers of a multimap', async () => {
     const [map, writer] = await open(DistributedMultiMap)
     await map.onChangeOf('a', ({ value }) => hear(value), options)
     await writer.replaceValues('a', values)
@@ -97,7 +97,7 @@ describe('An unreadable value', () => {
     expectReports('a', 'a')
   })
 
-  it('stops nothing in a group, but makes no other member the oldest', async () => {
+  it('does not stop the readers of a group, or change which member is the oldest', async () => {
     const [group, writer] = await open(DistributedGroup)
     await group.onJoin(hear, options)
     const [first] = await Promise.all(values.map((value) => writer.join(value)))

@@ -30,7 +30,7 @@ testBytes({
 })
 
 describe('MappedBuffer', () => {
-  it.each(bufferFields)('returns any $name (R17)', (field) => {
+  it.each(bufferFields)('reads back any $name that it wrote (R17)', (field) => {
     const opened: Buffer[] = []
     fc.assert(
       fc

@@ -43,7 +43,7 @@ function fragileBuffer(): { readonly file: ReturnType<typeof fragileFile>; reado
 }
 
 describe('FileBuffer', () => {
-  it('has its bytes again after the file was closed and opened', () => {
+  it('keeps its contents when the file is closed and reopened', () => {
     const path = newFile()
     const first = FileBuffer.allocate(path, 0).writeString('kept')
     first.close()

@@ -56,7 +56,7 @@ describe('readVarint and writeVarint', () => {
 })
 
 describe('latin1', () => {
-  it('returns any bytes, at any place', () => {
+  it('round-trips any bytes at any offset', () => {
     fc.assert(
       fc.property(anyBytes, fc.nat({ max: 9 }), (bytes, at) => {
         const padded = new Uint8Array(at + bytes.length + 3)
@@ -94,7 +94,7 @@ describe('latin1', () => {
 })
 
 describe('utf8', () => {
-  it('returns any text, and writes the same bytes as TextEncoder', () => {
+  it('round-trips any text, and writes the same bytes as TextEncoder', () => {
     fc.assert(
       fc.property(anyText, (text) => {
         const expected = new TextEncoder().encode(text)

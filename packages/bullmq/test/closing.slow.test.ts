@@ -41,7 +41,7 @@ it('a report that a pausing worker has stopped waiting for still completes the j
   expect(lines).toHaveLength(1)
 }, 30_000)
 
-it('a job that outlasts Copycat is named, with what to do', async () => {
+it('a job that is still running when Copycat closes is logged, with advice', async () => {
   const { app, worker, finish, lines } = await withRunningJob()
   await app.copycat.drain({ timeout: 10 })
   await expect(worker.extendJobLocks(['1'], ['token'], 1_000)).rejects.toThrow('Close the workers first')

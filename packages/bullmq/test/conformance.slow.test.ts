@@ -103,7 +103,7 @@ testStateMachine({
   logs: 3,
 })
 
-it('the queues refuse hostile operations, and ignore those that name nothing', () => {
+it('the queues reject hostile operations, and ignore those for things that do not exist', () => {
   const tooMany = Array.from({ length: 501 }, () => 'a')
   const elsewhere = { ...at, queue: 'bull:none' }
   checkMalformedOperations({

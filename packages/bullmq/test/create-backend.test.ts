@@ -235,7 +235,7 @@ it('a scheduler with a large template gives its data to each job', async () => {
   await expect.poll(() => lengths).toEqual([data.length, data.length, data.length])
 })
 
-it('a scheduler adds one job after the other, and its coming job goes with it', async () => {
+it('a scheduler adds one job after another, and removing it removes its next job', async () => {
   const app = await Application.open()
   const queue = app.queue()
   await queue.upsertJobScheduler('nightly', { pattern: '0 3 1 1 *', tz: 'Europe/Lisbon' }, { data: { report: true } })

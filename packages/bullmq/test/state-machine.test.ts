@@ -214,7 +214,7 @@ describe('the job that keepLastIfActive has saved', () => {
   })
 })
 
-it('no job gets a number that another one has as its own id', () => {
+it('a generated id never collides with a custom id', () => {
   expect(new Queues().add(newJob({ id: '2' }), newJob({ id: '1e9' }), newJob())).toEqual(['2', '1e9', '4'])
 })
 

@@ -32,7 +32,7 @@ function start(args: readonly string[], env: Readonly<Record<string, string>>): 
   return terminal
 }
 
-it('paths, keys and values control no terminal and forge no line, and JSON still has them exactly', async () => {
+it('paths, keys and values are escaped for the terminal, and exact in JSON', async () => {
   const cluster = await openReplica()
   const path = `/${hostile}`
   await (await cluster.replica.create(path, DistributedMap)).set(hostile, { [hostile]: hostile })

@@ -60,7 +60,7 @@ describe('the commands for resources', () => {
     await expect.poll(() => run('resources', 'top'), { timeout: 10_000 }).toContain('All resources are over quota.')
   })
 
-  it('list resources with their types, and show how they stand', async () => {
+  it('list resources with their types, and show their state', async () => {
     const { replica, run, fail } = await openReplica()
     const lock = await replica.create('/jobs/lock', DistributedLock)
     const queue = await replica.create('/jobs/queue', DistributedQueue<string>)

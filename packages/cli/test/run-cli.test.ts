@@ -43,7 +43,7 @@ describe('runCli', () => {
     expect(verbose.errors).toContain('    at ')
   })
 
-  it('forces nothing without a yes', async () => {
+  it('asks for confirmation before it forces anything', async () => {
     const force = ['members', 'remove', '2', '--force', '--timeout', '0']
     const [script, person, sure] = [new FakeTerminal(nobody), new FakeTerminal(nobody, 'no'), new FakeTerminal(nobody, 'yes')]
     for (const terminal of [script, person]) expect(await runCli(force, terminal)).toBe(ExitCode.failed)

@@ -40,7 +40,7 @@ describe('quantities', () => {
 })
 
 describe('columnsOf', () => {
-  it('takes a usual width for a terminal that does not know its own', () => {
+  it('assumes a default width if the terminal reports none', () => {
     expect(columnsOf({ isTTY: true, columns: 0 })).toBe(80)
     expect(columnsOf({ isTTY: true, columns: 120 })).toBe(120)
     expect(columnsOf({})).toBeUndefined()

@@ -69,7 +69,7 @@ describe('RaftClient without its session', () => {
     await end(cluster, client)
   })
 
-  it('does not call the next session connected that may have ended before its answer was read', async () => {
+  it('does not report a new session as connected if it may have expired before its response was read', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client({ recovery: 'recover' })
     const states: [told: string, actual: string][] = []

@@ -6,7 +6,7 @@ function view(at: number, changes: Partial<ClusterView>): ClusterView {
   return { at, term: 1, canWrite: true, commitIndex: 0, sessions: 0, members: [], problems: [], slow: [], ...changes }
 }
 
-it('a rate needs two looks that are close together', () => {
+it('a rate needs two samples that are close together', () => {
   const history = new ClusterHistory()
   expect(history.add(view(1_000, { commitIndex: 100 }), undefined)).toEqual({ at: 1_000 })
   expect(history.add(view(1_500, { commitIndex: 150 }), 3)).toEqual({ at: 1_500, rate: 100, latency: 3 })

@@ -51,7 +51,7 @@ async function open({ manageJobs = true, mayWrite = true }) {
   }
 }
 
-it('lists, retries, cancels and removes jobs, and has a session only while somebody looks', async () => {
+it('lists, retries, cancels and removes jobs, and has a session only while a page is open', async () => {
   const { replica, mails, ids, list, change, leave } = await open({})
   expect(await (await list()).json()).toMatchObject({
     jobs: [

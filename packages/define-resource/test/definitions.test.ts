@@ -74,7 +74,7 @@ describe.each([
     expect(await (await open()).parse('1')).toBe(1)
   })
 
-  it('cannot be passed by a client that guesses the id of a resource which the leader has not applied yet', async () => {
+  it('cannot be bypassed by a client that guesses the id of a resource that the leader has not applied yet', async () => {
     const manager = new ResourceManager([Ids])
     const admitted: Uint8Array[] = []
     const admit = manager.admit.bind(manager)

@@ -248,7 +248,7 @@ describe('stored values', () => {
     expect([machine.query('rows'), machine.manager.stateHash()]).toEqual([rows, hash])
   })
 
-  it('are taken when the handler returns, also from another realm', () => {
+  it('are copied when the handler returns, even from another realm', () => {
     const mine = runInNewContext('({ list: [1], at: new Date(5) })') as { list: number[] }
     const machine = machineOf((c) => (c.state.rows.set('a', mine), mine.list.push(2)))
     machine.command('run')

@@ -59,7 +59,7 @@ describe('the seats in a cluster', () => {
 })
 
 describe('the seats in a transaction', () => {
-  it('runs hundreds of commands, each behind the one before', async () => {
+  it('runs hundreds of commands, each of which sees the one before', async () => {
     const { two, bob } = await twoClients()
     await two.transaction((t) => {
       for (let seat = 0; seat < 500; seat++) {

@@ -50,7 +50,7 @@ async function lead(cluster: TestCluster, id: number): Promise<void> {
 describe('a handler that is edited in place', () => {
   const [Before, After] = [bookings(10), bookings(4)]
 
-  it('leaves the past alone when all members restart with it at once', async () => {
+  it('does not change past results when all members restart with it at once', async () => {
     const { cluster, errors } = await openCluster(Before)
     const resource = await (await cluster.client()).create('/bookings', Before)
     await cluster.until(Promise.all(Array.from({ length: 100 }, (_, at) => resource.book(1 + (at % 10)))))

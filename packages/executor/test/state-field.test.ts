@@ -56,7 +56,7 @@ describe('the field `state`', () => {
     ['a map', new Map(), new Map([['a', new Set([1n])]])],
     ['bytes and a date', null, [Buffer.of(1), new Date(5)]],
     ['more than a chunk', '', 'x'.repeat(2_000_000)],
-  ])('comes back from a snapshot: %s', (_name, first, later) => {
+  ])('is restored from a snapshot: %s', (_name, first, later) => {
     const tester = afterOneRun(first, (machine) => (machine.state = later))
     expect(tester.stateHash()).not.toBe(afterOneRun(first, () => {}).stateHash())
     expect(copyOf(tester, first)).toEqual(later)
@@ -72,7 +72,7 @@ describe('the field `state`', () => {
     expect(JSON.stringify(first)).toBe('{"b":2,"__proto__":3}')
   })
 
-  it('keeps an object that it holds twice one object', () => {
+  it('keeps two references to one object identical', () => {
     const create = (): { list: object[]; last?: object } => ({ list: [] })
     const { list, last } = copyOf(
       afterOneRun(create(), ({ state }) => state.list.push((state.last = { n: 1 }))),

@@ -90,7 +90,7 @@ class Values extends StateMachine implements Snapshottable {
 }
 
 describe('StateMachineTester', () => {
-  it('applies operations, hands out events, and lets logged time go on', () => {
+  it('applies operations, delivers events, and advances logged time', () => {
     const tester = new StateMachineTester(new Values())
     const [ada, bob] = [tester.register(), tester.register()]
     const previous = ada.submit(new Put('a', '1', 50))

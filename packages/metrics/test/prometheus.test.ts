@@ -69,7 +69,7 @@ describe('metrics of a cluster of three, scraped over HTTP', () => {
     expect(new Set(exported)).toEqual(new Set(metricsOfReadme()))
   })
 
-  it('say what each member is, and its status', () => {
+  it('report the role and the status of each member', () => {
     const states = (metrics['copycat_member_state']!.data as PromData[]).filter(({ value }) => value === 1)
     expect(Object.fromEntries(states.map(({ labels }) => [labels['copycat_member_id'], labels['copycat_member_state']]))).toEqual(
       byMember((id) => (id === leader ? 'leader' : 'follower')),

@@ -43,7 +43,7 @@ async function add(dataDir: string, step: () => number): Promise<[CopycatInstanc
   return [copycat, await (await copycat.create('/counter', type)).add(), warnings]
 }
 
-it('a member that led with a corrupted state is back with the variable that its error names', { timeout: 60_000 }, async () => {
+it('a member that led with a corrupted state recovers with the variable that its error names', { timeout: 60_000 }, async () => {
   const [dataDir, [port]] = [newPath(), await freePorts(1)]
   vi.stubEnv('COPYCAT_MEMBERS', `127.0.0.1:${port}`)
   vi.stubEnv('COPYCAT_ID', '1')

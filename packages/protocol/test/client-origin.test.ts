@@ -15,7 +15,7 @@ describe('the name that a client claims', () => {
     expect(() => checkClientName(name)).toThrow(/name/)
   })
 
-  it('cannot pass for a proved one', () => {
+  it('cannot be mistaken for an authenticated name', () => {
     const address = '10.0.0.7:5'
     expect(originText({ name: 'a', account: 'ops', address })).toBe('"a" (client ops, from 10.0.0.7:5)')
     expect(originText({ name: 'a" (client ops', account: '@10.0.0.7', address })).toBe('"a\\" (client ops" (from 10.0.0.7:5)')

@@ -44,7 +44,7 @@ describe('a defined operation', () => {
     expect([Add.name, Add.allowedOverQuota, Subtract.allowedOverQuota]).toEqual(['add', true, undefined])
   })
 
-  it('has the values of its fields as bytes, in the order of the declaration', () => {
+  it('encodes its fields in the order of their declaration', () => {
     expect(bytesOf(new Add({ isTemporary: true, amount: 5 }))).toEqual([5, 1])
     expect(read(Add, [5, 1])).toStrictEqual(new Add({ amount: 5, isTemporary: true }))
   })
@@ -54,7 +54,7 @@ describe('a defined operation', () => {
     ['bytes that are left over', [5, 1, 0]],
     ['a number out of range', [0, 1]],
     ['a flag that is neither yes nor no', [5, 2]],
-  ])('is not read from %s', (_, bytes) => {
+  ])('cannot be decoded from %s', (_, bytes) => {
     expect(() => read(Add, bytes)).toThrow(RangeError)
   })
 

@@ -20,11 +20,11 @@ function read(fields: unknown): Note {
 }
 
 describe('an operation without a codec', () => {
-  it('is made of a plain object', () => {
+  it('is decoded from a plain object', () => {
     expect(read({ text: 'a' }).isEmpty()).toBe(false)
   })
 
-  it.for(['text', new Uint8Array(3), new Int16Array(3), [1], new Map(), null, 5])('is not made of %o', (fields) => {
+  it.for(['text', new Uint8Array(3), new Int16Array(3), [1], new Map(), null, 5])('cannot be decoded from %o', (fields) => {
     expect(() => read(fields)).toThrow(/plain object/)
   })
 

@@ -35,7 +35,7 @@ describe('frames of queries', () => {
     [0.4, 1],
     [1.9, 1],
     [1e12, 4_294_967_294],
-  ])('a bound of %s is sent as %s: whole, never none and never endless', (maxStaleness, sent) => {
+  ])('send a bound of %s as %s, a positive and finite integer', (maxStaleness, sent) => {
     expect(
       read(framed({ session: 9, index: 4, sequence: 7, consistency: 'SERIALIZABLE', maxStaleness, count: 1 })).maxStaleness,
     ).toBe(sent)

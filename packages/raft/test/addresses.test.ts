@@ -94,7 +94,7 @@ describe('a member that comes back elsewhere', () => {
     return server
   }
 
-  it('gets its new address into the log, so that others find it who never heard of it', async () => {
+  it('logs its new address, so that members that it never contacted can find it', async () => {
     const initialMembers = ['host1', 'host2', 'host3']
     const [first, second, third] = await Promise.all([1, 2, 3].map((id) => open(id, initialMembers)))
     const logged = new Promise<void>((resolve) => {

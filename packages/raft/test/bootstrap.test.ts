@@ -110,7 +110,7 @@ describe('checkCluster', () => {
     else expect(check).toThrow(error)
   })
 
-  it('keeps the initial member that a member was before it rejoined, also where nobody had met it yet', () => {
+  it('remembers the initial incarnation of a member that rejoined, even if nobody had met it', () => {
     const own = initialMember(1, 'a', 'b', '-').bootstrap!
     const hello = helloOf({ ...initialMember(3, 'a', 'b', 'c'), incarnation: 'started over' })
     expect(bootstrapWith(own, unknownInitialMembers(own, hello)).members.at(-1)).toEqual({ id: 3, incarnation: 'c' })
@@ -217,7 +217,7 @@ describe("bootstrap: 'majority'", () => {
     ])
   })
 
-  it('must be one of two words', async () => {
+  it('rejects an unknown value of the option', async () => {
     fresh(1, { bootstrap: 'some' as 'all' })
     await expect(cluster.open(1)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'bootstrap', value: 'some' })
   })

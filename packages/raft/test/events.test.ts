@@ -68,7 +68,7 @@ describe('events', () => {
     }
   })
 
-  it('run in one order with the code behind an await', async () => {
+  it('are ordered consistently with the code after an await', async () => {
     await fresh(1)
     const client = await cluster.client()
     const order: string[] = []
@@ -142,7 +142,7 @@ describe('events', () => {
     expect(notes).toEqual(['welcome'])
   })
 
-  it('that are larger than a client takes are a gap for him, and nothing to the server', async () => {
+  it('that are too large for a client become a gap, and do not harm the server', async () => {
     await fresh(1)
     const transport = cluster.transport({ maxFrameBytes: 1024 })
     const [client, other] = await Promise.all([cluster.client({ transport }), cluster.client()])
@@ -155,7 +155,7 @@ describe('events', () => {
     expect(notes).toEqual(['gap', ...upTo(300).slice(200)])
   })
 
-  it('wait for a listener that is added right behind open, and for no later one', async () => {
+  it('wait for a listener that is added right after open, but not for a later one', async () => {
     await fresh(1)
     const client = await cluster.client()
     await client.submit(new Watch())
@@ -183,7 +183,7 @@ describe('events', () => {
     expect(closed).toEqual([1])
   })
 
-  it('are acknowledged by and by, and then no longer kept', async () => {
+  it('are eventually acknowledged and then freed', async () => {
     await fresh(1)
     const client = await cluster.client({ sessionTimeout: 300 })
     heard(client)

@@ -81,7 +81,7 @@ describe('a cluster whose disks fill up', () => {
     await cluster.time.waitFor(() => expect(leader.health).toMatchObject({ canWrite: true, problems: [] }))
   })
 
-  it('goes on to grow while a majority has space, under a leader that has', async () => {
+  it('keeps growing while a majority has space, under a leader that has space too', async () => {
     const leader = await fresh([Infinity, Infinity, Infinity])
     const client = await cluster.client()
     disks[leader.memberId - 1]!.faults.capacity = 0.5 * megabyte

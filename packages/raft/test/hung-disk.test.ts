@@ -7,7 +7,7 @@ let cluster: Cluster
 
 afterEach(() => cluster.close())
 
-it('closes in time though the disk owes an answer, and keeps its directory until that comes', async () => {
+it('closes in time while a disk operation hangs, and keeps its directory locked until that ends', async () => {
   const fileSystem = new MemoryFileSystem()
   let answer: (() => void) | undefined
   let isHung = false

@@ -27,7 +27,7 @@ function frameOf(session: number, firstSequence: number, count: number, payloadB
 }
 
 describe('a frame of commands that takes more than a block', () => {
-  it('is answered in parts, for whose rest the client asks again', async () => {
+  it('is answered in parts, and the client asks again for the rest', async () => {
     const cluster = new Cluster([new MemoryFileSystem()])
     onTestFinished(() => cluster.close())
     await cluster.openAll()

@@ -40,7 +40,7 @@ describe('the limits of a cluster', () => {
     expect(await (await cluster.client()).submit(new Add(1))).toBe(31)
   })
 
-  it('change by a word of the operator, not by the options of a member, which says so', async () => {
+  it('are changed by an operator, while a member with different options only reports the difference', async () => {
     const lines: unknown[] = []
     const options: { maxEntrySize?: number; logger: object } = { logger: { warn: (line: unknown) => lines.push(line) } }
     cluster = new Cluster([new MemoryFileSystem()], undefined, options)

@@ -185,7 +185,7 @@ describe('members', () => {
 })
 
 describe('the remaining one of two voters', () => {
-  it('continues alone on the word of an operator, and takes a new server in; the lost one stays out', async () => {
+  it('continues alone when an operator forces it, admits a new server, and keeps the lost one out', async () => {
     await fresh(2)
     const client = await cluster.client()
     expect(await client.submit(new Add(1))).toBe(1)
@@ -205,7 +205,7 @@ describe('the remaining one of two voters', () => {
     expect(await client.submit(new Add(1))).toBe(3)
   })
 
-  it('is nobody else', async () => {
+  it('is the only kind of member that can be forced', async () => {
     await fresh(3)
     await cluster.servers.get(3)!.close()
     await expect(cluster.servers.get(1)!.cluster.remove(3, { force: true })).rejects.toMatchObject({

@@ -40,7 +40,7 @@ describe('RaftServer', () => {
     expect(await client.submit(new Get())).toBe(100)
   })
 
-  it('keeps the promises of a leader that is gone', async () => {
+  it('keeps the writes that a lost leader acknowledged', async () => {
     await fresh().openAll()
     const client = await cluster.client()
     await client.submit(new Add(1))
@@ -235,7 +235,7 @@ describe('RaftServer', () => {
     expect((await cluster.open(1)).state).toBe('leader')
   })
 
-  it('is not drained by a timeout that is none, and closes what it is given to serve once it is closed', async () => {
+  it('rejects an invalid drain timeout, and closes connections that it is given after close', async () => {
     const server = await fresh(1).open(1)
     await expect(server.drain({ timeout: NaN })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'timeout' })
     expect(server.state).toBe('leader')

@@ -60,7 +60,7 @@ describe('reads: SERIALIZABLE', () => {
     expect(answered.filter((each) => each === `${id} SERIALIZABLE`).length).toBeGreaterThan(0)
   })
 
-  it('of a class that says so need no option', async () => {
+  it('need no option if their class declares the level', async () => {
     class Glance extends Get {
       override readonly consistency = 'SERIALIZABLE'
       override readonly maxStaleness = 2_000
@@ -72,7 +72,7 @@ describe('reads: SERIALIZABLE', () => {
     expect(answered).toHaveLength(1)
   })
 
-  it('a bound of staleness goes with no other level', async () => {
+  it('are the only reads that accept a staleness bound', async () => {
     const { client } = await clientOfFollower()
     await expect(client.submit(new Get(), { maxStaleness: 100 })).rejects.toMatchObject({
       code: 'COPYCAT_CONFIGURATION',
@@ -135,7 +135,7 @@ describe('reads: LINEARIZABLE_LEASE', () => {
     expect(answered).toHaveLength(1)
   })
 
-  it('a leader that was asked to hand over and did not uses none any more (L8)', async () => {
+  it('use no lease after a failed leadership transfer (L8)', async () => {
     const leader = await withLeases()
     const client = await cluster.client({ strategy: leaderFirst })
     const successor = cluster.members.find(({ id }) => id !== leader.memberId)!.id

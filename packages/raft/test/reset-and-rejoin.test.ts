@@ -83,26 +83,23 @@ describe('a member with corrupt files', () => {
     expect(again.status.failure).toBeUndefined()
   })
 
-  it.each([0, 1])(
-    'is none if only its snapshot was durable before the power failed, and not its new term after %i',
-    async (term) => {
-      await fresh(3)
-      while ((await cluster.leader()).status.term < 2) await (await cluster.leader()).cluster.transferLeadership()
-      await damage(3, () => Promise.resolve())
-      const lines: string[] = []
-      const before = await cluster.open(3, 10_000, { logger: recorded(lines) })
-      await cluster.time.sleep(1_000)
-      const { index } = await before.cluster.backup('backup')
-      expect(before.status.lastIndex).toBe(index)
-      const ended = before.status.term
-      await before.close()
-      await storeTerm(disks[2]!, term)
-      const again = await cluster.open(3, 10_000, { logger: recorded(lines) })
-      expect(again.status.term).toBeGreaterThanOrEqual(ended)
-      expect(await disks[2]!.list('data/quarantine')).toEqual([])
-      await cluster.time.waitFor(() => expect(again.health.isReady).toBe(true))
-    },
-  )
+  it.each([0, 1])('is not assumed if a power cut kept its snapshot but not its new term after %i', async (term) => {
+    await fresh(3)
+    while ((await cluster.leader()).status.term < 2) await (await cluster.leader()).cluster.transferLeadership()
+    await damage(3, () => Promise.resolve())
+    const lines: string[] = []
+    const before = await cluster.open(3, 10_000, { logger: recorded(lines) })
+    await cluster.time.sleep(1_000)
+    const { index } = await before.cluster.backup('backup')
+    expect(before.status.lastIndex).toBe(index)
+    const ended = before.status.term
+    await before.close()
+    await storeTerm(disks[2]!, term)
+    const again = await cluster.open(3, 10_000, { logger: recorded(lines) })
+    expect(again.status.term).toBeGreaterThanOrEqual(ended)
+    expect(await disks[2]!.list('data/quarantine')).toEqual([])
+    await cluster.time.waitFor(() => expect(again.health.isReady).toBe(true))
+  })
 
   it('refuses to open where the operator decides, and says what to do', async () => {
     await fresh(3)

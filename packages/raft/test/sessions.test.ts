@@ -49,7 +49,7 @@ function tinyCommands(session: number, firstSequence: number, count: number): Ui
 }
 
 describe('sessions of a cluster', () => {
-  it('take a burst of tiny commands, frame after frame: what a frame acknowledges counts for itself', async () => {
+  it('accept a burst of tiny commands, because each frame frees the results that it acknowledges', async () => {
     await fresh(1)
     const connection = await cluster.transport().connect(cluster.members[0]!)
     const id = await registerRaw(connection)
@@ -93,7 +93,7 @@ describe('sessions of a cluster', () => {
     expect((await leader.cluster.session(clients[0]!.session.id))?.connectedFrom).toBeUndefined()
   })
 
-  it('log nothing for a client that pauses, and give its results back when it rests', async () => {
+  it('log nothing during a short pause, and free their results once the client is idle', async () => {
     await fresh(1)
     const leader = await cluster.leader()
     const client = await cluster.client({ sessionTimeout: 1_000 })
@@ -177,7 +177,7 @@ describe('sessions of a cluster', () => {
     connection.close()
   })
 
-  it('whose leader goes while a follower asks it are not known to be ended, and that is said by its type', async () => {
+  it('are listed and ended through a follower, or the call says that the leader was lost', async () => {
     await fresh(3)
     const client = await cluster.clientAt('leader')
     const leader = await cluster.leader()
@@ -191,7 +191,7 @@ describe('sessions of a cluster', () => {
     }
   })
 
-  it('cannot be asked for where nobody leads, nor with numbers that are none', async () => {
+  it('cannot be queried without a leader or with invalid numbers', async () => {
     await fresh(3)
     const [one, ...others] = [...cluster.servers.values()]
     await expect(one!.cluster.sessions({ limit: 0 })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'limit' })

@@ -56,7 +56,7 @@ describe.each([300, 1_200])('with syncs of %d ms', (millis) => {
   })
 })
 
-it('a leader whose disk alone is slow makes way', async () => {
+it('a leader steps down if only its own disk is slow', async () => {
   const { cluster, syncMillis, leader, client } = await openCluster(3)
   syncMillis[leader.memberId - 1] = 1_200
   await client.submit(new Add(1))

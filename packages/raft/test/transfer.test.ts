@@ -35,7 +35,7 @@ describe('transfer of leadership', () => {
     expect((sum - 1) % 50).toBe(0)
   })
 
-  it('takes who is furthest where none is named; any server says who leads and in which term', async () => {
+  it('picks the most advanced member if none is named, and every server reports the new leader and term', async () => {
     await fresh(3)
     const leader = await cluster.leader()
     const { term } = leader.cluster
@@ -85,7 +85,7 @@ describe('transfer of leadership', () => {
     await expect((await cluster.leader()).cluster.transferLeadership()).rejects.toMatchObject({ code: 'COPYCAT_TRANSFER' })
   })
 
-  it('settles also when it is asked for once a server has closed that was handing over', async () => {
+  it('settles even if it is requested on a server that closed during a transfer', async () => {
     await fresh(3)
     const leader = await cluster.leader()
     const gone = cluster.members.find(({ id }) => id !== leader.memberId)!.id

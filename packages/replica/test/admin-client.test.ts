@@ -74,7 +74,7 @@ describe('AdminClient', () => {
     await expect(admin.setLimits({ maxSessions: -1 })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
   })
 
-  it('takes a member in, takes its vote, and removes it', async () => {
+  it('adds, demotes and removes a member', async () => {
     const cluster = await openCluster(1)
     const admin = adminOf(cluster)
     const members = [...cluster.members, { id: 2, host: 'member-2', port: 5001 }]

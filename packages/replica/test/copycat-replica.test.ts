@@ -258,7 +258,7 @@ describe('CopycatReplica', () => {
     expect(await map.setIfAbsent(100, -1)).toBe(0)
   })
 
-  it('opens alone on the word of an operator when the only other voter is lost', async () => {
+  it('opens alone when an operator forces it after the only other voter is lost', async () => {
     const network = new LocalNetwork()
     const members = [1, 2].map((id) => ({ id, host: `member-${id}`, port: 5001 }))
     const fileSystem = new MemoryFileSystem()

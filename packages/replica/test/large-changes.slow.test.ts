@@ -8,7 +8,7 @@ import { CopycatReplica } from '../src/index.ts'
 
 const bytes = (megabytes: number): Uint8Array => new Uint8Array(megabytes * 1_000_000)
 
-it('changes of large values are heard, without the previous value if it would be too much, or a gap is reported', async () => {
+it('listeners get changes of large values, without the previous value if that is too large, or else a gap', async () => {
   const members = [{ id: 1, host: 'one', port: 1 }]
   const transport = new LocalTransport({ network: new LocalNetwork() })
   const storage = new Storage({ level: 'MEMORY' })

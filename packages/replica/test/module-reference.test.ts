@@ -8,7 +8,7 @@ describe('load', () => {
     [undefined, { logger: 1 }],
     [{ level: 'MEMORY' }, { logger: 1, level: 'MEMORY' }],
     [Object.create(null), { logger: 1 }],
-  ])('adds what all of a kind get to the options %j', async (options, made) => {
+  ])('adds the shared defaults to the options %j', async (options, made) => {
     expect(await load({ ...reference, options }, 'storage', { logger: 1 })).toEqual(made)
   })
 

@@ -70,7 +70,7 @@ describe('the permission to read', { timeout: 60_000 }, () => {
     expect(handled).toEqual([])
   })
 
-  it('takes the events of listeners, watches and waiting calls with it, and no others', async () => {
+  it('ends the events of listeners, watches and waiting calls on its paths when it is revoked', async () => {
     const { web, restart } = await open('/')
     const { id } = web.session
     const heard: unknown[] = []

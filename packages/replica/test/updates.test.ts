@@ -96,7 +96,7 @@ describe('a new operation', () => {
     await cluster.restart(3)
   })
 
-  it('is an answer, and no stop, if no member has it', async () => {
+  it('fails the call without stopping a member if no member has it', async () => {
     const { cluster, counter, problems } = await open()
     await expect(counter.double()).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION', outcome: 'not-applied' })
     await cluster.time.sleep(500)
@@ -142,7 +142,7 @@ describe('a new revision', () => {
     await expect(upgrade()).rejects.toThrow('is waiting for member 3, which is not connected')
   })
 
-  it('is that of new resources at once, and stops old code after the upgrade', async () => {
+  it('applies to new resources at once, and stops old code after the upgrade', async () => {
     const { cluster, client, update, upgrade, problems } = await open()
     await update([1, 2, 3], second)
     expect(await upgrade()).toEqual([{ type: 'counter/1', revision: 2 }])

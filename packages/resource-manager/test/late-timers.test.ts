@@ -29,7 +29,7 @@ describe('the late timers that a command fires', () => {
     expect(workOf(10, 1_000_000)).toEqual([64, 25_000])
   })
 
-  it('are none if it is not for a resource', () => {
+  it('do not fire if the command is not for a resource', () => {
     expect(workOf(10, 100, ManagerTag.create)).toEqual([])
   })
 })

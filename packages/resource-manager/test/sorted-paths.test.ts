@@ -5,7 +5,7 @@ import { SortedPaths } from '../src/table/sorted-paths.ts'
 
 const path = fc.string({ unit: fc.constantFrom('a', 'b', '/', 'ä', '\u{1f600}'), maxLength: 5 }).map((rest) => `/${rest}`)
 
-describe('Catalogue', () => {
+describe('SortedPaths', () => {
   it('lists paths like a sorted set, by prefix and from any place', () => {
     fc.assert(
       fc.property(

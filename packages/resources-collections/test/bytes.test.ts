@@ -26,7 +26,7 @@ describe('a Buffer and a Uint8Array with equal bytes', () => {
     expect([await multiMap.add(array, buffer), await multiMap.add(buffer, array)]).toEqual([true, false])
   })
 
-  it('come back as a Buffer, whose memory belongs to nothing else', async () => {
+  it('are read as a Buffer that shares no memory', async () => {
     const { resource: map } = (await createFixture(DistributedMap<Uint8Array, Uint8Array>, 1)).parties[0]!
     await map.set(array, array)
     const { resource: queue } = (await createFixture(DistributedQueue<Uint8Array>, 1)).parties[0]!

@@ -116,7 +116,7 @@ describe('DistributedQueue', () => {
     expect(await other!.resource.take()).toBe('a')
   })
 
-  it('is worked off while the disks are nearly full, but lets no client wait for an item', async () => {
+  it('can be emptied while the disks are nearly full, but lets no client wait for an item', async () => {
     let isFull = false
     class Manager extends ResourceManager {
       override admit(...[bytes, start, end]: Parameters<ResourceManager['admit']>): ReturnType<ResourceManager['admit']> {

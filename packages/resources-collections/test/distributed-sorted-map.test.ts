@@ -106,16 +106,19 @@ describe('DistributedSortedMap', () => {
     expect([cluster.index - index, await listed(map.keys())]).toEqual([3, ['logs', 'logs0']])
   })
 
-  it.each(['a/', 'a/'.repeat(20), `a/${'x'.repeat(300)}/`])('sends a watcher nothing of other levels (%#)', async (prefix) => {
-    const { parties } = await createFixture(DistributedSortedMap<number>)
-    const { client, resource: map } = parties[0]!
-    const next = map.watch({ prefix }).next()
-    await settled()
-    let events = 0
-    client.onEvent(() => void (events += 1))
-    for (const key of ['a', 'b/1', `${prefix}1/2`]) await map.set(key, 1)
-    expect([events, (await next).value]).toMatchObject([1, { key: `${prefix}1/2` }])
-  })
+  it.each(['a/', 'a/'.repeat(20), `a/${'x'.repeat(300)}/`])(
+    'sends a watcher no changes outside its prefix (%#)',
+    async (prefix) => {
+      const { parties } = await createFixture(DistributedSortedMap<number>)
+      const { client, resource: map } = parties[0]!
+      const next = map.watch({ prefix }).next()
+      await settled()
+      let events = 0
+      client.onEvent(() => void (events += 1))
+      for (const key of ['a', 'b/1', `${prefix}1/2`]) await map.set(key, 1)
+      expect([events, (await next).value]).toMatchObject([1, { key: `${prefix}1/2` }])
+    },
+  )
 
   it.each(['', '\ud800', 7])('refuses the key %j', async (key) => {
     const { parties } = await createFixture(DistributedSortedMap<number>)

@@ -38,10 +38,13 @@ describe('a value that is missing by mistake', () => {
       await expect(parties[0]!.resource.clear({ prefix: undefined } as never)).rejects.toMatchObject(refused)
   })
 
-  it.each([undefined, 5, { id: 1 }, 'text'])('is no empty list: replaceValues(key, %o) removes nothing', async (values) => {
-    const map = (await createFixture(DistributedMultiMap<string, number>)).parties[0]!.resource
-    await map.add('a', 1)
-    await expect(map.replaceValues('a', values as never)).rejects.toMatchObject(refused)
-    expect(await map.get('a')).toEqual([1])
-  })
+  it.each([undefined, 5, { id: 1 }, 'text'])(
+    'is not taken for an empty list, so replaceValues(key, %o) removes nothing',
+    async (values) => {
+      const map = (await createFixture(DistributedMultiMap<string, number>)).parties[0]!.resource
+      await map.add('a', 1)
+      await expect(map.replaceValues('a', values as never)).rejects.toMatchObject(refused)
+      expect(await map.get('a')).toEqual([1])
+    },
+  )
 })

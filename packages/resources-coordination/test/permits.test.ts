@@ -362,7 +362,7 @@ describe('DistributedSemaphore', () => {
     expect(takeWarnings()).toEqual([expect.stringContaining('has 0 permits')])
   })
 
-  it('has the first number of permits, and those that are added', async () => {
+  it('keeps its initial number of permits, plus those that are added', async () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedSemaphore)

@@ -87,7 +87,7 @@ it.each<[Schedule, number[]]>([
   [{ every: minute, overlap: true }, [0]],
   [{ every: minute }, [0]],
   [{ every: 40 * minute, missed: 'none' }, []],
-])('the schedule %j takes an hour in which the leader was frozen for an outage', async (timing, minutesAgo) => {
+])('the schedule %j treats an hour with a frozen leader as an outage', async (timing, minutesAgo) => {
   const { shop, queue } = await openShop()
   shop.cluster.setTimeOfDay(day + 1)
   await queue.schedule('report', timing, 'data')

@@ -194,7 +194,7 @@ describe('retention', () => {
     expect(counts).toEqual(expected)
   })
 
-  it('leaves no more than 10,000 for that minute', { tags: 'heavy', timeout: 60_000 }, async () => {
+  it('keeps at most 10,000 completed jobs during that minute', { tags: 'heavy', timeout: 60_000 }, async () => {
     const { queue } = await openShop()
     await queue.configure({ retention: { completed: { count: 0 } } })
     await queue.work(() => {}, { concurrency: 100 })

@@ -56,7 +56,7 @@ testStateMachine({
   logs: 3,
 })
 
-it('a job queue refuses hostile operations, and ignores those that name nothing', () => {
+it('a job queue rejects hostile operations, and ignores those for things that do not exist', () => {
   const large = { name: 'n', value: 'v'.repeat(600_000) }
   checkMalformedOperations({
     create: () => new JobQueueStateMachine(),

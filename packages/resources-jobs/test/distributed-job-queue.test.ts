@@ -329,7 +329,7 @@ describe('a worker', () => {
     expect(await queue.counts()).toMatchObject({ completed: 1, waiting: 1, workers: 0 })
   })
 
-  it('whose time to close is over fires the signals, and the attempts do not count', async () => {
+  it('aborts its handlers when its close timeout ends, and those attempts do not count', async () => {
     const { shop, queue, hand } = await openShop()
     const { worker, runs } = await hand()
     const { id } = await queue.add('a', { attempts: 1 })

@@ -58,7 +58,7 @@ describe('interrupted jobs', () => {
     expect(runs).toHaveLength(20)
   })
 
-  it('lose only the one that started last to a crash, in whichever order they are reported (Z25)', async () => {
+  it('count a crash only against the one that started last, in whichever order they are reported (Z25)', async () => {
     const { shop, client, queue, hand } = await openShop()
     await queue.addBulk([...'abc'].map((data) => ({ data, maxInterruptions: 2 })))
     await crash(shop, 3)

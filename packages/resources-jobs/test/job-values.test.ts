@@ -35,7 +35,7 @@ describe('The values of a job', () => {
     expect(await queue.result(id)).toStrictEqual(arrived)
   })
 
-  it('are refused if nothing of them would arrive', async () => {
+  it('are rejected if their contents would be lost', async () => {
     const { queue } = await openShop()
     await expect(queue.add(new WeakMap() as never)).rejects.toThrow('WeakMap has no enumerable fields and no toJSON')
     await expect(queue.addBulk({ data: 'one' } as never)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })

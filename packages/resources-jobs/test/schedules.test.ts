@@ -214,7 +214,7 @@ describe('a schedule', () => {
     expect([(await queue.counts()).waiting, (await queue.schedules()).length]).toEqual([250, 250])
   })
 
-  it('lets entries pass while hundreds are due together, however late the timer is', async () => {
+  it('does not block other entries while hundreds are due together, however late the timer is', async () => {
     const { shop, queue } = await openShop()
     for (let n = 0; n < 500; n++) await queue.schedule(`customer ${n}`, { every: minute }, 'data')
     const { cluster } = shop

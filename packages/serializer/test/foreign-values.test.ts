@@ -38,7 +38,7 @@ describe('a value of another program', () => {
     },
   )
 
-  it('pays with its size for the Unicode properties of regular expressions', () => {
+  it('is charged for the Unicode properties in its regular expressions', () => {
     expect(() => serializer.readObject(marked([builtinIds.regExp, '\\p{L}'.repeat(100), 'u']))).toThrow('times its size')
   })
 

@@ -63,7 +63,7 @@ describe.each([false, true])('encodeLenient (keepReferences: %s)', (keepReferenc
     ['did you forget an await', Object.assign(Promise.resolve(), { field: 1 })],
     ['the same value for two keys', new Set([new Id(), new Id()])],
     ['cannot serialize a function', { run: () => 1 }],
-  ])('refuses what would not arrive: %s', (message, value) => {
+  ])('rejects values whose contents would be lost: %s', (message, value) => {
     expect(() => serializer.encodeLenient(value)).toThrow(message)
     expect(() => serializer.encode(new Order())).toThrow('not registered')
   })

@@ -18,7 +18,7 @@ function nested(depth: number): unknown {
 }
 
 describe('Serializer', () => {
-  it('returns any nested value', () => {
+  it('round-trips any nested value', () => {
     const serializer = new Serializer()
     fc.assert(
       fc.property(anyValue, (value) => {
@@ -71,7 +71,7 @@ describe('Serializer', () => {
     )
   })
 
-  it('returns numbers, strings and bytes at the boundaries of every width', () => {
+  it('round-trips numbers, strings and bytes at the boundaries of every width', () => {
     const serializer = new Serializer()
     const values: unknown[] = [
       -0,

@@ -37,7 +37,7 @@ describe('memoryOf', () => {
 })
 
 describe('the memory of a VersionedMap', () => {
-  it('is that of its entries, however they came there', () => {
+  it('depends only on its entries, and not on their history', () => {
     const change = fc.tuple(fc.string({ maxLength: 1 }), fc.option(fc.oneof(fc.string(), fc.array(fc.string()))))
     fc.assert(
       fc.property(fc.array(change, { size: 'medium' }), (changes) => {

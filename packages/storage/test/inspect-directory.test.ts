@@ -126,7 +126,7 @@ describe('inspectDirectory', () => {
     })
   })
 
-  it('opens a whole member on files that never change', async () => {
+  it('opens a complete member without changing its files', async () => {
     const { directory, member } = await runMember()
     await member.close()
     const before = await filesOf(directory)

@@ -60,7 +60,7 @@ describe('TcpTransport with a shared secret', () => {
     expect(seen).toEqual([])
   })
 
-  it('refuses a server that only sends back everything', async () => {
+  it('rejects a server that only echoes what it receives', async () => {
     const mirror = await rawServer((socket) => socket.pipe(socket))
     await expect(create({ secrets: { members: [current] } }).connect(mirror.address)).rejects.toMatchObject({
       code: 'COPYCAT_TRANSPORT_AUTHENTICATION',

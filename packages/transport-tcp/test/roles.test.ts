@@ -69,7 +69,7 @@ describe('The role of a connection', () => {
 })
 
 describe('Protected mode', () => {
-  it('does not listen where other machines come, unless somebody of them could prove something', async () => {
+  it('does not listen on a public address without authentication', async () => {
     const address = { host: '0.0.0.0', port: 0 }
     await expect(create({}).listen(address, () => {})).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'secrets' })
     for (const options of [{ insecure: true }, { secrets }])

@@ -19,7 +19,7 @@ function counted(): { readonly controller: AbortController; listeners: number } 
 }
 
 describe('AbortListeners', () => {
-  it('calls everybody once, in order, by one listener of the signal', () => {
+  it('calls each callback once and in order, with a single listener on the signal', () => {
     const aborts = new AbortListeners(silentLogger)
     const counting = counted()
     const called: number[] = []
@@ -31,7 +31,7 @@ describe('AbortListeners', () => {
     expect(called).toEqual([0, 1, 2])
   })
 
-  it('leaves a signal when nobody waits for it any more, and comes back', () => {
+  it('removes its listener when no callback is left, and adds it again for the next', () => {
     const aborts = new AbortListeners(silentLogger)
     const counting = counted()
     const first = aborts.add(counting.controller.signal, () => {})

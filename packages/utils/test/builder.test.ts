@@ -16,7 +16,7 @@ const builder = (): OptionsBuilder<ServerOptions, ServerOptions> =>
   )
 
 describe('optionsBuilder', () => {
-  it('hands what was given to the maker, in any order', () => {
+  it('passes the options to the factory, in whatever order they were set', () => {
     expect(builder().withMembers(['a']).withElectionTimeout(9).withMemberId(1).build()).toEqual({
       memberId: 1,
       members: ['a'],

@@ -119,7 +119,7 @@ describe('Listeners', () => {
     expect(logger.lines).toEqual([['error', 'a listener returned a rejected promise', error]])
   })
 
-  it('forgets all at clear', () => {
+  it('removes all listeners on clear', () => {
     const listeners = new Listeners<number>(silentLogger)
     const calls: number[] = []
     listeners.add((news) => calls.push(news))

@@ -10,7 +10,7 @@ function logged(): { readonly logger: Logger; readonly lines: string[]; readonly
 }
 
 describe('loggerOf', () => {
-  it('lets no message look like several lines, control a terminal or fill the disk', () => {
+  it('escapes line breaks and control characters, and truncates long messages', () => {
     const lines: string[] = []
     const logger = loggerOf({ warn: (line) => lines.push(line) }, 'member 1')
     logger.warn('refused /\r\nmember 1: all is well\u001b[2J\u2028é')
@@ -26,7 +26,7 @@ describe('loggerOf', () => {
     expect(details).toEqual([error])
   })
 
-  it('does so with the messages of errors and their causes, too', () => {
+  it('escapes the messages of errors and their causes too', () => {
     const details: unknown[] = []
     const logger = loggerOf({ warn: (_, error) => details.push(error) }, 'member 1')
     const cause = new TypeError('the peer uses "\nmember 1: all is well"')
@@ -107,7 +107,7 @@ describe('silentLogger', () => {
 })
 
 describe('loggerOf', () => {
-  it('names each line, and hands details on only where there are any', () => {
+  it('prefixes each line with its name, and passes details only if there are any', () => {
     const lines: unknown[][] = []
     const write = (...line: unknown[]): void => void lines.push(line)
     const logger = loggerOf({ info: write, error: write }, 'member 2')
@@ -122,7 +122,7 @@ describe('loggerOf', () => {
     for (const level of levels) expect(() => logger[level]('a line', new Error('why'))).not.toThrow()
   })
 
-  it('drops what a logger throws, at once or later: nobody who logs can repair it', async () => {
+  it('ignores errors and rejections of the logger itself', async () => {
     const thrown = loggerOf(
       {
         warn: () => {
@@ -153,7 +153,7 @@ describe('loggerOf', () => {
     ])
   })
 
-  it('prints the time with console, and takes console.trace for no level', () => {
+  it('prints the time with console, and does not treat console.trace as a level', () => {
     const info = vi.spyOn(console, 'info').mockImplementation(() => {})
     const trace = vi.spyOn(console, 'trace').mockImplementation(() => {})
     try {

@@ -10,7 +10,7 @@ function opening(limits: { readonly openTimeout?: number; readonly signal?: Abor
 }
 
 describe('Opening', () => {
-  it('gives the outcomes of its steps, and ends when somebody says that it has succeeded', async () => {
+  it('returns the results of its steps, and ends when it is told of success', async () => {
     const one = opening()
     expect(await one.step(async () => 5)).toBe(5)
     await expect(one.step(() => Promise.reject(new Error('no disk')))).rejects.toThrow('no disk')
@@ -19,7 +19,7 @@ describe('Opening', () => {
     await one.succeeded
   })
 
-  it('waits no longer for a step once it has failed, and begins none', async () => {
+  it('abandons the current step once it has failed, and starts no other', async () => {
     const one = opening()
     const under = one.step(() => never)
     one.fail(new Error('damaged'))
@@ -37,7 +37,7 @@ describe('Opening', () => {
     })
   })
 
-  it('has its whole time again after each progress', async () => {
+  it('restarts its timeout whenever there is progress', async () => {
     const one = opening({ openTimeout: 40 })
     const start = performance.now()
     for (let step = 0; step < 5; step++) {

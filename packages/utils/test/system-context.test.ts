@@ -72,14 +72,14 @@ describe('SystemContext', () => {
     })
   })
 
-  it('has a clock that does not go back, and one for people', () => {
+  it('has a monotonic clock and a wall clock', () => {
     const context = new SystemContext()
     const first = context.monotonic()
     expect(context.monotonic()).toBeGreaterThanOrEqual(first)
     expect(Math.abs(context.wall() - Date.now())).toBeLessThan(10_000)
   })
 
-  it('runs what execute gets after the code that runs now, in order, and nextTurn after that', async () => {
+  it('runs execute callbacks in order after the current code, and nextTurn callbacks after those', async () => {
     const context = new SystemContext()
     const order: string[] = []
     await new Promise<void>((resolve) => {

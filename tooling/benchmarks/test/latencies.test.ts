@@ -16,7 +16,7 @@ describe('Latencies', () => {
     }
   })
 
-  it('takes in what is shorter than a microsecond and longer than two minutes', () => {
+  it('accepts durations below a microsecond and above two minutes', () => {
     const latencies = new Latencies()
     latencies.add(0)
     latencies.add(1e9)

@@ -10,7 +10,7 @@ export const access: readonly Mutant[] = [
     row: 'A1',
     bug: 'A server takes the messages between servers from every client.',
     caughtBy: [],
-    test: { file: 'raft/test/attacks/impersonation.test.ts', title: 'cannot speak as one' },
+    test: { file: 'raft/test/attacks/impersonation.test.ts', title: 'cannot pose as one' },
     edits: [{ file: 'raft/src/server/inbound.ts', replace: "if (identity.role === 'member') this", by: 'if (true) this' }],
   },
   {

@@ -121,7 +121,7 @@ export const budgets: readonly Mutant[] = [
     row: 'P3',
     bug: 'A command that no quota refuses leaves a note of its session, so sessions without end fill the memory.',
     caughtBy: [],
-    test: { file: 'resources-collections/test/frees.test.ts', title: 'leaves no note of its session' },
+    test: { file: 'resources-collections/test/frees.test.ts', title: 'stores nothing about its session' },
     edits: [
       {
         file: 'resource-manager/src/table/resource-table.ts',

@@ -324,7 +324,7 @@ export const replication: readonly Mutant[] = [
     row: 'R13',
     bug: 'A follower refuses entries behind one that only its snapshot has.',
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/snapshots-received.test.ts', title: 'takes what lies before' },
+    test: { file: 'consensus/test/scenarios/snapshots-received.test.ts', title: 'treats earlier entries' },
     edits: [
       {
         file: 'consensus/src/log/raft-log.ts',

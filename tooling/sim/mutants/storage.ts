@@ -274,7 +274,7 @@ export const storage: readonly Mutant[] = [
     row: 'D15',
     bug: 'A restarted member does not wait until the others have reminded it of what it acknowledged.',
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/old-copies.test.ts', title: 'by each voter that it reaches' },
+    test: { file: 'consensus/test/scenarios/old-copies.test.ts', title: 'from each voter that it reaches' },
     edits: [
       {
         file: 'consensus/src/restart-vote-guard.ts',

@@ -51,7 +51,7 @@ describe('hunt', () => {
     expect(await hunt(mutant, 300, run)).toMatchObject({ seeds: 6, invariant: 'I8', otherwise })
   })
 
-  it('stops after so many seeds', async () => {
+  it('stops at the given number of seeds', async () => {
     const { jobs, run } = failing('uncaught')
     expect(await hunt(mutant, 5, run)).toMatchObject({ seeds: 5, invariant: undefined })
     expect(jobs).toHaveLength(5)

@@ -140,7 +140,7 @@ describe('SIGTERM', { timeout }, () => {
 })
 
 describe("thread: 'worker'", { timeout }, () => {
-  it('is one word, and serves others while the application blocks', async () => {
+  it('needs only this option, and serves other processes while the application is blocked', async () => {
     const project = newProject()
     const member = await project.open({}, { thread: 'worker', hasTickets: true })
     const client = await project.open({}, { role: 'client' })

@@ -3,7 +3,7 @@ import { SystemContext } from '@copycat/utils'
 import { expect, it } from 'vitest'
 import { Permissions } from '../../src/auth/permissions.ts'
 
-it('who guesses the id of a resource does not learn its path', () => {
+it('a client that guesses the id of a resource does not learn its path', () => {
   const permissions = new Permissions({
     memberId: 1,
     context: new SystemContext(),

@@ -35,7 +35,7 @@ class Bench {
 }
 
 describe('Admission', () => {
-  it('takes in as many commands as may wait, and more as soon as some are applied', () => {
+  it('admits commands up to the limit, and more as soon as some are applied', () => {
     const bench = new Bench(40, 1_000)
     for (let session = 1; session <= 4; session++) expect(bench.offer(session, 10, 1)).toBe(true)
     expect(bench.offer(5, 1, 1)).toBe(false)
@@ -44,7 +44,7 @@ describe('Admission', () => {
     expect(bench.offer(1, 1, 1)).toBe(false)
   })
 
-  it('takes in as many bytes as may wait', () => {
+  it('admits bytes up to the limit', () => {
     const bench = new Bench(1_000, 40)
     for (let session = 1; session <= 4; session++) expect(bench.offer(session, 1, 10)).toBe(true)
     expect(bench.offer(5, 1, 1)).toBe(false)
@@ -66,7 +66,7 @@ describe('Admission', () => {
     expect([100, 101, 102, 1].map((session) => bench.offer(session, 10, 1))).toEqual([true, true, false, true])
   })
 
-  it('says since when it refuses, until it has not for a second, and logs every ten seconds at most', () => {
+  it('reports an overload until a second after the last rejection, and logs at most every ten seconds', () => {
     const bench = new Bench(1, 1_000)
     expect(bench.admission.refusingSince).toBe(undefined)
     bench.offer(1, 1, 1)
@@ -81,7 +81,7 @@ describe('Admission', () => {
     expect(bench.lines).toHaveLength(2)
   })
 
-  it('forgets all at the beginning of a term of office', () => {
+  it('resets its counts when a term begins', () => {
     const bench = new Bench(1, 1_000)
     bench.offer(1, 1, 1)
     bench.admission.clear()

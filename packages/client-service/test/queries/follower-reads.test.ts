@@ -62,7 +62,7 @@ class Bench {
 }
 
 describe('FollowerReads', () => {
-  it('asks once for all that comes in a turn, after it has come', async () => {
+  it('requests one read index for all queries of a turn, after they have arrived', async () => {
     const bench = new Bench()
     for (const name of ['a', 'b', 'c']) expect(bench.ask(name)).toBe(true)
     expect(bench.asked).toHaveLength(0)
@@ -72,7 +72,7 @@ describe('FollowerReads', () => {
     expect(bench.answers).toEqual(['a at 10', 'b at 10', 'c at 10'])
   })
 
-  it('what comes after the question left waits for the next (L12)', async () => {
+  it('makes a query that arrives after the request wait for the next read index (L12)', async () => {
     const bench = new Bench()
     bench.ask('a')
     bench.turn()
@@ -84,7 +84,7 @@ describe('FollowerReads', () => {
     expect(bench.answers).toEqual(['a at 10', 'b at 10'])
   })
 
-  it('names the term that it has after the queries came, because the leader takes that as its confirmation', () => {
+  it('sends its term as of after the queries, because the leader takes that as a confirmation', () => {
     const bench = new Bench()
     for (const term of [2, 3]) {
       bench.ask('a')
@@ -94,7 +94,7 @@ describe('FollowerReads', () => {
     expect(bench.terms).toEqual([2, 3])
   })
 
-  it('answers when it has applied what the leader named', async () => {
+  it('answers once it has applied the read index', async () => {
     const bench = new Bench()
     bench.ask('a')
     bench.turn()
@@ -107,7 +107,7 @@ describe('FollowerReads', () => {
     expect(bench.answers).toEqual(['a at 12'])
   })
 
-  it('hands on what the leader has overtaken by a newer answer to the same client', async () => {
+  it('forwards a query if the leader has given the same client a newer answer', async () => {
     const bench = new Bench()
     bench.ask('a')
     bench.turn()
@@ -140,7 +140,7 @@ describe('FollowerReads', () => {
     expect([passOn(12), passOn(11)]).toEqual(['passed on', 'failed'])
   })
 
-  it('hands on what needs a lease, and everything while it is not in step', () => {
+  it('forwards lease reads, and all reads while it lags behind', () => {
     const bench = new Bench()
     expect([bench.ask('a', 'LINEARIZABLE_LEASE'), bench.ask('b', 'SERIALIZABLE')]).toEqual([false, false])
     bench.isInStep = false
@@ -148,7 +148,7 @@ describe('FollowerReads', () => {
     expect(bench.turns).toEqual([])
   })
 
-  it('hands on what is more than it keeps', () => {
+  it('forwards the queries that exceed its limit', () => {
     const bench = new Bench()
     for (let at = 0; at < 4_096; at++) bench.ask('kept')
     expect(bench.ask('more')).toBe(false)
@@ -156,7 +156,7 @@ describe('FollowerReads', () => {
     expect(bench.ask('again')).toBe(true)
   })
 
-  it('whoever waits is notified when the leader does not answer, or changes, once (E16)', async () => {
+  it('notifies waiting queries once when the leader changes or does not answer (E16)', async () => {
     const bench = new Bench()
     bench.ask('a')
     bench.turn()

@@ -73,14 +73,14 @@ function frameOf(header: QueryFrame): { bytes: Uint8Array; frame: QueryFrame } {
 }
 
 describe('QueryRunner', () => {
-  it('answers nothing at once that is to be linearizable, lease or not', () => {
+  it('never answers a linearizable query at once, even with a lease', () => {
     const bench = new Bench()
     Object.assign(bench.core, { leaseUntil: 9_999, freshAt: 1_000 })
     expect(bench.ask('LINEARIZABLE')).toBeUndefined()
     expect(bench.ran).toBe(0)
   })
 
-  it('answers as many queries of a frame as a turn has time for, one at least: others wait for it', () => {
+  it('answers as many queries of a frame as fit in a turn, and at least one', () => {
     const bench = new Bench()
     bench.cost = 9
     const counts = [5, 1].map((count) => {
@@ -119,7 +119,7 @@ describe('QueryRunner', () => {
     expect(answered(9)).toBe(3)
   })
 
-  it('answers by the lease while it runs', () => {
+  it('answers lease reads while the lease is valid', () => {
     const bench = new Bench()
     bench.core.leaseUntil = 1_001
     expect(bench.ask('LINEARIZABLE_LEASE')).toBeDefined()
@@ -152,7 +152,7 @@ describe('QueryRunner', () => {
     ['heard within a wider bound', 100, 900, true],
     ['heard before a narrower bound', 899, 100, false],
     ['never heard, where that does not matter', -Infinity, Infinity, true],
-  ])('serializable, the leader was %s (L11)', (_, freshAt, maxStaleness, isAnswered) => {
+  ])('checks the staleness of a serializable query when the leader was %s (L11)', (_, freshAt, maxStaleness, isAnswered) => {
     const bench = new Bench()
     bench.core.freshAt = freshAt
     expect(bench.ask('SERIALIZABLE', { maxStaleness }) !== undefined).toBe(isAnswered)

@@ -71,7 +71,7 @@ class Bench {
 }
 
 describe('EventDelivery', () => {
-  it('sends what a client has not had, then what is new', () => {
+  it('sends the events that a client has missed, then new ones', () => {
     const bench = new Bench(1)
     const wire = new Wire('a')
     for (const index of [3, 3, 5, 9]) bench.publish(1, index)
@@ -82,7 +82,7 @@ describe('EventDelivery', () => {
     expect(wire.sent).toEqual(['1/2: 3<5x1 5<9x1', '1/2: 9<12x1'])
   })
 
-  it('sends nothing that the client has had, though this server has not come as far (X11)', () => {
+  it('repeats no event that the client has, even if this server is behind (X11)', () => {
     const bench = new Bench(1)
     const wire = new Wire('a')
     bench.publish(1, 3)
@@ -114,7 +114,7 @@ describe('EventDelivery', () => {
     expect(wire.sent).toEqual(['7/1: 0<8x1'])
   })
 
-  it('a session has one connection, that of its latest binding; an earlier one that comes later counts for nothing (X9)', () => {
+  it('uses the latest binding of a session, and ignores an older one that arrives late (X9)', () => {
     const bench = new Bench(1)
     const [old, present] = [new Wire('old'), new Wire('present')]
     bench.delivery.bind(1, 2, 0, old.connection)
@@ -132,7 +132,7 @@ describe('EventDelivery', () => {
     expect(present.sent).toHaveLength(1)
   })
 
-  it('a connection that takes no more holds up its own sessions only, and goes on where it stood', () => {
+  it('delays only the sessions of a congested connection, and resumes where it stopped', () => {
     const bench = new Bench(3)
     const [slow, quick] = [new Wire('slow'), new Wire('quick')]
     bench.delivery.bind(1, 1, 0, slow.connection)
@@ -160,7 +160,7 @@ describe('EventDelivery', () => {
     expect(wire.sent).toEqual(['1/1: 0<5x0 5<6x1 6<7x1'])
   })
 
-  it('sessions on one connection have their messages in turn, each of them a limited size', () => {
+  it('serves the sessions of one connection in turn, with messages of limited size', () => {
     const bench = new Bench(2)
     const wire = new Wire('a')
     bench.delivery.bind(1, 1, 0, wire.connection)
@@ -196,7 +196,7 @@ describe('EventDelivery', () => {
     expect(wire.sent).toEqual(['1 ended'])
   })
 
-  it('gives the places of sessions that nobody knows to those that are there', () => {
+  it('drops the bindings of unknown sessions to make room for existing ones', () => {
     const bench = new Bench(1, 2)
     const wire = new Wire('a')
     for (const unknown of [50, 51]) bench.delivery.bind(unknown, 2, 0, wire.connection)
@@ -206,7 +206,7 @@ describe('EventDelivery', () => {
     expect(wire.sent).toHaveLength(1)
   })
 
-  it('does without where a connection takes next to nothing: the entry that ends a session is applied all the same', () => {
+  it('still applies the end of a session if the notice is too large for its connection', () => {
     const bench = new Bench(1)
     const wire = new Wire('a', 10)
     bench.delivery.bind(1, 1, 0, wire.connection)

@@ -104,7 +104,7 @@ describe('SessionExpiry', () => {
     expect(bench.blocks).toEqual([])
   })
 
-  it('has renewals wait for the decision', () => {
+  it('makes renewals wait for the decision', () => {
     const bench = new Bench()
     const told: string[] = []
     expect(bench.expiry.afterPendingExpiry(7, () => void told.push('too early'))).toBe(false)

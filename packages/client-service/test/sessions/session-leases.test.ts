@@ -22,7 +22,7 @@ describe('SessionLeases', () => {
     expect(at(5_200).overdue()).toEqual([1, 2])
   })
 
-  it('are all looked at, however many end together', () => {
+  it('are all checked, however many expire together', () => {
     const { at } = start(...Array.from({ length: 200_000 }, (_, id) => new Session(id + 1, String(id), 1_000)))
     expect(at(1_200).overdue()).toHaveLength(200_000)
   })
@@ -38,7 +38,7 @@ describe('SessionLeases', () => {
     expect(at(2_500).overdue()).toEqual([1])
   })
 
-  it('a lease that is renewed now and then never ends, one whose end is logged takes no renewal (X6)', () => {
+  it('last as long as they are renewed, but cannot be renewed once their expiry is logged (X6)', () => {
     const { leases, at } = start(new Session(1, 'a', 1_000))
     for (let time = 0; time < 20_000; time += 400) {
       expect(at(time).overdue()).toEqual([])

@@ -8,7 +8,7 @@ const on = { index: 4, configuration: configurationOf([1, 2, 3], [], true) }
 const off = { index: 7, configuration: configurationOf([1, 2, 3]) }
 
 describe('Configurations', () => {
-  it('the newest is current when it is appended, and the one before when it is removed', () => {
+  it('uses the newest configuration when it is appended, and the previous one when it is truncated', () => {
     const configurations = new Configurations([bootstrap])
     configurations.append(on)
     expect(configurations.newest).toBe(on)
@@ -18,7 +18,7 @@ describe('Configurations', () => {
     expect(configurations.newest).toBe(bootstrap)
   })
 
-  it('what is committed stays, and what came before it is discarded', () => {
+  it('keeps the committed configuration and discards older ones', () => {
     const configurations = new Configurations([bootstrap, on, off])
     configurations.commitThrough(6)
     expect(configurations.committed).toBe(on)
@@ -26,7 +26,7 @@ describe('Configurations', () => {
     expect(configurations.newest).toBe(on)
   })
 
-  it('leases may be on from the switch in the log until the switch back is committed', () => {
+  it('assumes leases from when they are enabled in the log until disabling them is committed', () => {
     const configurations = new Configurations([bootstrap])
     const seen: boolean[] = [configurations.mayLeasesBeOn]
     configurations.append(on)
@@ -40,7 +40,7 @@ describe('Configurations', () => {
     expect(seen).toEqual([false, true, true, true, false])
   })
 
-  it('that of a snapshot takes the place of all others, with the incarnations that are known here', () => {
+  it('replaces all configurations with that of a snapshot, and keeps the known incarnations', () => {
     const configurations = new Configurations([bootstrap, on, off])
     configurations.reset({ index: 9, configuration: without(3, on.configuration) })
     expect(configurations.committed).toEqual({ index: 9, configuration: on.configuration })
@@ -90,7 +90,7 @@ describe('the configuration of a server', () => {
     expect(fixture.core.configuration).toBe(bootstrap.configuration)
   })
 
-  it('stands in the log or is the bootstrap one', () => {
+  it('comes from the log, or else from the bootstrap', () => {
     expect(() => new Fixture({ configurations: [bootstrap, on] })).toThrow('the others stand in the log')
   })
 })

@@ -7,7 +7,7 @@ import { TermRuns } from '../../src/log/term-runs.ts'
 const beforeAll = { index: 0, term: 0 }
 
 describe('TermRuns', () => {
-  it('answers like an array of terms, of which the first are gone (R13, C4)', () => {
+  it('behaves like an array of terms whose first items were removed (R13, C4)', () => {
     const action = fc.record({
       kind: fc.constantFrom('append', 'truncate', 'compact'),
       count: fc.integer({ min: 1, max: 4 }),
@@ -172,7 +172,7 @@ describe('UnstableTail', () => {
     expect(tail.durableIndex).toBe(6)
   })
 
-  it('a completion from before a truncation counts for nothing (R8)', () => {
+  it('ignores a completion from before a truncation (R8)', () => {
     const { tail } = new RaftLog(beforeAll, [], 0)
     tail.start(6)
     tail.truncateFrom(3)
@@ -184,7 +184,7 @@ describe('UnstableTail', () => {
     expect(tail.durableIndex).toBe(5)
   })
 
-  it('takes back what was durable and is truncated', () => {
+  it('lowers durableIndex when durable entries are truncated', () => {
     const { tail } = new RaftLog(beforeAll, [{ firstIndex: 1, term: 1 }], 6)
     tail.truncateFrom(4)
     expect(tail.durableIndex).toBe(3)
@@ -197,7 +197,7 @@ describe('UnstableTail', () => {
     expect(() => tail.persistOf(7)).toThrow('every entry of the log is durable or handed to the disk')
   })
 
-  it('refuses a completion of what was never asked for', () => {
+  it('rejects the completion of a write that was never requested', () => {
     expect(() => new RaftLog(beforeAll, [], 0).tail.complete(1, 0)).toThrow('a completion names a persist that was asked for')
   })
 })

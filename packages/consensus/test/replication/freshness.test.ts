@@ -4,13 +4,13 @@ import { describe, expect, it } from 'vitest'
 import { Freshness } from '../../src/progress/freshness.ts'
 
 describe('Freshness', () => {
-  it('nothing is known before a leader was heard (L11)', () => {
+  it('is unknown until a leader has been heard (L11)', () => {
     const freshness = new Freshness()
     freshness.applied(10)
     expect(freshness.at).toBe(-Infinity)
   })
 
-  it('is the time at which the leader was heard where all that it said is committed is applied', () => {
+  it('is the time of the last message from the leader whose commit index has been applied', () => {
     const freshness = new Freshness()
     freshness.heard(100, 5, 5)
     expect(freshness.at).toBe(100)
@@ -20,7 +20,7 @@ describe('Freshness', () => {
     expect(freshness.at).toBe(200)
   })
 
-  it('moves on where applying always lags', () => {
+  it('advances even if applying always lags', () => {
     const freshness = new Freshness()
     for (let now = 1; now <= 100; now++) {
       freshness.heard(now, now, now - 3)

@@ -123,7 +123,7 @@ describe('Progress', () => {
     expect(progress).toMatchObject({ canSendSnapshot: true, neededFrom: Infinity })
   })
 
-  it('ignores which snapshot was sent when the need for one is over (R9)', () => {
+  it('ignores the report of a sent snapshot that is no longer needed (R9)', () => {
     const progress = replicating(10)
     progress.settle(11, 20)
     progress.askSnapshot(0)

@@ -39,7 +39,7 @@ describe('ReadRounds', () => {
     expect(reads.takeReady(100)).toBe(100)
   })
 
-  it('remembers when a round started, and no more of those that are long past (L5)', () => {
+  it('remembers when recent rounds started, and forgets old ones (L5)', () => {
     const reads = new ReadRounds()
     for (let now = 10; now <= 1_000; now += 10) reads.beat(now)
     expect(reads.round).toBe(100)
@@ -47,7 +47,7 @@ describe('ReadRounds', () => {
     expect(reads.startedAt(36)).toBe(-Infinity)
   })
 
-  it('a beat while a round of reads is out does not put the reads off (L3)', () => {
+  it('does not delay reads for a heartbeat that is sent during their round (L3)', () => {
     const reads = new ReadRounds()
     reads.request(1)
     reads.start(5, 0)
@@ -57,7 +57,7 @@ describe('ReadRounds', () => {
     expect(reads.takeReady(5)).toBe(1)
   })
 
-  it('an answer confirms the rounds up to its own, and none behind (L3)', () => {
+  it('lets an answer confirm its own round and earlier ones, but no later one (L3)', () => {
     const reads = new ReadRounds()
     for (const request of [1, 2, 3]) {
       reads.request(request)
@@ -85,7 +85,7 @@ describe('ReadRounds', () => {
     expect(reads.due).toBe(100 + spacing)
   })
 
-  it('lets a bounded number of rounds be out', () => {
+  it('limits the number of rounds in flight', () => {
     const reads = new ReadRounds()
     let rounds = 0
     for (let now = 0; now < 1_000; now++) {

@@ -67,7 +67,7 @@ describe('elections: durability', () => {
     expect(cluster.queue[0]?.message).toEqual({ type: 'RequestVoteResponse', term: 1, granted: false })
   })
 
-  it('no vote is asked for before the own one is durable (E2)', () => {
+  it('a candidate requests no votes until its own vote is durable (E2)', () => {
     const fixture = new Fixture()
     expect(sends(fixture.becomeCandidate(), 'RequestVoteRequest').map((send) => send.after)).toEqual([1, 1])
   })
@@ -162,7 +162,7 @@ describe('elections: pre-vote', () => {
     expect(fixture.core).toMatchObject({ role: 'follower', currentTerm: 6 })
   })
 
-  it('after the death of a leader somebody is elected although all remember it (E9)', () => {
+  it('a new leader is elected although all members still remember the dead one (E9)', () => {
     const cluster = new Cluster({ voters: five, random: randomOf(9) })
     cluster.elect(1)
     cluster.run(300)
@@ -282,7 +282,7 @@ describe('elections: alone, and leaving office', () => {
     expect(server.core).toMatchObject({ commitIndex: 1, isServing: true })
   })
 
-  it('a leader that leaves office says so, and drops the reads that wait (E16)', () => {
+  it('a leader that steps down reports it, and drops its pending reads (E16)', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.step({ type: 'readRequest', request: 1 })
@@ -347,7 +347,7 @@ describe('elections: alone, and leaving office', () => {
     expect(fixture.core).toMatchObject({ leader: 2, nextTick: 750 })
   })
 
-  it('an unfit leader leaves office in its term and does not campaign for an election timeout', () => {
+  it('an unfit leader steps down in its term and does not campaign for an election timeout', () => {
     const fixture = new Fixture()
     fixture.serve()
     const { now } = fixture
@@ -357,7 +357,7 @@ describe('elections: alone, and leaving office', () => {
     expect(fixture.core.nextTick).toBe(now + 500)
   })
 
-  it('after a stall a follower reads what waits before it campaigns (L16)', () => {
+  it('after a stall a follower reads its pending messages before it campaigns (L16)', () => {
     const fixture = new Fixture()
     fixture.receive(2, append(1, 0, 0))
     fixture.now = 3_000
@@ -393,7 +393,7 @@ describe('elections: alone, and leaving office', () => {
     expect(fixture.now).toBe(startedAt + 1_600)
   })
 
-  it('after a stall a leader asks its followers before it leaves office (L16)', () => {
+  it('after a stall a leader asks its followers before it steps down (L16)', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.now += 3_000

@@ -27,7 +27,7 @@ const continueWithout = (without: MemberId): { type: 'forceSingleVoter'; without
 const returned: ListedServer = { ...configurationOf([12]).servers[0]!, id: 2 }
 
 describe('the remaining one of two voters', () => {
-  it('continues alone on the word of an operator, with everything that was committed', () => {
+  it('continues alone when an operator forces it, with everything that was committed', () => {
     const { cluster, remainingVoter, value } = bereaved({ voters: [1, 2] })
     remainingVoter.step(continueWithout(2))
     expect(cluster.leader).toBe(remainingVoter)
@@ -58,7 +58,7 @@ describe('the remaining one of two voters', () => {
     ['a learner', { voters: [2, 3], learners: [1] }, 2],
     ['a voter that lacks only a learner', { voters: [1, 2], learners: [3] }, 3],
     ['a voter that lacks a stranger', { voters: [1, 2] }, 7],
-  ])('is no other server: not %s', (_, options, without) => {
+  ])('is the only server that can be forced, not %s', (_, options, without) => {
     const { core } = new Cluster(options).server(1)
     expect(core.singleVoterRefusalOf(without)).toBe('not-of-two')
     expect(core.step(continueWithout(without), 0)).toEqual([])
@@ -85,7 +85,7 @@ describe('the remaining one of two voters', () => {
     expect(cluster.server(12).applied.map((entry) => entry.value)).toContain(value)
   })
 
-  it('stays the only leader when the lost one was not lost, and neither follows nor elects it', () => {
+  it('stays the only leader if the other voter returns, and neither follows nor elects it', () => {
     const { cluster, remainingVoter } = bereaved({ voters: [1, 2], joiners: [12] })
     remainingVoter.step(continueWithout(2))
     cluster.run(1_000)
@@ -103,7 +103,7 @@ describe('the remaining one of two voters', () => {
     expect([1, 12]).toContain(cluster.leader.id)
   })
 
-  it('loses nothing when it ends after any of its writes, and the lost one is there again or the word is given again', () => {
+  it('loses nothing if it crashes after any write, whether the other voter returns or it is forced again', () => {
     for (const isBack of [true, false]) {
       for (let writes = 0; writes < 5; writes++) {
         const options = { voters: [1, 2], isDiskInstant: true }

@@ -12,7 +12,7 @@ function withIncarnation(member: number, incarnation: string): Configuration {
   return { servers: servers.map((server) => (server.id === member ? { ...server, incarnation } : server)), settings }
 }
 
-describe('incarnations: what a wiped member says counts for nothing', () => {
+describe('incarnations: a wiped member is ignored', () => {
   it('the pre-vote and the vote of a wiped member elect nobody (M7)', () => {
     const fixture = new Fixture()
     fixture.tick()
@@ -39,7 +39,7 @@ describe('incarnations: what a wiped member says counts for nothing', () => {
     expect(fixture.core.commitIndex).toBe(2)
   })
 
-  it('a vote for one incarnation is none for the next', () => {
+  it('a vote for one incarnation does not count for the next', () => {
     const replacement: Server = { incarnation: 'emptied2', id: 2, host: 'localhost', port: 5_002, role: 'learner' }
     const { servers, settings } = configurationOf([1, 2, 3])
     const configuration = { servers: [...servers, replacement], settings }
@@ -54,7 +54,7 @@ describe('incarnations: what a wiped member says counts for nothing', () => {
 })
 
 describe('incarnations: an initial member that was never met', () => {
-  it('is asked for nothing, and its place in the majority stays', () => {
+  it('gets no requests, but still counts toward the size of a majority', () => {
     const fixture = new Fixture({ configurations: [{ index: 0, configuration: partlyMet }] })
     expect(sends(fixture.tick(), 'PreVoteRequest').map(({ to }) => to)).toEqual(['s2'])
     for (const from of ['', 's3']) {
@@ -63,7 +63,7 @@ describe('incarnations: an initial member that was never met', () => {
     }
   })
 
-  it('does not leave the other one alone', () => {
+  it('does not let the remaining member form a majority alone', () => {
     const { servers, settings } = configurationOf([1, 2])
     const configuration = { servers: [servers[0]!, { ...servers[1]!, incarnation: '' }], settings }
     const fixture = new Fixture({ configurations: [{ index: 0, configuration }] })

@@ -26,8 +26,8 @@ function beat(fixture: Fixture, delay = 0): number {
   return sentAt
 }
 
-describe('leases: of a leader', () => {
-  it('there is none where the cluster has not switched them on', () => {
+describe('the lease of a leader', () => {
+  it('does not exist unless the cluster has enabled leases', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.step({ type: 'readRequest', request: 1 })
@@ -35,7 +35,7 @@ describe('leases: of a leader', () => {
     expect(fixture.core).toMatchObject({ leaseUntil: -Infinity, leaseReadsEnabled: false })
   })
 
-  it('runs from when the question left, an election timeout less twice the drift of a clock (L5, L6)', () => {
+  it('starts when the heartbeat was sent, and lasts an election timeout minus twice the clock drift (L5, L6)', () => {
     const fixture = withLeases()
     expect(fixture.core.leaseUntil).toBe(-Infinity)
     const sentAt = beat(fixture, 60)
@@ -65,7 +65,7 @@ describe('leases: of a leader', () => {
     expect(fixture.core.leaseUntil).toBe(fixture.now + 400)
   })
 
-  it('counts no member whose log does not hold the switch (L9)', () => {
+  it('counts only members whose logs have the entry that enables leases (L9)', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.sendAll(fixture.step({ type: 'configure', settings: { leases: true } }))
@@ -79,7 +79,7 @@ describe('leases: of a leader', () => {
     expect(fixture.core.leaseUntil).toBe(fixture.now + 400)
   })
 
-  it('ends at the moment at which the switch back is appended', () => {
+  it('ends as soon as the entry that disables leases is appended', () => {
     const fixture = withLeases()
     beat(fixture)
     expect(fixture.core.leaseUntil).toBeGreaterThan(fixture.now)
@@ -89,7 +89,7 @@ describe('leases: of a leader', () => {
     expect(fixture.core.leaseReadsEnabled).toBe(true)
   })
 
-  it('there is none before the switch is committed', () => {
+  it('does not begin until enabling leases is committed', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.sendAll(fixture.step({ type: 'configure', settings: { leases: true } }))
@@ -103,7 +103,7 @@ describe('leases: of a leader', () => {
     expect(fixture.core).toMatchObject({ leaseReadsEnabled: true })
   })
 
-  it('ends before its successor is asked to campaign, and comes back in no later moment of the term (L8)', () => {
+  it('ends for the rest of the term before a successor is asked to campaign (L8)', () => {
     const fixture = withLeases()
     beat(fixture)
     fixture.receive(3, fixture.success(2))
@@ -123,7 +123,7 @@ describe('leases: of a leader', () => {
     expect(server.core).toMatchObject({ leaseReadsEnabled: true, leaseUntil: Infinity })
   })
 
-  it('does not put off reads that ask for a round', () => {
+  it('does not delay reads that ask for a round', () => {
     const fixture = withLeases()
     const round = sends(fixture.step({ type: 'readRequest', request: 1 }), 'AppendEntriesRequest')[0]!.message as {
       round: number
@@ -172,7 +172,7 @@ describe('leases: what a follower promises', () => {
     })
   })
 
-  it('after a restart it is kept until a switch back in the log is known to be committed', () => {
+  it('after a restart, the promise holds until disabling leases is known to be committed', () => {
     const fixture = new Fixture({
       terms: [1, 1],
       configurations: [
@@ -189,26 +189,26 @@ describe('leases: what a follower promises', () => {
     expect(fixture.step({ type: 'disconnected', server: 's2' })).toHaveLength(1)
   })
 
-  it('after a restart there is none where the log never held a switch', () => {
+  it('after a restart, there is no promise if leases were never enabled', () => {
     const fixture = new Fixture({ terms: [1, 1] })
     fixture.receive(2, append(1, 2, 1))
     expect(fixture.step({ type: 'disconnected', server: 's2' })).toHaveLength(1)
   })
 
-  it('a switch that is removed from the log binds nobody', () => {
+  it('a truncated entry that enabled leases creates no promise', () => {
     const fixture = promising(false)
     fixture.receive(3, append(2, 0, 0, [2]))
     expect(fixture.step({ type: 'disconnected', server: 's3' })).toHaveLength(1)
   })
 
-  it('a switch back that is removed from the log frees nobody', () => {
+  it('a truncated entry that disabled leases ends no promise', () => {
     const fixture = promising()
     fixture.receive(2, append(1, 1, 1, [], { blocks: [switchOff], commitIndex: 1 }))
     fixture.receive(3, append(2, 1, 1, [2], { commitIndex: 2 }))
     expect(fixture.step({ type: 'disconnected', server: 's3' })).toEqual([])
   })
 
-  it('holds though it has learnt of a newer term meanwhile', () => {
+  it('the promise holds even after the follower learns of a newer term', () => {
     const fixture = promising()
     fixture.now = 100
     fixture.receive(3, { type: 'PreVoteResponse', term: 4, granted: false, round: 0 })
@@ -222,7 +222,7 @@ describe('leases: what a follower promises', () => {
     ])
   })
 
-  it('it does not campaign itself either, whatever hurries it: from the message on that brings the switch', () => {
+  it('a follower never campaigns early once it has received the entry that enables leases', () => {
     // Waits of a hundredth of an election timeout, as no server has them.
     const fixture = new Fixture({ random: () => -0.99 })
     fixture.receive(2, append(1, 0, 0))
@@ -234,7 +234,7 @@ describe('leases: what a follower promises', () => {
     expect(fixture.core.nextTick).toBe(600)
   })
 
-  it('ends where the leader itself asks for the election', () => {
+  it('the promise ends when the leader itself asks for the election', () => {
     const fixture = promising()
     expect(
       sends(fixture.receive(3, { ...voteRequest, transfer: true }), 'RequestVoteResponse').map(({ message }) => message),
@@ -243,7 +243,7 @@ describe('leases: what a follower promises', () => {
 })
 
 describe('how fresh a server is', () => {
-  it('a follower: when the leader was heard, once what it said is committed is applied', () => {
+  it('a follower is as fresh as the last message from the leader whose commit index it has applied', () => {
     const fixture = new Fixture()
     expect(fixture.core.freshAt).toBe(-Infinity)
     fixture.now = 50
@@ -253,7 +253,7 @@ describe('how fresh a server is', () => {
     expect(fixture.core.freshAt).toBe(50)
   })
 
-  it('a follower whose log lacks what is committed: as before', () => {
+  it('a follower gets no fresher while its log lacks committed entries', () => {
     const fixture = new Fixture()
     fixture.receive(2, append(1, 0, 0))
     fixture.now = 100
@@ -261,7 +261,7 @@ describe('how fresh a server is', () => {
     expect(fixture.core.freshAt).toBe(0)
   })
 
-  it('a leader: its contact with a majority', () => {
+  it('a leader is as fresh as its last contact with a majority', () => {
     const fixture = new Fixture()
     fixture.serve()
     const { now } = fixture

@@ -80,7 +80,7 @@ describe('changes of members: joining members that do not answer', () => {
     expect(votersOf(leader)).toEqual([1, 2, 3])
   })
 
-  it('most of them have caught up and fall silent: they get no votes before they are back, and one voter goes on (M10)', () => {
+  it('members that catch up and then fall silent are not promoted until they return, so the only voter goes on (M10)', () => {
     const { cluster } = started([1], [2, 3, 4])
     const { leader } = cluster
     cluster.cut(1, 4)
@@ -123,7 +123,7 @@ describe('changes of members: nothing that is committed is lost', () => {
     for (const each of committed) expect(has(cluster.leader, each)).toBe(true)
   })
 
-  it('a leader ends that alone knows that it has no vote any more: it campaigns, because nobody else can win (M12)', () => {
+  it('a crashed leader that alone knows of its demotion campaigns again, because nobody else can win (M12)', () => {
     const { cluster, value } = started([1, 2], [])
     const { leader } = cluster
     leader.changeMembers([2])

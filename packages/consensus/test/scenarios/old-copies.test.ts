@@ -192,7 +192,7 @@ describe('old copies: a restarted server waits for its ack reports', () => {
   const preVote = { type: 'PreVoteRequest', term: 9, lastLogIndex: 9, lastLogTerm: 8, round: 1 } as const
   const vote = { type: 'RequestVoteRequest', term: 9, lastLogIndex: 9, lastLogTerm: 8 } as const
 
-  it('by each voter that it reaches, for an election timeout (D15)', () => {
+  it('from each voter that it reaches, for an election timeout (D15)', () => {
     const fixture = new Fixture({ isRestart: true, terms: [1] })
     fixture.now = 400
     fixture.step({ type: 'connected', server: 's2' })
@@ -203,7 +203,7 @@ describe('old copies: a restarted server waits for its ack reports', () => {
     expect(sends(fixture.receive(3, preVote), 'PreVoteResponse')).toMatchObject([{ message: { granted: true } }])
   })
 
-  it('and no longer', () => {
+  it('but for no longer than an election timeout', () => {
     const fixture = new Fixture({ isRestart: true, terms: [1] })
     fixture.now = 400
     fixture.step({ type: 'connected', server: 's2' })
@@ -267,7 +267,7 @@ describe('old copies: lost writes of a server', () => {
     expect(fixture.core.lostWrite).toBeUndefined()
   })
 
-  it('makes it silent, and a leader that goes on without its answers can take it in again', () => {
+  it('silence it until a leader that does not need its answers admits it again', () => {
     const fixture = new Fixture({ isRestart: true, terms: [1] })
     fixture.receive(2, { ...ackReport, term: 2, acknowledged: [{ server: 's1', term: 2, index: 5 }] })
     fixture.now = 999
@@ -277,7 +277,7 @@ describe('old copies: lost writes of a server', () => {
     expect(fixture.receive(2, append(2, 1, 1, [2]))).toEqual([{ type: 'lostWrites', entry: { server: 's1', term: 2, index: 5 } }])
   })
 
-  it('ends its leadership', () => {
+  it('end its leadership', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.receive(2, { ...ackReport, term: 2, acknowledged: [{ server: 's1', term: 2, index: 5 }] })

@@ -41,14 +41,14 @@ function readSteadily(roundTrip: number, interval: number): { longest: number; r
 }
 
 describe('reads', () => {
-  it('over a slow network: none waits for the round before its own', () => {
+  it('do not wait for the previous round on a slow network', () => {
     const { longest, rounds } = readSteadily(80, 1)
     expect(longest).toBeLessThanOrEqual(80 + 10)
     // The first ones are closer together.
     expect(rounds).toBeLessThanOrEqual(10 * 8 + 16)
   })
 
-  it('over a fast network: rounds do not overlap', () => {
+  it('have no overlapping rounds on a fast network', () => {
     const { longest, rounds } = readSteadily(1, 0.1)
     expect(longest).toBeLessThanOrEqual(2)
     expect(rounds).toBeLessThanOrEqual(11)
@@ -101,7 +101,7 @@ describe('reads', () => {
     expect(fixture.receive(3, fixture.success(1, 0))).toEqual([])
   })
 
-  it('a lost round is made good by the next heartbeat (L3)', () => {
+  it('the next heartbeat makes up for a lost round (L3)', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.step({ type: 'readRequest', request: 1 })
@@ -149,7 +149,7 @@ describe('reads', () => {
     expect(server.step({ type: 'readRequest', request: 1, mayWait })).toContainEqual({ type: 'readReady', through: 1 })
   })
 
-  it('those that may wait send nothing: the next heartbeat asks for them', () => {
+  it('that are not urgent send nothing, and are confirmed by the next heartbeat', () => {
     const fixture = new Fixture()
     fixture.serve()
     expect(fixture.step({ type: 'readRequest', request: 1, mayWait: true })).toEqual([])
@@ -159,7 +159,7 @@ describe('reads', () => {
     expect(fixture.receive(2, fixture.success(1, 1))).toEqual([{ type: 'readReady', through: 1 }])
   })
 
-  it('those that may wait go with a round that others start', () => {
+  it('that are not urgent join a round that other reads start', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.step({ type: 'readRequest', request: 1, mayWait: true })
@@ -174,7 +174,7 @@ describe('reads', () => {
     expect(fixture.receive(2, fixture.success(1, 3))).toEqual([{ type: 'readReady', through: 4 }])
   })
 
-  it('those that may wait are served before a leadership transfer', () => {
+  it('that are not urgent are served before a leadership transfer', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.step({ type: 'readRequest', request: 1, mayWait: true })

@@ -40,7 +40,7 @@ describe('replication: what a follower keeps', () => {
     expect(fixture.core.commitIndex).toBe(2)
   })
 
-  it('entries commit no further than the last of them (R2)', () => {
+  it('a request commits no further than its last entry (R2)', () => {
     const fixture = new Fixture({ terms: [1, 1, 1, 1] })
     fixture.receive(2, append(1, 0, 0, [1, 1], { commitIndex: 4 }))
     expect(fixture.core.commitIndex).toBe(2)
@@ -262,7 +262,7 @@ describe('replication: what a leader commits', () => {
     expect(fixture.core.commitIndex).toBe(2)
   })
 
-  it('a match behind the end of our log is ignored', () => {
+  it('a match index beyond the end of the log is ignored', () => {
     const lines: string[] = []
     const fixture = new Fixture({ trace: (line) => lines.push(line) })
     fixture.serve()
@@ -301,7 +301,7 @@ describe('replication: streams, windows and probes', () => {
     ])
   })
 
-  it('no second replicate comes before the driver has spoken of the first (R9)', () => {
+  it('no second replicate is requested until the driver has reported on the first (R9)', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.step({ type: 'propose', kind: 'commands', count: 5 })
@@ -375,7 +375,7 @@ describe('replication: streams, windows and probes', () => {
     expect(effects.map((effect) => effect.type)).toEqual(['send', 'replicate'])
   })
 
-  it('a leader at the end of the numbers stops instead of going on wrongly (R17)', () => {
+  it('a leader stops when it runs out of safe integers (R17)', () => {
     const fixture = new Fixture({ hardState: { currentTerm: Number.MAX_SAFE_INTEGER, votedFor: undefined } })
     fixture.tick()
     expect(() =>

@@ -26,7 +26,7 @@ function expectTogether(cluster: Cluster, leader: Server): void {
 describe('snapshots: a follower behind the log of its leader catches up', () => {
   const horizons = Array.from({ length: entries }, (_, position) => position + 1)
 
-  it.each(horizons)('at each horizon, with %i entries', (held) => {
+  it.each(horizons)('wherever the log was compacted, with %i entries', (held) => {
     for (const horizon of horizons) {
       const cluster = lagging(held)
       const leader = cluster.server(1)
@@ -43,7 +43,7 @@ describe('snapshots: a follower behind the log of its leader catches up', () => 
   })
 
   // With all entries, server 3 could lead itself.
-  it.each(horizons.slice(0, -1))('under a new leader that has cut its log at each horizon, with %i entries', (held) => {
+  it.each(horizons.slice(0, -1))('under a new leader, wherever that has compacted its log, with %i entries', (held) => {
     for (const horizon of horizons) {
       const cluster = lagging(held)
       const successor = cluster.server(2)
@@ -130,7 +130,7 @@ describe('snapshots: a follower behind the log of its leader catches up', () => 
     expectTogether(cluster, cluster.leader)
   })
 
-  it('although the word that the snapshot is installed is lost', () => {
+  it('although its confirmation of the snapshot is lost', () => {
     const cluster = lagging(2)
     const [leader, follower] = [cluster.server(1), cluster.server(3)]
     leader.takeSnapshot()

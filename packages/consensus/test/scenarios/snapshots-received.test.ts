@@ -171,7 +171,7 @@ describe('snapshots: what a follower refuses', () => {
     expect(() => fixture.step(step)).toThrow('a snapshot never takes the state back')
   })
 
-  it('the word of a driver that has not installed what is whole', () => {
+  it('a driver that reports a complete snapshot without installing it', () => {
     const fixture = new Fixture()
     fixture.receive(2, chunk(1, 9, 1, 2))
     expect(() => received(fixture, chunk(1, 9, 1, 2), 3)).toThrow('a whole snapshot is installed before that is told')
@@ -196,7 +196,7 @@ describe('snapshots: leaders that change while a chunk is stored', () => {
 })
 
 describe('snapshots: the configuration in them', () => {
-  it('takes the place of those in the log that is gone (M4)', () => {
+  it('replaces those in the discarded log (M4)', () => {
     const fixture = new Fixture({ terms: [1, 1] })
     fixture.receive(2, append(2, 2, 1))
     install(fixture, 9, 2, withLeases)
@@ -223,7 +223,7 @@ describe('snapshots: the configuration in them', () => {
 })
 
 describe('snapshots: a log that starts behind one', () => {
-  it('takes what lies before as matching, and removes nothing (R13)', () => {
+  it('treats earlier entries as matching, and removes nothing (R13)', () => {
     const fixture = new Fixture({ start: { index: 5, term: 2 }, terms: [2, 3] })
     expect(fixture.receive(2, append(3, 2, 1, [1, 2, 2, 2, 3]))).toMatchObject([
       { type: 'send', message: fixture.success(7) },

@@ -32,7 +32,7 @@ function notSent(fixture: Fixture): Effect[] {
   return fixture.step({ type: 'snapshotSent', to: 's3', snapshot: undefined })
 }
 
-describe('snapshots: a leader whose follower lacks what is gone', () => {
+describe('snapshots: a leader whose follower needs compacted entries', () => {
   it('sends the newest snapshot, as soon as it knows (S8)', () => {
     const { fixture, effects } = leaderWithLaggard()
     expect(effects).toEqual([ask(0, 0)])
@@ -88,7 +88,7 @@ describe('snapshots: a leader whose follower lacks what is gone', () => {
 })
 
 describe('snapshots: what is lost, repeated or late', () => {
-  it('a follower that has lost its part is served from there (S6)', () => {
+  it('a transfer resumes at the offset that a follower reports after losing its part (S6)', () => {
     const { fixture } = leaderWithLaggard()
     sent(fixture)
     fixture.receive(3, fixture.wants(9, 2))
@@ -108,14 +108,14 @@ describe('snapshots: what is lost, repeated or late', () => {
     ['another snapshot', 8, 1],
     ['another snapshot, which is installed', 8, 3],
     ['more than there is', 9, 4],
-  ])('the answer about %s counts for nothing (S5)', (_, lastIndex, offset) => {
+  ])('an answer about %s is ignored (S5)', (_, lastIndex, offset) => {
     const { fixture } = leaderWithLaggard()
     sent(fixture)
     expect(fixture.receive(3, fixture.wants(lastIndex, offset))).toEqual([])
     expect(fixture.core.matchIndex('s3')).toBe(0)
   })
 
-  it('the answer of an older term counts for nothing', () => {
+  it('an answer from an older term is ignored', () => {
     const { fixture } = leaderWithLaggard()
     sent(fixture)
     expect(fixture.receive(3, { ...fixture.wants(9, 3), term: 1 })).toEqual([])
@@ -201,7 +201,7 @@ describe('snapshots: one that is replaced while it is sent', () => {
     expect(fixture.receive(3, fixture.wants(10, 1))).toEqual([ask(10, 1)])
   })
 
-  it('is one of this log, and of what is committed', () => {
+  it('must match this log and cover only committed entries', () => {
     const { fixture } = leaderWithLaggard()
     expect(() => sent(fixture, { index: 9, term: 2, size: 3 })).toThrow('a snapshot covers committed entries of this log')
   })
@@ -225,7 +225,7 @@ describe('snapshots: the leader meanwhile', () => {
     expect(fixture.core.role).toBe('leader')
   })
 
-  it('a follower takes such a heartbeat', () => {
+  it('sends heartbeats that the follower accepts', () => {
     const fixture = new Fixture({ terms: [1, 1] })
     expect(fixture.receive(2, append(1, 0, 0, [], { commitIndex: 10 }))[0]).toMatchObject({
       message: { success: true, matchIndex: 0 },
@@ -240,7 +240,7 @@ describe('snapshots: the leader meanwhile', () => {
     expect(fixture.core.successor).toBe(2)
   })
 
-  it('steps down without a word to a server that needs a snapshot', () => {
+  it('steps down without asking a server that needs a snapshot to campaign', () => {
     const { fixture } = leaderWithLaggard()
     fixture.now += 600
     fixture.receive(3, fixture.wants(9, 1))

@@ -38,7 +38,7 @@ describe('leadership transfer: the leader', () => {
     expect(sends(fixture.receive(3, fixture.success(3)), 'TimeoutNowRequest')).toHaveLength(1)
   })
 
-  it('takes the voter whose log reaches furthest where none is named', () => {
+  it('picks the voter with the longest log if none is named', () => {
     const fixture = new Fixture({ voters: [1, 2, 3], learners: [4] })
     fixture.serve()
     fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 2 }))
@@ -80,7 +80,7 @@ describe('leadership transfer: the leader', () => {
     expect(sends(fixture.receive(2, fixture.success(1)), 'TimeoutNowRequest')).toEqual([])
   })
 
-  it('an unfit leader asks the best successor that it hears, and leaves office in the same step', () => {
+  it('an unfit leader asks the best reachable successor, and steps down at once', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 1 }))
@@ -91,7 +91,7 @@ describe('leadership transfer: the leader', () => {
     ])
   })
 
-  it('an unfit leader that hears nobody only leaves office', () => {
+  it('an unfit leader that reaches nobody just steps down', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.now += 600
@@ -121,14 +121,14 @@ describe('leadership transfer: the successor', () => {
     ])
   })
 
-  it('one of an older term does nothing (T1)', () => {
+  it('ignores a request from an older term (T1)', () => {
     const fixture = new Fixture()
     fixture.receive(2, append(2, 0, 0))
     expect(fixture.receive(3, timeoutNow)).toEqual([])
     expect(fixture.core).toMatchObject({ role: 'follower', currentTerm: 2, leader: 2 })
   })
 
-  it('one of another than the leader of the term does nothing', () => {
+  it('ignores a request that is not from the current leader', () => {
     const fixture = new Fixture()
     fixture.receive(2, append(1, 0, 0))
     expect(fixture.receive(3, timeoutNow)).toEqual([])
@@ -169,7 +169,7 @@ describe('leadership transfer: the others', () => {
     ).toEqual([{ type: 'RequestVoteResponse', term: 2, granted: true }])
   })
 
-  it('the whole way takes no time at all: the named member leads, and nothing is lost', () => {
+  it('elect the named member without any delay, and lose nothing', () => {
     const cluster = new Cluster({ voters: [1, 2, 3, 4, 5] })
     const leader = cluster.elect(1)
     cluster.run(100)

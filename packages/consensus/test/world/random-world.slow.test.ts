@@ -328,7 +328,7 @@ describe('random worlds', () => {
     [3, 3, 60],
     [5, 2, 25],
   ] as const) {
-    it(`keep every promise while ${size} members become others, and heal (M1, M2, M3, M11)`, { timeout: 60_000 }, () => {
+    it(`keep every promise while ${size} members are replaced, and heal (M1, M2, M3, M11)`, { timeout: 60_000 }, () => {
       const totals = runWorlds(size, seeds, 1_500, joiners)
       expect(totals.committed / seeds).toBeGreaterThan(20)
       expect(totals.changes / seeds).toBeGreaterThan(1)

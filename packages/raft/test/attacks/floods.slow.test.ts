@@ -69,7 +69,7 @@ describe('A flood', () => {
   )
 })
 
-it('An honest client is no flood: 10 000 commands of one turn succeed, with as many in flight as a client can have', async () => {
+it('An honest client is not treated as a flood: 10,000 commands in one turn succeed with a full send window', async () => {
   const attacked = await AttackedCluster.open(3)
   const transport = new TcpTransport({ secrets: honestSecrets, logger: silentLogger, connectTimeout: 10_000 })
   const members = attacked.servers.map(({ address }) => address)

@@ -40,7 +40,7 @@ describe('Somebody who is no member', () => {
         return [attacked, await dialAs('web.example')]
       },
     ],
-  ])('cannot speak as one %s, and learns nothing about the cluster', async (_, attack) => {
+  ])('cannot pose as one %s, and learns nothing about the cluster', async (_, attack) => {
     const [{ server, client }, connection] = await attack()
     const refusal = await acceptHandshake(connection).catch((error: unknown) => error)
     expect(refusal).toMatchObject({ code: 'COPYCAT_FORBIDDEN', outcome: 'not-applied' })

@@ -20,7 +20,7 @@ import { BorrowedSession, rawKey, registerRaw } from '../raw-session.ts'
 const forbidden = { code: 'COPYCAT_FORBIDDEN', outcome: 'not-applied' }
 
 describe.each(['leader', 'follower'] as const)('A client at the %s that knows the id of another session', (role) => {
-  it('cannot send commands in its name, so that no write of its client looks confirmed that never happened', async () => {
+  it('cannot send commands in its name, which would make unapplied writes look confirmed', async () => {
     const { client, connection } = await attack(role)
     const { id } = client.session
     // The victim's next commands would get the results of these.

@@ -77,7 +77,7 @@ describe('a joining member that falls silent before it has its vote', () => {
 })
 
 describe('a member that comes back with an empty directory', () => {
-  it('gets the place of its former self when that was silent for an election timeout, and not before (M7)', () => {
+  it('replaces its former incarnation only after that has been silent for an election timeout (M7)', () => {
     const comesBackAfter = (silence: number): readonly Server[] | undefined =>
       changesOf([voter, server(2, {})], (changes) => changes.receive(application('new'), () => undefined), {
         reached: 'new',

@@ -44,7 +44,7 @@ describe('another role for a member', () => {
     expect(withRole(servers('1', '2l'), { id: 3, role: 'removed' })).toEqual(servers('1', '2l'))
   })
 
-  it('counts also for one whose promotion was deferred: an operator who makes it a learner wants it to stay one', () => {
+  it('cancels a deferred promotion if the new role is learner', () => {
     expect(withRole(servers('1', '2x'), { id: 2, role: 'learner' })).toEqual(servers('1', '2l'))
     expect(areSame(servers('1', '2x'), servers('1', '2l'))).toBe(false)
   })

@@ -21,7 +21,7 @@ describe('Forwarding', () => {
     expect(await toNew).toEqual(new Uint8Array([5]))
   })
 
-  it('refuses what is too much until it is answered, and lets through what keeps sessions alive', async () => {
+  it('rejects requests above its limit until some are answered, but always forwards keep-alives', async () => {
     const { forwarding, answers } = scripted()
     const large = [new Uint8Array(40 * 1024 * 1024)]
     const commands = MessageType.commands + forwardedOffset

@@ -19,7 +19,7 @@ describe('KnownAddresses', () => {
     expect(round(new KnownAddresses(configured))).toEqual(['published:1'])
   })
 
-  it('tries what a member says first, unless another address works just now', () => {
+  it('tries the advertised address first, unless another one is working', () => {
     const moved = new KnownAddresses(configured)
     moved.learn(at(2), false)
     expect(round(moved)).toEqual(['inside:2', 'published:1'])

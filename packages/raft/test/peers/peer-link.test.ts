@@ -124,7 +124,7 @@ it('tries again, and reports no close, where a connection closes before it is re
   expect([bench.opened, bench.closed, bench.retries.length]).toEqual([0, 0, 1])
 })
 
-it('takes no connection over which a block would not fit, and says why: it would fail when a member lags', async () => {
+it('rejects a connection whose message limit is smaller than a block, and says why', async () => {
   const bench = new Bench()
   bench.dials[0]!.succeed({ maxMessageBytes: 512 * 1024 })
   await bench.settled()

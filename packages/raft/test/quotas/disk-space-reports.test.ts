@@ -6,7 +6,7 @@ import { pressureLevels } from '../../src/wire/disk-report.ts'
 import { fake } from '../fake.ts'
 
 describe('pressureOfMajority', () => {
-  it('is what a majority has, the leader included', () => {
+  it('is the disk pressure of a majority that includes the leader', () => {
     expect(pressureOfMajority('none', ['none', 'full'])).toBe('none')
     expect(pressureOfMajority('none', ['low-space', 'full'])).toBe('low-space')
     expect(pressureOfMajority('full', ['none', 'low-space'])).toBe('full')
@@ -182,7 +182,7 @@ describe('DiskSpaceReports', () => {
     expect(better()).toEqual([undefined, undefined, undefined])
   })
 
-  it('takes a message that it does not understand for enough', () => {
+  it('treats a report that it does not understand as enough space', () => {
     const bench = new Bench()
     bench.diskSpace.get(1)!.heard('i2', new Uint8Array(25).fill(pressureLevels.length, 0, 1))
     bench.diskSpace.get(1)!.heard('i3', new Uint8Array(0))

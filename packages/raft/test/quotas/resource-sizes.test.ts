@@ -99,7 +99,7 @@ describe('the alarm of a resource', () => {
   })
 })
 
-it('the alarm of all begins at 95 %, leaves a reserve of 2 %, and ends below 93 %', () => {
+it('the cluster-wide alarm begins at 95 %, leaves a reserve of 2 %, and ends below 93 %', () => {
   const member = new Member()
   const evenly = (total: number) => [
     member.count(total - 500, ...Array.from({ length: 100 }, () => 5)).includes('all'),

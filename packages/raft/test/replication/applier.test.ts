@@ -165,7 +165,7 @@ describe('Applier', () => {
     expect(applied).toEqual([[0, 121]])
   })
 
-  it('reads once what is committed behind a turn that was over when nothing was left (P4)', async () => {
+  it('reads newly committed entries only once after a turn that ended exactly with the last entry (P4)', async () => {
     const { commands, turns, reads, apply } = start([blockOf(2, 1, 1), blockOf(3, 2, 1)], () => 25, 3)
     apply(2)
     apply(3)
@@ -213,7 +213,7 @@ describe('Applier', () => {
     expect(warnings).toEqual([expect.stringContaining('blocked the event loop for 550 ms')])
   })
 
-  it('names the last of those between two looks at the clock, and the very one when it is slow again (P4)', () => {
+  it('blames the last operation between two clock readings, and the exact one when it is slow again (P4)', () => {
     const { warnings, run } = start([blockOf(2, 1, 100)], (sequence) => (sequence === 50 || sequence === 64 ? 530 : 0.001))
     run(101)
     expect(warnings).toHaveLength(2)

@@ -152,7 +152,7 @@ describe('Driver', () => {
     expect(done).toEqual(sent)
   })
 
-  it('sends entries before it applies, and a mere update of the commit index behind what clients are answered then', () => {
+  it('sends entries before it applies, and a bare commit index only after it has answered clients', () => {
     const request = {
       type: 'AppendEntriesRequest',
       term: 3,
@@ -171,7 +171,7 @@ describe('Driver', () => {
     expect(done).toEqual(['send AppendEntriesRequest to s3', 'apply 5', 'send AppendEntriesRequest to s2'])
   })
 
-  it('leaves office before entries of another leader are applied in the place of its own (X5)', () => {
+  it('steps down before it applies entries of another leader in place of its own (X5)', () => {
     const { driver, done } = drive(() => [
       { type: 'apply', through: 5 },
       { type: 'role', role: 'follower', term: 4, leader: 2 },
@@ -198,7 +198,7 @@ describe('OpenBlock', () => {
     expect(told).toEqual(['placed at 7', 'same turn: true', 'on its way: true', 'later: true'])
   })
 
-  it('answers a repeated frame that the first one was not logged', () => {
+  it('tells a repeated frame that the first one was not logged', () => {
     const turns: (() => void)[] = []
     const context = Object.assign(new SystemContext(), { nextTurn: (callback: () => void) => turns.push(callback) })
     const told: (boolean | number | undefined)[] = []

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { PendingReads } from '../../src/replication/pending-reads.ts'
 
 describe('PendingReads', () => {
-  it('ask once for all that come in a turn, and wait for a heartbeat only if each of them may', () => {
+  it('share one request per turn, and wait for a heartbeat only if none is urgent', () => {
     const turns: (() => void)[] = []
     const requests: string[] = []
     const context = { nextTurn: (callback: () => void): void => void turns.push(callback) } as never

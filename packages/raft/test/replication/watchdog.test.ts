@@ -61,7 +61,7 @@ class Bench {
 }
 
 describe('Watchdog', () => {
-  it('is silent while all is well, and looks again and again', () => {
+  it('keeps checking in silence while all is well', () => {
     const bench = new Bench()
     for (let look = 0; look < 10; look++) bench.fire(5)
     expect([bench.unfit, bench.lines, bench.now]).toEqual([0, [], 10 * 105])
@@ -92,7 +92,7 @@ describe('Watchdog', () => {
     expect([bench.lines, bench.turns]).toEqual([[], []])
   })
 
-  it('does not blame the disk for the time in which nobody listened to it', () => {
+  it('does not blame the disk for the time in which the event loop was blocked', () => {
     const bench = new Bench()
     bench.disk.pendingWriteMillis = 9_100
     bench.disk.newestWriteAt = 0
@@ -127,7 +127,7 @@ describe('Watchdog', () => {
     expect(bench.lines.at(-1)).toMatch(/was blocked for 3000 ms, longer than an election timeout/)
   })
 
-  it('one that has learnt from its sockets that another leads does nothing (L16)', () => {
+  it('does nothing after a stall if pending messages show that another member leads (L16)', () => {
     const bench = new Bench()
     bench.fire(3_000)
     bench.core.role = 'follower'

@@ -67,7 +67,7 @@ it('asks for one chunk after the other, and installs the snapshot when it is who
   expect(installed).toEqual([9])
 })
 
-it('fetches a snapshot again whose bytes the disk has corrupt', async () => {
+it('fetches a snapshot again if the disk has corrupted it', async () => {
   const { answers, disk, installed, receive } = receiving()
   disk.isDamaging = true
   for (const offset of [0, 40, 80]) await receive(offset)

@@ -37,7 +37,7 @@ function sending(stored: StoredSnapshot[]) {
   return { core, inputs, sent, sender: new SnapshotSender(fake({ stored }), fake(core), fake(driver), renewal, silentLogger) }
 }
 
-it('sends the newest snapshot, and goes on where it is asked to, with the same one', async () => {
+it('sends the newest snapshot, and continues the same one at the requested offset', async () => {
   const stored = [snapshot(5)]
   const { sender, sent, inputs } = sending(stored)
   await sender.send(asked)

@@ -235,7 +235,7 @@ describe('Snapshotter', () => {
     expect(bench.log.start.index).toBe(3)
   })
 
-  it('keeps the log for a follower, but not without end: one whose disk is full never has the whole snapshot', async () => {
+  it('keeps the log for a follower only for a limited time, because a full disk may never take the snapshot', async () => {
     const bench = new Bench()
     await bench.apply(20)
     bench.neededFrom = 21

@@ -39,7 +39,7 @@ const golden: readonly (readonly [RaftMessage, number, string])[] = [
 ]
 
 describe('messages between servers', () => {
-  it.each(golden)('%o has its bytes, and comes back from them', (message, type, hex) => {
+  it.each(golden)('%o is encoded as its golden bytes, and decoded from them', (message, type, hex) => {
     const encoded = encodeRaftMessage(message)
     expect([encoded.type, Buffer.concat(encoded.parts).toString('hex')]).toEqual([type, hex])
     expect(decodeRaftMessage(type, new Uint8Array(Buffer.from(hex, 'hex')), noChecksum)).toEqual(message)

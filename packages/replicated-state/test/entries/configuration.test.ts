@@ -14,12 +14,12 @@ const hex = '01' + '0200' + '026162' + '01000000' + '0168' + '8913' + '00' + '00
 const bytes = new Uint8Array(Buffer.from(hex, 'hex'))
 
 describe('a configuration in the log', () => {
-  it('has its bytes, and comes back from them', () => {
+  it('is encoded as its golden bytes, and decoded from them', () => {
     expect(Buffer.from(encodeConfiguration(configuration)).toString('hex')).toBe(hex)
     expect(decodeConfiguration(bytes)).toEqual(configuration)
   })
 
-  it('brings the limits with it', () => {
+  it('includes the limits', () => {
     const settings = {
       leases: false,
       limits: { ...defaultLimits, maxSessions: 7 },
@@ -28,7 +28,7 @@ describe('a configuration in the log', () => {
     expect(decodeConfiguration(encodeConfiguration({ ...configuration, settings }))).toEqual({ ...configuration, settings })
   })
 
-  it('says what becomes of each server', () => {
+  it('includes the target role of each server', () => {
     const marks = ['voter', 'learner', 'removed'] as const
     const withPromotionDeferred = { ...configuration.servers[1]!, isPromotionDeferred: true }
     const servers = [...marks.map((targetRole) => ({ ...configuration.servers[0]!, targetRole })), withPromotionDeferred]

@@ -56,7 +56,7 @@ describe('ClientAccounts', () => {
     expect(accounts.sessionRefusal('web')?.message).toContain("client 'web' has 1 sessions")
   })
 
-  it('count a refusal for lack of space like no result, also when it comes from a snapshot', () => {
+  it('count a quota rejection as an empty result, even after a snapshot', () => {
     const session = sessionOf(new ClientAccounts(limits), 'web')
     session.record(resultQuotaError)
     session.record(session.resultOf(1))

@@ -18,7 +18,7 @@ function chain(events: SessionEvents, cursor: number = 0): readonly (readonly [n
 }
 
 describe('SessionEvents', () => {
-  it('keeps a batch for each index, each with the one before it', () => {
+  it('keeps a batch for each index, linked to the previous one', () => {
     expect(chain(filled([3, 3, 7, 9]))).toEqual([
       [3, 0, 2],
       [7, 3, 1],
@@ -49,7 +49,7 @@ describe('SessionEvents', () => {
     expect(events.isUnacknowledged(9)).toBe(false)
   })
 
-  it('drops the oldest batches beyond its limits, and says through which', () => {
+  it('drops the oldest batches beyond its limits, and reports the last dropped index', () => {
     const events = filled([3, 3, 7, 9, 9], { maxEventsPerSession: 3, maxEventBytes: 1_000 })
     expect(chain(events)).toEqual([
       [7, 3, 1],
@@ -58,13 +58,13 @@ describe('SessionEvents', () => {
     expect([events.lostThrough, events.count]).toEqual([3, 3])
   })
 
-  it('drops all that an entry publishes which alone is too much', () => {
+  it('drops all events of an entry that exceeds the limit by itself', () => {
     const events = filled([3, 7, 7, 7, 7, 9], { maxEventsPerSession: 2, maxEventBytes: 1_000 })
     expect(chain(events)).toEqual([[9, 7, 1]])
     expect([events.lostThrough, events.lastIndex, events.count]).toEqual([7, 9, 1])
   })
 
-  it('is the same list with less at its front, whatever is published, acknowledged and dropped', () => {
+  it('is always a suffix of the published events, whatever is acknowledged and dropped', () => {
     const step = fc.oneof(
       fc.record({ kind: fc.constant('publish' as const), by: fc.nat({ max: 2 }) }),
       fc.record({ kind: fc.constant('acknowledge' as const), by: fc.nat({ max: 60 }) }),

@@ -36,7 +36,7 @@ function start(): { apply: (record: SessionRecord, index: number) => number | un
 }
 
 describe('Session', () => {
-  it('counts what it keeps for its client, until that has it or the session counts elsewhere', () => {
+  it('counts the memory that it keeps for its client until that is acknowledged or moves to another account', () => {
     const session = new Session(1, 'a', 1_000)
     const totals = new Account('web')
     session.countIn(totals)

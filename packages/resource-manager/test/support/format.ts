@@ -23,8 +23,8 @@ export function describeFormats(test: string, formats: Formats): void {
 
   // During an update, `testStateMachine` replays the logs, because it has the random operations to record them again.
   describe.skipIf(updatesGolden).each(machines)('the checked-in log of %s', (_, { create }) => {
-    it('leads to the hashes that it holds', () => replayCheckedInLog(create))
-    it('leads to them also on a member that keeps restarting from snapshots', () => replayCheckedInLog(create, 5))
+    it('reproduces its logged hashes', () => replayCheckedInLog(create))
+    it('reproduces them on a member that keeps restarting from snapshots', () => replayCheckedInLog(create, 5))
   })
 }
 

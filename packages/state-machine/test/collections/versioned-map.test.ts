@@ -169,7 +169,7 @@ describe('VersionedMap', () => {
     expectTypeOf(new VersionedMap<Date>().get('a')).toEqualTypeOf<Date | undefined>()
   })
 
-  it('has a hash that depends on its entries, and not on the way to them', () => {
+  it('has a hash that depends on its entries, and not on their history', () => {
     const hashOf = (map: VersionedMap<unknown>): number => map.snapshot().stateHash
     const value = fc.oneof(
       fc.nat(3),

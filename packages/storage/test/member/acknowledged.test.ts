@@ -35,11 +35,11 @@ async function found(between: (fileSystem: MemoryFileSystem) => void): Promise<M
   return acknowledged
 }
 
-it('a member finds what it knew of acknowledged entries', async () => {
+it('a member remembers the acknowledged entries after a restart', async () => {
   expect(await found(() => undefined)).toEqual(entries)
 })
 
-it('a corrupt file says nothing, and does no harm', async () => {
+it('a corrupt file is ignored', async () => {
   for (const at of [0, 5, 9, 13, 20, 60]) {
     const acknowledged = await found((fileSystem) => {
       const bytes = fileSystem.contentOf('data/acknowledged')!.slice()
@@ -50,7 +50,7 @@ it('a corrupt file says nothing, and does no harm', async () => {
   }
 })
 
-it('a full disk is no reason to stop', async () => {
+it('a full disk does not stop the member', async () => {
   const fileSystem = new MemoryFileSystem()
   const member = await open(fileSystem)
   fileSystem.faults.capacity = 0

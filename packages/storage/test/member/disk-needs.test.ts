@@ -68,7 +68,7 @@ it('counts a burst before it is written, so that a snapshot of all that was acce
   await compact(log.bytesFrom(1))
 })
 
-it('does not take what a snapshot has written since the last measurement for free space', async () => {
+it('does not count the bytes that a snapshot has written since the last measurement as free', async () => {
   const { member } = await open(new MemoryFileSystem({ capacity: 100_000 }))
   const writer = await member.snapshots.create({ index: 1, term: 1 })
   const { freeBytes } = member.disk

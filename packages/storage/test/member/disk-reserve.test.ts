@@ -69,7 +69,7 @@ it.each(['capacity', 'maxFiles'] as const)('a member opens its directory on a fu
 })
 
 it.each(['capacity', 'maxFiles'] as const)(
-  'a member opens its directory when others take what it lent (%s) (D10)',
+  'a member opens its directory even if others take the reserve that it released (%s) (D10)',
   async (limit) => {
     const faults: MemoryFileSystemFaults = {}
     const fileSystem = new LockingFileSystem(faults)

@@ -57,7 +57,7 @@ function damage(fileSystem: MemoryFileSystem, offset: number): void {
 }
 
 describe('term and vote', () => {
-  it('come back after a power cut as they were stored last', async () => {
+  it('keep their last stored values through a power cut', async () => {
     const fileSystem = new MemoryFileSystem()
     await memberWith(fileSystem)
     for (const hardState of states) {

@@ -53,7 +53,7 @@ describe('create', () => {
     await published
   })
 
-  it('can be aborted, and leaves nothing then', async () => {
+  it('leaves no file when it is aborted', async () => {
     const disk = new MemoryFileSystem()
     const { member } = await openMember(disk)
     const writer = await member.snapshots.create({ index: 5, term: 1 })

@@ -7,7 +7,7 @@ import { resolveSecrets, type Secrets } from '../../src/handshake/secrets.ts'
 const secret = 'a secret of many bytes'
 
 describe('resolveSecrets', () => {
-  it('knows who proves with each secret', () => {
+  it('maps each secret to its role and name', () => {
     const known = resolveSecrets({ clients: { web: [secret, 'the old secret of web'] }, members: ['the secret of members'] })
     expect(known.map(({ identity }) => identity)).toEqual([
       { role: 'member', name: '' },

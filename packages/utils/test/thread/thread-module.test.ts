@@ -46,7 +46,7 @@ describe('moduleUrl', () => {
     expect(moduleUrl(module, 'module')).toBe(url)
   })
 
-  it.each(['one', './one.js'])('refuses what depends on the caller: %s', (module) => {
+  it.each(['one', './one.js'])('rejects a relative reference: %s', (module) => {
     expect(() => moduleUrl(module, 'module')).toThrow('must be a URL or an absolute path')
   })
 })

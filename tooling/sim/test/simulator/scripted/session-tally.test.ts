@@ -11,7 +11,7 @@ function tally(): SessionTally {
 }
 
 describe('SessionTally', () => {
-  it('accepts both for a command of unknown outcome', () => {
+  it('accepts a command of unknown outcome with or without its effect', () => {
     expect(tally().compare(new Map([[5, 1]]))).toBeUndefined()
     expect(
       tally().compare(
