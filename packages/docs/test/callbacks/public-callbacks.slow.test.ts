@@ -35,6 +35,8 @@ const unlisted = [
   /^(ForwardingCopycat|ClusterPorts|ResourceClient|ResourceEvents)\./,
   // Only our own code passes a function to these.
   /^(new (Cluster|CopiedEntry|CopycatReplicaBuilder|LocalMap|LocalSet|SessionLease)\(|ResourceManager\.)/,
+  // Only a server opens a member's directory, and it does so before it serves requests.
+  /^StorageMember\./,
   // Messages of a diagnostics channel, by which tracers set the context themselves.
   /^(JobsAddEvent|JobProcessEvent)\./,
   // Tools that replace the cluster in a test, so no requests of an application run beside them.
