@@ -35,7 +35,6 @@ export class PortByteStream implements ByteStream {
   private dataCallback: ((chunk: Uint8Array) => void) | undefined
   private drainCallback: (() => void) | undefined
   private closeCallback: ((reason: CloseReason) => void) | undefined
-  private readonly goneCallbacks: (() => void)[] = []
 
   /** @param port belongs to this stream from now on. */
   constructor(port: ThreadPort, remoteAddress: string) {
@@ -84,12 +83,6 @@ export class PortByteStream implements ByteStream {
 
   onClose(callback: (reason: CloseReason) => void): void {
     this.closeCallback = callback
-  }
-
-  /** Sets a callback for the end of the port. Called at once if the port is closed already. */
-  onGone(callback: () => void): void {
-    if (this.isClosed) callback()
-    else this.goneCallbacks.push(callback)
   }
 
   end(): void {
@@ -147,7 +140,6 @@ export class PortByteStream implements ByteStream {
     this.isClosed = true
     this.unacknowledged = 0
     if (!this.isPaused) this.endedByThread()
-    for (const callback of this.goneCallbacks.splice(0)) callback()
   }
 
   private endedByThread(): void {

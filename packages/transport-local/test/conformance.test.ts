@@ -12,6 +12,7 @@ describe('LocalTransport', () => {
       return { server: new LocalTransport(options), client: new LocalTransport(options), host: 'here', dispose: async () => {} }
     },
     unsupported: [
+      { capability: 'secrets', reason: 'all peers are in this process' },
       { capability: 'unreachable', reason: 'whoever listens in this process answers' },
       { capability: 'wire', reason: 'there are no bytes in between' },
     ],

@@ -19,6 +19,7 @@ describe('ThreadTransport', () => {
       return { server, client, host: 'here', dispose: async () => {} }
     },
     unsupported: [
+      { capability: 'secrets', reason: 'all peers are in this process' },
       { capability: 'unreachable', reason: 'whoever listens in the other thread answers' },
       { capability: 'wire', reason: 'nobody else can write to a channel between two threads' },
     ],

@@ -5,6 +5,7 @@ import type { CloseReason, Parts } from '@copycat/transport'
  * package needs nothing else.
  */
 export interface ByteStream {
+  /** The peer's `host:port`, or a few words about it. Without secrets, only a peer with a loopback address gets in. */
   readonly remoteAddress: string
   /**
    * Queues bytes. The parts must not change afterwards.

@@ -1,77 +1,67 @@
-import {
-  type Address,
-  type CloseReason,
-  type Connection,
-  type ConnectOptions,
-  type PeerIdentity,
-  type Transport,
-  TransportError,
-  type TransportOptions,
-  type TransportServer,
-} from '@copycat/transport'
-import { checkOptions, definedOptions, type OptionRules, SystemContext, warningLogger, withoutAsyncContext } from '@copycat/utils'
+import type { Address, Connection, ConnectOptions, Transport, TransportServer, TransportServerOptions } from '@copycat/transport'
+import { checkOptions, type Context, type Logger, type OptionRules } from '@copycat/utils'
+import { type AdmissionLimits, resolveAdmissionLimits } from './admission.ts'
 import type { ByteStream } from './byte-stream.ts'
-import { Dialer, transportClosedError } from './dialer.ts'
-import { OpenConnections } from './open-connections.ts'
-import { rateLimitedLogger } from './rate-limited-logger.ts'
-import { StreamConnection } from './stream-connection.ts'
-import { resolveStreamLimits, type StreamConnectionOptions, type StreamLimits } from './stream-options.ts'
+import { transportClosedError } from './dialer.ts'
+import type { Secrets } from './handshake/secrets.ts'
+import { builtInMac, type Mac } from './mac.ts'
+import { StreamDialer, type StreamDialerOptions } from './stream-dialer.ts'
+import type { AcceptStream, OpenedStream, StreamListener } from './stream-listener.ts'
+import { StreamServer } from './stream-server.ts'
 
 /** Options of a {@link StreamTransport}. */
-export interface StreamTransportOptions extends TransportOptions, StreamLimits {}
+export interface StreamTransportOptions extends StreamDialerOptions, AdmissionLimits {}
 
 /**
- * Takes a stream that a peer has opened.
- * @param identity who the peer is. A `member` may read and change everything, so pass it only for a peer that you trust.
- */
-export type AcceptStream = (stream: ByteStream, identity: PeerIdentity) => void
-
-/** What listens at an address of a {@link StreamTransport}. */
-export interface StreamListener {
-  /** The actual address; its port is never 0. */
-  readonly address: Address
-  /** Stops listening, and frees the address. The transport closes the accepted streams itself. */
-  close(): unknown
-}
-
-const optionRules: OptionRules<StreamTransportOptions> = {
-  context: true,
-  logger: true,
-  maxFrameBytes: true,
-  heartbeatInterval: true,
-  handshakeTimeout: true,
-}
-
-/**
- * A transport over byte streams. A subclass opens and accepts streams. This class adds everything else of the contract: the
- * handshake, framing, requests, timeouts, heartbeats, back-pressure, errors and closing.
- *
- * It checks no secret and limits no connections. That suits streams which only trusted peers can open, such as Unix sockets, a
- * `MessageChannel` or a tunnel. For an open network, use `Access` and `Admission` as `@copycat/transport-tcp` does.
+ * The base class of every transport over byte streams. A subclass only opens and accepts streams. This class adds the handshake,
+ * shared secrets, connection limits, framing, requests, timeouts, heartbeats, back-pressure, errors and closing.
  */
 export abstract class StreamTransport implements Transport {
+  /** The rules for `checkOptions`, for a subclass that checks these options together with its own. */
+  protected static readonly optionRules: OptionRules<StreamTransportOptions> = {
+    context: true,
+    logger: true,
+    maxFrameBytes: true,
+    heartbeatInterval: true,
+    handshakeTimeout: true,
+    maxConnections: true,
+    maxBufferedBytes: true,
+    secrets: true,
+    insecure: true,
+    connectTimeout: true,
+  }
+
   readonly name: string
-  readonly #options: StreamConnectionOptions
-  readonly #dialer: Dialer
-  readonly #servers = new Set<TransportServer>()
+  /** The clock and timers of this transport. */
+  protected readonly context: Context
+  /** Limits the rate of warnings, so it is safe for events that strangers can cause. */
+  protected readonly logger: Logger
+  readonly #limits: Required<AdmissionLimits>
+  readonly #dialer: StreamDialer
+  readonly #servers = new Set<StreamServer>()
 
   /**
    * @param name of the protocol and its version, such as `unix/1`; at most 16 bytes. Both sides must have the same.
-   * @throws {ConfigurationError} for an invalid option.
+   * @param options without those that the subclass has added.
+   * @param mac only needed in browsers and before Node.js 20.16, where this class cannot load `node:crypto`.
+   * @throws {ConfigurationError} for an invalid or unknown option.
    */
-  constructor(name: string, options: StreamTransportOptions = {}) {
-    checkOptions(options, optionRules)
-    const { context = new SystemContext(), logger = warningLogger(), ...limits } = definedOptions(options)
+  constructor(name: string, options: StreamTransportOptions = {}, mac: Mac = builtInMac) {
+    checkOptions(options, StreamTransport.optionRules)
     this.name = name
-    this.#options = { ...resolveStreamLimits(limits), context, logger: rateLimitedLogger(context, logger), transportName: name }
-    this.#dialer = new Dialer(context)
+    this.#dialer = new StreamDialer(name, options, mac)
+    this.#limits = resolveAdmissionLimits(options)
+    this.context = this.#dialer.options.context
+    this.logger = this.#dialer.options.logger
   }
 
   /**
    * Opens a stream to the listener at an address. The transport keeps the timeout, and destroys a stream that arrives too late.
-   * @throws (or rejects) if nobody listens there. The error becomes the `cause` of `COPYCAT_TRANSPORT_CONNECT_FAILED`.
+   * @param signal fires if the attempt is given up before this method has delivered its stream.
+   * @throws (or rejects) if nobody listens there. A `TransportError` is passed on, and any other error becomes the `cause` of
+   * `COPYCAT_TRANSPORT_CONNECT_FAILED`.
    */
-  protected abstract dial(address: Address): ByteStream | Promise<ByteStream>
+  protected abstract dial(address: Address, signal: AbortSignal): ByteStream | OpenedStream | Promise<ByteStream | OpenedStream>
 
   /**
    * Begins to listen, and calls `accept` for each stream that a peer opens. Port 0 stands for any free port.
@@ -80,95 +70,57 @@ export abstract class StreamTransport implements Transport {
    */
   protected abstract bind(address: Address, accept: AcceptStream): StreamListener | Promise<StreamListener>
 
-  connect(address: Address, options: ConnectOptions = {}): Promise<Connection> {
-    const place = `${address.host}:${address.port}`
-    return this.#dialer.connect(place, options, ({ connected, failed, gone }) => {
-      let connection: StreamConnection | undefined
-      let isCancelled = false
-      const opened = (stream: ByteStream): void => {
-        if (isCancelled) return stream.destroy()
-        // The timeout of `connect` covers the handshake.
-        const opening = new TrackedConnection(stream, { ...this.#options, role: 'dialing', handshakeTimeout: Infinity }, gone)
-        opening.onOpen((error) => (error === undefined ? connected(opening) : failed(error)))
-        connection = opening
-      }
-      new Promise<ByteStream>((resolve) => resolve(this.dial(address)))
-        .then(opened)
-        .catch((cause: unknown) =>
-          failed(
-            new TransportError('COPYCAT_TRANSPORT_CONNECT_FAILED', `cannot connect to ${place}: ${reasonOf(cause)}`, { cause }),
-          ),
-        )
-      return () => {
-        isCancelled = true
-        if (connection === undefined) gone()
-        else connection.close()
-      }
-    })
+  get hasSecrets(): boolean {
+    return this.#dialer.access.hasSecrets
   }
 
-  async listen(address: Address, onConnection: (connection: Connection) => void): Promise<TransportServer> {
+  /** When this side's certificate expires, in milliseconds since 1970. A subclass with certificates overrides it. */
+  get certificateEnd(): number | undefined {
+    return undefined
+  }
+
+  /**
+   * @throws (rejects) `TransportError` `…_CONNECT_FAILED`, `…_CONNECT_TIMEOUT`, `…_HANDSHAKE` or `…_AUTHENTICATION`;
+   * `AbortedError`; `ClosedError` if the transport is closed before or in the meantime; `ConfigurationError` if the secrets do
+   * not determine which identity to use. All are `not-applied`.
+   */
+  connect(address: Address, options: ConnectOptions = {}): Promise<Connection> {
+    return this.#dialer.connect(address, options, (signal) => this.dial(address, signal))
+  }
+
+  /**
+   * @throws (rejects) `TransportError` `…_ADDRESS_IN_USE` or `…_LISTEN_FAILED`; `ClosedError`; `ConfigurationError` if other
+   * machines could reach the address, but would have no way to authenticate.
+   */
+  async listen(
+    address: Address,
+    onConnection: (connection: Connection) => void,
+    { memberId }: TransportServerOptions = {},
+  ): Promise<TransportServer> {
     if (this.#dialer.isClosed) throw transportClosedError()
-    const connections = new OpenConnections()
-    let closing: Promise<void> | undefined
-    const accept: AcceptStream = (stream, identity) => {
-      if (closing !== undefined) return stream.destroy()
-      const authentication = { secrets: [], withoutSecret: identity }
-      const ended = connections.add(() => connection.close())
-      const connection: StreamConnection = new TrackedConnection(
-        stream,
-        { ...this.#options, role: 'accepting', authentication },
-        ended,
-      )
-      connection.onOpen((error) => {
-        if (error === undefined) onConnection(connection)
-      })
-    }
-    const listener = await this.#bind(address, (stream, identity) => withoutAsyncContext(() => accept(stream, identity)))
-    const server: TransportServer = {
-      address: listener.address,
-      close: () =>
-        (closing ??= Promise.all([listener.close(), connections.close()]).then(() => void this.#servers.delete(server))),
-    }
+    const server: StreamServer = new StreamServer({
+      options: { ...this.#dialer.options, memberId },
+      limits: this.#limits,
+      access: this.#dialer.access,
+      bind: (at, accept) => this.bind(at, accept),
+      certificateEnd: () => this.certificateEnd,
+      onConnection,
+      closed: () => void this.#servers.delete(server),
+    })
     this.#servers.add(server)
-    if (!this.#dialer.isClosed) return server
-    await server.close()
-    throw transportClosedError()
+    await server.open(address)
+    return server
+  }
+
+  /**
+   * Uses these secrets for all connections that are opened or accepted from now on. Open connections are not affected.
+   * @throws {ConfigurationError} if they are invalid or cannot be read. In that case, nothing changes.
+   */
+  reloadSecrets(secrets: Secrets): void {
+    this.#dialer.access.replaceSecrets(secrets)
   }
 
   async close(): Promise<void> {
     await Promise.all([this.#dialer.close(), ...[...this.#servers].map((server) => server.close())])
   }
-
-  async #bind(address: Address, accept: AcceptStream): Promise<StreamListener> {
-    try {
-      return await withoutAsyncContext(() => this.bind(address, accept))
-    } catch (cause) {
-      const isTaken = (cause as { readonly code?: unknown } | undefined)?.code === 'EADDRINUSE'
-      throw new TransportError(
-        isTaken ? 'COPYCAT_TRANSPORT_ADDRESS_IN_USE' : 'COPYCAT_TRANSPORT_LISTEN_FAILED',
-        `cannot listen on ${address.host}:${address.port}: ${reasonOf(cause)}`,
-        { cause },
-      )
-    }
-  }
-}
-
-/** A connection that reports its end to the transport. It cannot use `onClose`, whose only callback belongs to the user. */
-class TrackedConnection extends StreamConnection {
-  private readonly ended: () => void
-
-  constructor(stream: ByteStream, options: StreamConnectionOptions, ended: () => void) {
-    super(stream, options)
-    this.ended = ended
-  }
-
-  protected override release(reason: CloseReason, wasHandshake: boolean): void {
-    super.release(reason, wasHandshake)
-    this.ended()
-  }
-}
-
-function reasonOf(cause: unknown): string {
-  return cause instanceof Error ? cause.message : String(cause)
 }

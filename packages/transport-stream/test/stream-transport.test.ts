@@ -1,34 +1,41 @@
-import { type Address, TransportError } from '@copycat/transport'
+import { type Address, type PeerIdentity, TransportError } from '@copycat/transport'
 import { testTransport } from '@copycat/transport/conformance'
 import { silentLogger } from '@copycat/utils'
-import { describe, expect, it, vi } from 'vitest'
-import { type AcceptStream, type ByteStream, type StreamListener, StreamTransport } from '../src/index.ts'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import {
+  type AcceptStream,
+  type ByteStream,
+  type OpenedStream,
+  type StreamListener,
+  StreamTransport,
+  type StreamTransportOptions,
+} from '../src/index.ts'
 import { FastContext } from './conformance/fast-context.ts'
-import { pipeAccess, PipeHub } from './conformance/pipe-transport.ts'
+import { pipeAccess, PipeHub, pipeSetup } from './conformance/pipe-transport.ts'
 
 class Pipes extends StreamTransport {
   /** Settles when `dial` and `bind` may return. */
   gate: Promise<void> = Promise.resolve()
   readonly dialed: ByteStream[] = []
   private readonly hub: PipeHub
-  private readonly context: FastContext
+  /** What this side reports about its streams. */
+  reported: { identity?: PeerIdentity; channelBinding?: Uint8Array } = {}
 
-  constructor(hub: PipeHub, context = new FastContext()) {
-    super('pipe/1', { context, logger: silentLogger })
+  constructor(hub: PipeHub, options: StreamTransportOptions = { insecure: true }) {
+    super('pipe/1', { context: new FastContext(), logger: silentLogger, ...options })
     this.hub = hub
-    this.context = context
   }
 
-  protected async dial({ port }: Address): Promise<ByteStream> {
+  protected async dial({ port }: Address): Promise<OpenedStream> {
     const stream = this.hub.dial(port, this.context)
     this.dialed.push(stream)
     await this.gate
-    return stream
+    return { stream, ...this.reported }
   }
 
   protected async bind({ host, port }: Address, accept: AcceptStream): Promise<StreamListener> {
     try {
-      const bound = this.hub.bind(port, (end) => accept(end, { role: 'member', name: '' }))
+      const bound = this.hub.bind(port, (stream) => accept({ stream, ...this.reported }))
       await this.gate
       return { address: { host, port: bound }, close: () => this.hub.unbind(bound) }
     } catch (error) {
@@ -48,6 +55,7 @@ describe('StreamTransport', () => {
         client: new Pipes(hub),
         host: 'here',
         unreachable,
+        createTransport: (options) => new Pipes(hub, options),
         wire: pipeAccess(hub),
         dispose: async () => {},
       }
@@ -69,10 +77,72 @@ describe('StreamTransport', () => {
     const hub = new PipeHub()
     const [transport, open] = gated(hub)
     const listening = transport.listen({ host: 'here', port: 7 }, () => {})
-    await transport.close()
+    const closing = transport.close()
     open()
     await expect(listening).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
+    await closing
     expect(hub.bind(7, () => {})).toBe(7)
+  })
+})
+
+describe('A subclass of StreamTransport', () => {
+  const secrets = { members: ['the secret of the members'] }
+  const address = { host: '127.0.0.1', port: 7 }
+
+  async function listening(options: StreamTransportOptions): Promise<[Pipes, Pipes]> {
+    const hub = new PipeHub()
+    const [server, client] = [new Pipes(hub, options), new Pipes(hub, options)]
+    onTestFinished(async () => void (await Promise.all([server.close(), client.close()])))
+    await server.listen(address, () => {})
+    return [server, client]
+  }
+
+  it('lets in no peer of unknown origin unless it reports an identity', async () => {
+    const [server, client] = await listening({})
+    await expect(server.listen({ host: 'public', port: 8 }, () => {})).rejects.toMatchObject({ option: 'secrets' })
+    await expect(client.connect(address)).rejects.toThrow('requires a secret')
+    server.reported = { identity: { role: 'client', name: 'shop' } }
+    expect((await client.connect(address)).isOpen).toBe(true)
+  })
+
+  it('does not take a listener with the identity of a client for a member', async () => {
+    const [, client] = await listening({ insecure: true })
+    client.reported = { identity: { role: 'client', name: 'shop' } }
+    await expect(client.connect(address, { memberId: 1 })).rejects.toThrow('has the identity of a client')
+  })
+
+  it('accepts a secret only if both ends report the same channel binding', async () => {
+    const [server, client] = await listening({ secrets })
+    server.reported = client.reported = { channelBinding: new Uint8Array(32).fill(1) }
+    await client.connect(address)
+    client.reported = { channelBinding: new Uint8Array(32).fill(2) }
+    await expect(client.connect(address)).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_AUTHENTICATION' })
+  })
+
+  it('limits its connections, and frees the place of one that has closed', async () => {
+    const [, client] = await listening({ secrets, maxConnections: 1 })
+    const first = await client.connect(address)
+    await expect(client.connect(address)).rejects.toThrow()
+    first.close()
+    await vi.waitFor(() => client.connect(address), { timeout: 10_000 })
+  })
+
+  it.each<[string, (hub: PipeHub, options: StreamTransportOptions) => Pipes]>([
+    ['drops its secrets', (hub) => new Pipes(hub)],
+    [
+      'vouches for everybody',
+      (hub, options) => Object.assign(new Pipes(hub, options), { reported: { identity: { role: 'member', name: '' } } }),
+    ],
+  ])('fails the conformance suite if it %s', async (_, make) => {
+    const hub = new PipeHub()
+    const cases = new Map<string, () => Promise<void>>()
+    testTransport({
+      test: { describe: (_name, body) => body(), it: (name, body) => cases.set(name, body) },
+      create: async () => ({ ...pipeSetup(), createTransport: (options) => make(hub, options) }),
+    })
+    await expect(cases.get('a peer without a secret is rejected even if only members have one')!()).rejects.toThrow(
+      'expected a rejection',
+    )
   })
 })
 

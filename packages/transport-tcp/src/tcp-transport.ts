@@ -1,13 +1,25 @@
+import { createHmac } from 'node:crypto'
 import dns from 'node:dns'
+import { createServer, type Socket } from 'node:net'
+import type { Server as TlsServer } from 'node:tls'
 import { promisify } from 'node:util'
-import { Dialer, DnsCache, type Secrets, transportClosedError } from '@copycat/transport-stream'
-import { ConfigurationError, type InstanceTest, shareClass } from '@copycat/utils'
-import type { Address, ConnectOptions, Connection, TransportServerOptions, Transport, TransportServer } from '@copycat/transport'
-import { dial } from './dial.ts'
-import { resolveTcpOptions } from './options.ts'
-import type { ResolvedTcpOptions, TcpTransportOptions } from './options.ts'
-import { TcpServer } from './tcp-server.ts'
-import type { TlsCredentials } from './tls-options.ts'
+import type { Address, Connection, ConnectOptions } from '@copycat/transport'
+import {
+  type AcceptStream,
+  DnsCache,
+  listenOn,
+  type OpenedStream,
+  peerOf,
+  SocketUpgrades,
+  type StreamListener,
+  StreamTransport,
+} from '@copycat/transport-stream'
+import { checkOptions, ConfigurationError, type InstanceTest, shareClass } from '@copycat/utils'
+import { dialedStream, openSocket } from './dial.ts'
+import { type TcpTransportOptions, tlsRules } from './options.ts'
+import { streamOf } from './socket-stream.ts'
+import { type TlsCredentials, TlsSettings } from './tls-options.ts'
+import { createTlsServer } from './tls-server.ts'
 import { tcpTransportName } from './transport-name.ts'
 
 /**
@@ -15,24 +27,31 @@ import { tcpTransportName } from './transport-name.ts'
  *
  * After {@link close} has resolved, nothing keeps the process alive.
  */
-export class TcpTransport implements Transport {
-  static readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'TcpTransport')
+export class TcpTransport extends StreamTransport {
+  static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'TcpTransport')
 
-  readonly name: string = tcpTransportName
   /** The options for `moduleReference`. A `#private` field, so that printing the transport does not reveal secrets. */
   readonly #plainOptions: object | undefined
-  private readonly options: ResolvedTcpOptions
-  private readonly servers = new Set<TcpServer>()
-  private readonly dialer: Dialer
-  private readonly names: DnsCache
+  readonly #tls: TlsSettings | undefined
+  readonly #names: DnsCache
+  readonly #upgrades = new SocketUpgrades()
+  /** For each open socket, a promise of its end. */
+  readonly #sockets = new Set<Promise<void>>()
+  /** Shared by all listeners, and created for the first one. */
+  #tlsServer: TlsServer | undefined
 
   /** @throws {ConfigurationError} */
   constructor(options: TcpTransportOptions = {}) {
-    this.options = resolveTcpOptions(options)
+    checkOptions(options, { ...StreamTransport.optionRules, tls: (option, value) => checkOptions(value, tlsRules, option) })
+    const { tls, ...common } = options
+    super(tcpTransportName, common, mac)
     const { logger: _logger, context, ...plain } = options
     this.#plainOptions = new.target === TcpTransport && context === undefined ? plain : undefined
-    this.names = new DnsCache((host) => promisify(dns.lookup)(host, { all: true }), this.options)
-    this.dialer = new Dialer(this.options.context, this.options.connectTimeout)
+    this.#tls = tls === undefined ? undefined : new TlsSettings(tls, this.context)
+    this.#names = new DnsCache((host) => promisify(dns.lookup)(host, { all: true }), {
+      context: this.context,
+      logger: this.logger,
+    })
   }
 
   /** How a worker thread constructs a copy of this transport. Undefined for a subclass, and with a `context`. */
@@ -40,24 +59,29 @@ export class TcpTransport implements Transport {
     return this.#plainOptions && { module: '@copycat/transport-tcp', export: 'TcpTransport', options: this.#plainOptions }
   }
 
-  /**
-   * @throws (rejects) `TransportError` `…_CONNECT_FAILED`, `…_CONNECT_TIMEOUT`, `…_HANDSHAKE` or `…_AUTHENTICATION`;
-   * `AbortedError`; `ClosedError` if the transport is closed before or in the meantime; `ConfigurationError` if the secrets do
-   * not determine which identity to use. All are `not-applied`.
-   */
-  async connect(address: Address, options: ConnectOptions = {}): Promise<Connection> {
-    return this.dialer
-      .connect(`${address.host}:${address.port}`, options, (events) => dial(address, options, this.options, events, this.names))
-      .catch((error: unknown) => this.names.rethrow(address.host, error))
+  protected dial(address: Address, signal: AbortSignal): Promise<OpenedStream> {
+    const socket = openSocket(address, this.#tls, this.#names.lookup)
+    this.#track(socket)
+    signal.addEventListener('abort', () => socket.destroy())
+    return dialedStream(socket, `${address.host}:${address.port}`, this.#tls)
   }
 
-  async listen(
-    address: Address,
-    onConnection: (connection: Connection) => void,
-    options: TransportServerOptions = {},
-  ): Promise<TransportServer> {
-    if (this.dialer.isClosed) throw transportClosedError()
-    return new TcpServer(this.options, onConnection).open(address, this.servers, options)
+  protected async bind(address: Address, accept: AcceptStream): Promise<StreamListener> {
+    const tls = this.#tls
+    const tlsServer = tls && (this.#tlsServer ??= createTlsServer(tls, this.#upgrades, this.logger))
+    const server = createServer({ noDelay: true }, (socket) => {
+      this.#track(socket)
+      if (tls?.expiry !== undefined) this.logger.warn(`${peerOf(socket)} is connecting, but ${tls.expiry}`)
+      // A socket without an address has already been closed by the peer.
+      if (socket.remoteAddress === undefined) socket.destroy()
+      else if (tlsServer === undefined) accept(streamOf(socket, peerOf(socket), tls))
+      else accept(this.#upgrades.begin(socket, () => tlsServer.emit('connection', socket)))
+    })
+    return { ...(await listenOn(server, address)), identifiesPeers: tls?.requestCert === true }
+  }
+
+  override async connect(address: Address, options?: ConnectOptions): Promise<Connection> {
+    return super.connect(address, options).catch((error: unknown) => this.#names.rethrow(address.host, error))
   }
 
   /**
@@ -66,27 +90,33 @@ export class TcpTransport implements Transport {
    * In that case, nothing changes.
    */
   reloadCertificates(credentials: TlsCredentials): void {
-    const { tls } = this.options
+    const tls = this.#tls
     if (tls === undefined) throw new ConfigurationError('tls', undefined, 'must be set when the transport is created')
-    tls.replace(credentials, this.servers.size > 0)
-    for (const server of this.servers) server.reloadCertificates()
+    tls.replace(credentials, this.#tlsServer !== undefined)
+    this.#tlsServer?.setSecureContext(tls.serverOptions)
   }
 
   /** When this side's certificate or one of its issuers expires, in milliseconds since 1970; undefined: it has none. */
-  get certificateEnd(): number | undefined {
-    return this.options.tls?.end
+  override get certificateEnd(): number | undefined {
+    return this.#tls?.end
   }
 
-  /**
-   * Uses these secrets for all connections that are opened or accepted from now on. Open connections are not affected.
-   * @throws {ConfigurationError} if they are invalid or cannot be read. In that case, nothing changes.
-   */
-  reloadSecrets(secrets: Secrets): void {
-    this.options.access.replaceSecrets(secrets)
+  override async close(): Promise<void> {
+    this.#names.close()
+    await super.close()
+    await Promise.all(this.#sockets)
   }
 
-  async close(): Promise<void> {
-    this.names.close()
-    await Promise.all([this.dialer.close(), ...[...this.servers].map((server) => server.close())])
+  #track(socket: Socket): void {
+    const closed = new Promise<void>((resolve) => socket.once('close', () => resolve()))
+    this.#sockets.add(closed)
+    void closed.then(() => this.#sockets.delete(closed))
   }
+}
+
+/** Imported statically, so that clients also run before Node.js 20.16. */
+function mac(key: Uint8Array, bytes: Uint8Array, rest: readonly Uint8Array[] = []): Uint8Array {
+  const hmac = createHmac('sha256', key).update(bytes)
+  for (const part of rest) hmac.update(part)
+  return hmac.digest()
 }

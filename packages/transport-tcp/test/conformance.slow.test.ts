@@ -38,6 +38,8 @@ async function createSetup(options: TcpTransportOptions, wire: WireAccess): Prom
     host: '127.0.0.1',
     unreachable: { host: '127.0.0.1', port: (silent.address() as AddressInfo).port },
     wire,
+    createTransport: (credentials) =>
+      new TcpTransport({ logger: silentLogger, ...(options.tls && { tls: options.tls }), ...credentials }),
     dispose: () => new Promise<void>((resolve) => silent.close(() => resolve())),
   }
 }

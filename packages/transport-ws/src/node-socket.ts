@@ -4,8 +4,8 @@ import type { CloseReason, Parts } from '@copycat/transport'
 import { type ByteStream, dialErrors } from '@copycat/transport-stream'
 import { WebSocket } from 'ws'
 import type { RawData } from 'ws'
-import type { ClientSocket } from './client/client-socket.ts'
 import { closeError } from './client/close-code.ts'
+import { EarlyChunks } from './client/early-chunks.ts'
 import type { WebSocketTlsOptions } from './options.ts'
 
 /** Longest message of a WebSocket in bytes. The framing writes at most a quarter of this at a time. */
@@ -19,7 +19,7 @@ export class NodeByteStream implements ByteStream {
   readonly remoteAddress: string
   private readonly webSocket: WebSocket
   private readonly socket: Socket
-  private dataCallback: ((chunk: Uint8Array) => void) | undefined
+  private readonly received = new EarlyChunks()
   private closeCallback: ((reason: CloseReason) => void) | undefined
   private error: Error | undefined
 
@@ -53,7 +53,7 @@ export class NodeByteStream implements ByteStream {
   }
 
   onData(callback: (chunk: Uint8Array) => void): void {
-    this.dataCallback = callback
+    this.received.deliverTo(callback)
   }
 
   pause(): void {
@@ -80,7 +80,7 @@ export class NodeByteStream implements ByteStream {
   private receive(data: RawData, isBinary: boolean): void {
     if (!isBinary || !(data instanceof Uint8Array)) return this.destroy(new Error('the peer sent text over the WebSocket'))
     // A plain Uint8Array, because `slice` of a Buffer does not copy.
-    this.dataCallback?.(new Uint8Array(data.buffer, data.byteOffset, data.byteLength))
+    this.received.push(new Uint8Array(data.buffer, data.byteOffset, data.byteLength))
   }
 
   private closed(error: Error | undefined): void {
@@ -90,66 +90,37 @@ export class NodeByteStream implements ByteStream {
   }
 }
 
-/** A WebSocket of the package `ws` that connects to a server. */
-export class NodeClientSocket implements ClientSocket {
-  private readonly webSocket: WebSocket
-  private readonly remoteAddress: string
-  private socket: Socket | undefined
-  private isGone = false
+/** Starts to open a WebSocket. */
+export function openWebSocket(url: string, tls: WebSocketTlsOptions | undefined, lookup: LookupFunction): WebSocket {
+  return new WebSocket(url, {
+    lookup,
+    perMessageDeflate: false,
+    maxPayload: maxMessageBytes,
+    ...(tls?.ca === undefined ? {} : { ca: pemList(tls.ca) }),
+  })
+}
 
-  constructor(url: string, remoteAddress: string, tls: WebSocketTlsOptions | undefined, lookup: LookupFunction) {
-    this.remoteAddress = remoteAddress
-    this.webSocket = new WebSocket(url, {
-      lookup,
-      perMessageDeflate: false,
-      maxPayload: maxMessageBytes,
-      ...(tls?.ca === undefined ? {} : { ca: pemList(tls.ca) }),
+/** Resolves when the WebSocket is open. @param signal gives up the attempt. */
+export function dialedStream(webSocket: WebSocket, place: string, signal: AbortSignal): Promise<ByteStream> {
+  signal.addEventListener('abort', () => webSocket.terminate())
+  return new Promise((resolve, reject) => {
+    webSocket.on('error', (cause) => reject(openingError(place, cause)))
+    webSocket.once('upgrade', ({ socket }) => {
+      socket.setNoDelay(true)
+      webSocket.once('open', () => resolve(new NodeByteStream(webSocket, socket, place)))
     })
-    this.webSocket.on('upgrade', (response) => {
-      this.socket = response.socket
-      this.socket.setNoDelay(true)
-    })
-    this.webSocket.on('close', () => {
-      this.isGone = true
-    })
-    // A WebSocket that is destroyed before it is open emits an error, which nothing else handles.
-    this.webSocket.on('error', () => {})
-  }
+  })
+}
 
-  onOpened(callback: (stream: ByteStream | undefined, error: TransportError | undefined) => void): void {
-    const { webSocket, remoteAddress } = this
-    const failed = (cause: Error): void => callback(undefined, this.openingError(cause))
-    webSocket.once('error', failed)
-    webSocket.once('open', () => {
-      webSocket.off('error', failed)
-      callback(new NodeByteStream(webSocket, this.socket!, remoteAddress), undefined)
-    })
-  }
-
-  onGone(callback: () => void): void {
-    if (this.isGone) callback()
-    else this.webSocket.on('close', callback)
-  }
-
-  destroy(): void {
-    this.webSocket.terminate()
-  }
-
-  /**
-   * Converts the error of a failed connection attempt. A failure after a server was reached means that it speaks another
-   * protocol.
-   */
-  private openingError(cause: Error): TransportError {
-    const errors: readonly NodeJS.ErrnoException[] = dialErrors(cause)
-    const code = errors.some(({ syscall }) => reachingCalls.has(syscall))
-      ? 'COPYCAT_TRANSPORT_CONNECT_FAILED'
-      : 'COPYCAT_TRANSPORT_HANDSHAKE'
-    return new TransportError(
-      code,
-      `cannot open a WebSocket to ${this.remoteAddress}: ${errors.map(({ message }) => message).join(', ')}`,
-      { cause },
-    )
-  }
+/** A failure after a server was reached means that it speaks another protocol. */
+function openingError(place: string, cause: Error): TransportError {
+  const errors: readonly NodeJS.ErrnoException[] = dialErrors(cause)
+  const code = errors.some(({ syscall }) => reachingCalls.has(syscall))
+    ? 'COPYCAT_TRANSPORT_CONNECT_FAILED'
+    : 'COPYCAT_TRANSPORT_HANDSHAKE'
+  return new TransportError(code, `cannot open a WebSocket to ${place}: ${errors.map(({ message }) => message).join(', ')}`, {
+    cause,
+  })
 }
 
 /** Converts PEM texts to the form that Node.js expects. */

@@ -1,8 +1,6 @@
-import { createHmac } from 'node:crypto'
-import { type AccessOptions, type AdmissionLimits, resolveAdmissionLimits } from '@copycat/transport-stream'
-import { checkOptions, ConfigurationError, definedOptions, type OptionRules } from '@copycat/utils'
-import { resolveDialOptions } from './client/client-options.ts'
-import type { ResolvedDialOptions, WebSocketDialOptions } from './client/client-options.ts'
+import type { AccessOptions, AdmissionLimits } from '@copycat/transport-stream'
+import { checkOptions, ConfigurationError, type OptionRules } from '@copycat/utils'
+import { resolvePath, type WebSocketDialOptions } from './client/client-options.ts'
 
 /** Certificates as PEM texts, with the names that Node.js uses. @inline */
 export interface WebSocketTlsOptions {
@@ -30,42 +28,23 @@ export interface WebSocketTransportOptions extends WebSocketDialOptions, Admissi
 }
 
 /** The options with defaults filled in. */
-export interface ResolvedWebSocketOptions extends ResolvedDialOptions {
+export interface ResolvedWebSocketOptions {
   readonly tls: WebSocketTlsOptions | undefined
   readonly origins: ReadonlySet<string> | '*'
-  readonly admission: Required<AdmissionLimits>
-}
-
-const optionRules: OptionRules<WebSocketTransportOptions> = {
-  context: true,
-  logger: true,
-  maxFrameBytes: true,
-  heartbeatInterval: true,
-  handshakeTimeout: true,
-  connectTimeout: true,
-  path: true,
-  secrets: true,
-  maxConnections: true,
-  maxBufferedBytes: true,
-  insecure: true,
-  tls: true,
-  origins: true,
+  readonly path: string
 }
 
 /** @throws {ConfigurationError} for an invalid value. */
 export function resolveWebSocketOptions(options: WebSocketTransportOptions): ResolvedWebSocketOptions {
-  checkOptions(options, optionRules)
-  const { tls, origins = [], ...dialOptions } = definedOptions(options)
+  const { tls, origins = [], path } = options
   checkOptions(tls, { key: true, cert: true, ca: true } satisfies OptionRules<WebSocketTlsOptions>, 'tls')
-  const resolved = resolveDialOptions(dialOptions, mac)
   if (tls !== undefined && (tls.key === undefined) !== (tls.cert === undefined)) {
     throw new ConfigurationError('tls', '(hidden)', 'must have both key and cert, or neither')
   }
   return Object.freeze({
-    ...resolved,
     tls,
     origins: origins === '*' ? origins : originSet(origins),
-    admission: resolveAdmissionLimits(dialOptions),
+    path: resolvePath(path),
   })
 }
 
@@ -76,10 +55,4 @@ function originSet(origins: readonly string[]): ReadonlySet<string> {
     }
   }
   return new Set(origins)
-}
-
-function mac(key: Uint8Array, bytes: Uint8Array, rest: readonly Uint8Array[] = []): Uint8Array {
-  const hmac = createHmac('sha256', key).update(bytes)
-  for (const part of rest) hmac.update(part)
-  return hmac.digest()
 }

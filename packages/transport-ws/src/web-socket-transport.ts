@@ -1,10 +1,19 @@
+import { createHmac } from 'node:crypto'
 import dns from 'node:dns'
 import { promisify } from 'node:util'
-import type { Address, ConnectOptions, Connection, TransportServerOptions, Transport, TransportServer } from '@copycat/transport'
-import { DnsCache, transportClosedError } from '@copycat/transport-stream'
-import { WebSocketDialer } from './client/dialer.ts'
+import type { Address, Connection, ConnectOptions } from '@copycat/transport'
+import {
+  type AcceptStream,
+  type ByteStream,
+  DnsCache,
+  listenOn,
+  type StreamListener,
+  StreamTransport,
+} from '@copycat/transport-stream'
+import { checkOptions } from '@copycat/utils'
+import { placeOf } from './client/client-options.ts'
 import { wsTransportName } from './client/transport-name.ts'
-import { NodeClientSocket } from './node-socket.ts'
+import { dialedStream, openWebSocket } from './node-socket.ts'
 import { resolveWebSocketOptions } from './options.ts'
 import type { ResolvedWebSocketOptions, WebSocketTransportOptions } from './options.ts'
 import { WebSocketListener } from './web-socket-listener.ts'
@@ -14,27 +23,24 @@ import { WebSocketListener } from './web-socket-listener.ts'
  *
  * After {@link close} has resolved, nothing keeps the process alive.
  */
-export class WebSocketTransport implements Transport {
-  readonly name: string = wsTransportName
+export class WebSocketTransport extends StreamTransport {
   /** The options for `moduleReference`. A `#private` field, so that printing the transport does not reveal secrets. */
   readonly #plainOptions: object | undefined
-  private readonly options: ResolvedWebSocketOptions
-  private readonly dialer: WebSocketDialer
-  private readonly names: DnsCache
-  private readonly servers = new Set<WebSocketListener>()
+  readonly #options: ResolvedWebSocketOptions
+  readonly #names: DnsCache
 
   /** @throws {ConfigurationError} */
   constructor(options: WebSocketTransportOptions = {}) {
-    this.options = resolveWebSocketOptions(options)
+    checkOptions(options, { ...StreamTransport.optionRules, path: true, tls: true, origins: true })
+    const { path: _path, tls: _tls, origins: _origins, ...common } = options
+    super(wsTransportName, common, mac)
+    this.#options = resolveWebSocketOptions(options)
     const { logger: _logger, context, ...plain } = options
     this.#plainOptions = new.target === WebSocketTransport && context === undefined ? plain : undefined
-    const { tls } = this.options
-    this.names = new DnsCache((host) => promisify(dns.lookup)(host, { all: true }), this.options)
-    this.dialer = new WebSocketDialer(
-      this.options,
-      tls === undefined ? 'ws' : 'wss',
-      (url, place) => new NodeClientSocket(url, place, tls, this.names.lookup),
-    )
+    this.#names = new DnsCache((host) => promisify(dns.lookup)(host, { all: true }), {
+      context: this.context,
+      logger: this.logger,
+    })
   }
 
   /** How a worker thread constructs a copy of this transport. Undefined for a subclass, and with a `context`. */
@@ -42,26 +48,30 @@ export class WebSocketTransport implements Transport {
     return this.#plainOptions && { module: '@copycat/transport-ws', export: 'WebSocketTransport', options: this.#plainOptions }
   }
 
-  /**
-   * @throws (rejects) `TransportError` `…_CONNECT_FAILED`, `…_CONNECT_TIMEOUT`, `…_HANDSHAKE` or `…_AUTHENTICATION`;
-   * `AbortedError`;
-   * `ClosedError` if the transport is closed before or meanwhile. All are `not-applied`.
-   */
-  connect(address: Address, options: ConnectOptions = {}): Promise<Connection> {
-    return this.dialer.dial(address, options).catch((error: unknown) => this.names.rethrow(address.host, error))
+  protected dial(address: Address, signal: AbortSignal): Promise<ByteStream> {
+    const { tls, path } = this.#options
+    const place = placeOf(address)
+    const url = `${tls === undefined ? 'ws' : 'wss'}://${place}${path}`
+    return dialedStream(openWebSocket(url, tls, this.#names.lookup), place, signal)
   }
 
-  async listen(
-    address: Address,
-    onConnection: (connection: Connection) => void,
-    options: TransportServerOptions = {},
-  ): Promise<TransportServer> {
-    if (this.dialer.isClosed) throw transportClosedError()
-    return new WebSocketListener(this.options, onConnection).open(address, this.servers, options)
+  protected bind(address: Address, accept: AcceptStream): Promise<StreamListener> {
+    return listenOn(new WebSocketListener(this.#options, this.logger).createServer(accept), address)
   }
 
-  async close(): Promise<void> {
-    this.names.close()
-    await Promise.all([this.dialer.close(), ...[...this.servers].map((server) => server.close())])
+  override connect(address: Address, options?: ConnectOptions): Promise<Connection> {
+    return super.connect(address, options).catch((error: unknown) => this.#names.rethrow(address.host, error))
   }
+
+  override close(): Promise<void> {
+    this.#names.close()
+    return super.close()
+  }
+}
+
+/** Imported statically, so that clients also run before Node.js 20.16. */
+function mac(key: Uint8Array, bytes: Uint8Array, rest: readonly Uint8Array[] = []): Uint8Array {
+  const hmac = createHmac('sha256', key).update(bytes)
+  for (const part of rest) hmac.update(part)
+  return hmac.digest()
 }

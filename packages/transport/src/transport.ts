@@ -138,6 +138,8 @@ export interface TransportServer {
 export interface Transport {
   /** Name and version of the protocol, for example "tcp/1". If the two sides differ, the error names both. */
   readonly name: string
+  /** Whether it was given shared secrets. Absent if it does not support them. */
+  readonly hasSecrets?: boolean
   /**
    * Connects to `address`. @throws (rejects) `TransportError` if the connection is refused or times out, or the other side does
    * not speak this protocol.

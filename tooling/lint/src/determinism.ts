@@ -21,6 +21,7 @@ const doors = [
   'packages/storage/src/node/*.ts',
   'packages/transport-local/src/thread-transport.ts',
   'packages/transport-stream/src/handshake/secrets.ts',
+  'packages/transport-stream/src/mac.ts',
   'packages/transport-tcp/src/**/*.ts',
   'packages/transport-ws/src/**/*.ts',
   'packages/utils/src/async-context.ts',

@@ -81,7 +81,7 @@ export class Access {
    * @throws {ConfigurationError} if `host` is reachable from other machines, but they would have no way to authenticate.
    */
   checkListening(host: string, usesCertificates: boolean): void {
-    if (this.hasSecrets || usesCertificates || this.isInsecure || isLoopback(host)) return
+    if (this.hasSecrets || usesCertificates || this.isInsecure || isLoopback(host) || host === 'localhost') return
     throw new ConfigurationError(
       'secrets',
       undefined,

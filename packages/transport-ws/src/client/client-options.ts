@@ -1,16 +1,6 @@
-import {
-  Access,
-  type AccessOptions,
-  type Mac,
-  rateLimitedLogger,
-  resolveStreamLimits,
-  type Secrets,
-  type StreamLimits,
-} from '@copycat/transport-stream'
-import { checkDuration, ConfigurationError, definedOptions, SystemContext, warningLogger } from '@copycat/utils'
-import type { Context, Logger } from '@copycat/utils'
-import type { TransportOptions } from '@copycat/transport'
-import { browserMac } from './browser-mac.ts'
+import type { Address, TransportOptions } from '@copycat/transport'
+import type { Secrets, StreamLimits } from '@copycat/transport-stream'
+import { ConfigurationError } from '@copycat/utils'
 
 /** Options to connect over WebSocket, in browsers and on Node.js. */
 export interface WebSocketDialOptions extends TransportOptions, StreamLimits {
@@ -25,36 +15,13 @@ export interface WebSocketDialOptions extends TransportOptions, StreamLimits {
   readonly secrets?: Secrets
 }
 
-/** The options with defaults filled in. */
-export interface ResolvedDialOptions {
-  readonly context: Context
-  readonly logger: Logger
-  readonly connectTimeout: number
-  readonly path: string
-  readonly access: Access
-  readonly limits: Required<StreamLimits>
+/** The option `path`, or its default. @throws {ConfigurationError} */
+export function resolvePath(path = '/copycat'): string {
+  if (/^\/[\w\-./~%]*$/.test(path)) return path
+  throw new ConfigurationError('path', path, 'must be a URL path that starts with / and has no query')
 }
 
-/** @param mac the HMAC implementation for {@link Access}. @throws {ConfigurationError} for an invalid value. */
-export function resolveDialOptions(options: WebSocketDialOptions & AccessOptions, mac: Mac = browserMac): ResolvedDialOptions {
-  const {
-    context = new SystemContext(),
-    logger = warningLogger(),
-    connectTimeout = 1000,
-    path = '/copycat',
-    secrets,
-    insecure,
-    ...limits
-  } = definedOptions(options)
-  checkDuration('connectTimeout', connectTimeout)
-  if (!/^\/[\w\-./~%]*$/.test(path))
-    throw new ConfigurationError('path', path, 'must be a URL path that starts with / and has no query')
-  return Object.freeze({
-    context,
-    logger: rateLimitedLogger(context, logger),
-    connectTimeout,
-    path,
-    access: new Access(definedOptions({ secrets, insecure }) as AccessOptions, mac),
-    limits: resolveStreamLimits(limits),
-  })
+/** An address as a part of a URL. */
+export function placeOf({ host, port }: Address): string {
+  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 }

@@ -2,8 +2,8 @@ import { TransportError } from '@copycat/transport'
 import type { CloseReason, Parts } from '@copycat/transport'
 import type { ByteStream } from '@copycat/transport-stream'
 import type { Context, Timer } from '@copycat/utils'
-import type { ClientSocket } from './client-socket.ts'
 import { closeError } from './close-code.ts'
+import { EarlyChunks } from './early-chunks.ts'
 
 /** The part of the standard WebSocket that this package uses. */
 export interface StandardWebSocket {
@@ -26,13 +26,12 @@ const bufferedBytesHigh = 262_144
 const drainInterval = 5
 
 /** A standard WebSocket. When it is open, it is also the byte stream. */
-export class StandardSocket implements ClientSocket, ByteStream {
+export class StandardSocket implements ByteStream {
   readonly remoteAddress: string
   private readonly socket: StandardWebSocket
   private readonly context: Context
-  private openedCallback: ((stream: ByteStream | undefined, error: TransportError | undefined) => void) | undefined
-  private goneCallback: (() => void) | undefined
-  private dataCallback: ((chunk: Uint8Array) => void) | undefined
+  private opening: { resolve(stream: ByteStream): void; reject(error: Error): void } | undefined
+  private readonly received = new EarlyChunks()
   private drainCallback: (() => void) | undefined
   private closeCallback: ((reason: CloseReason) => void) | undefined
   private drainTimer: Timer | undefined
@@ -46,10 +45,10 @@ export class StandardSocket implements ClientSocket, ByteStream {
     socket.binaryType = 'arraybuffer'
     socket.onopen = () => {
       this.isOpen = true
-      this.openedCallback?.(this, undefined)
+      this.opening?.resolve(this)
     }
     socket.onmessage = ({ data }) => {
-      if (data instanceof ArrayBuffer) this.dataCallback?.(new Uint8Array(data))
+      if (data instanceof ArrayBuffer) this.received.push(new Uint8Array(data))
       else this.fail(new Error('the peer sent text over the WebSocket'))
     }
     // Ignore the error event: a close event follows, and has all the information that a browser gives a page.
@@ -61,13 +60,10 @@ export class StandardSocket implements ClientSocket, ByteStream {
     return this.socket.bufferedAmount
   }
 
-  onOpened(callback: (stream: ByteStream | undefined, error: TransportError | undefined) => void): void {
-    this.openedCallback = callback
-  }
-
-  onGone(callback: () => void): void {
-    this.goneCallback = callback
-    if (this.isGone) callback()
+  /** Resolves when the WebSocket is open. Call it right after the constructor. @param signal gives up the attempt. */
+  opened(signal: AbortSignal): Promise<ByteStream> {
+    signal.addEventListener('abort', () => this.destroy())
+    return new Promise((resolve, reject) => (this.opening = { resolve, reject }))
   }
 
   write(parts: Parts): boolean {
@@ -83,7 +79,7 @@ export class StandardSocket implements ClientSocket, ByteStream {
   }
 
   onData(callback: (chunk: Uint8Array) => void): void {
-    this.dataCallback = callback
+    this.received.deliverTo(callback)
   }
 
   /** Does nothing, because a standard WebSocket cannot be paused. The caller must buffer the bytes that still arrive. */
@@ -133,8 +129,7 @@ export class StandardSocket implements ClientSocket, ByteStream {
     socket.onerror = () => {}
     this.drainTimer?.cancel()
     if (!this.isOpen) {
-      this.openedCallback?.(
-        undefined,
+      this.opening?.reject(
         new TransportError(
           'COPYCAT_TRANSPORT_CONNECT_FAILED',
           `cannot open a WebSocket to ${this.remoteAddress}: `
@@ -144,6 +139,5 @@ export class StandardSocket implements ClientSocket, ByteStream {
       )
     }
     this.closeCallback?.(error === undefined ? {} : { error })
-    this.goneCallback?.()
   }
 }

@@ -1,9 +1,9 @@
 import { checkBoolean, checkOptions, ConfigurationError, type OptionRules } from '@copycat/utils'
 import { TransportError } from '@copycat/transport'
 import type { Address, ConnectOptions, Connection, Transport, TransportServer } from '@copycat/transport'
-import { resolveDialOptions } from './client-options.ts'
-import type { WebSocketDialOptions } from './client-options.ts'
-import { WebSocketDialer } from './dialer.ts'
+import { StreamDialer } from '@copycat/transport-stream'
+import { browserMac } from './browser-mac.ts'
+import { placeOf, resolvePath, type WebSocketDialOptions } from './client-options.ts'
 import { StandardSocket } from './standard-socket.ts'
 import type { StandardWebSocketClass } from './standard-socket.ts'
 import { wsTransportName } from './transport-name.ts'
@@ -37,12 +37,13 @@ const optionRules: OptionRules<WebSocketClientOptions> = {
  */
 export class WebSocketClient implements Transport {
   readonly name: string = wsTransportName
-  private readonly dialer: WebSocketDialer
+  readonly #dialer: StreamDialer
+  readonly #open: (place: string) => StandardSocket
 
   /** @throws {ConfigurationError}, also if there is no `WebSocket` class. */
   constructor(options: WebSocketClientOptions = {}) {
     checkOptions(options, optionRules)
-    const { secure = false, webSocket, ...dialOptions } = options
+    const { secure = false, webSocket, path, ...dialOptions } = options
     const WebSocketClass = webSocket ?? (globalThis.WebSocket as StandardWebSocketClass | undefined)
     if (WebSocketClass === undefined) {
       throw new ConfigurationError(
@@ -51,12 +52,10 @@ export class WebSocketClient implements Transport {
         'is required because this environment has no WebSocket. On Node.js 20, use WebSocketTransport instead',
       )
     }
-    const resolved = resolveDialOptions(dialOptions)
-    this.dialer = new WebSocketDialer(
-      resolved,
-      secure ? 'wss' : 'ws',
-      (url, place) => new StandardSocket(new WebSocketClass(url), place, resolved.context),
-    )
+    const [scheme, urlPath] = [secure ? 'wss' : 'ws', resolvePath(path)]
+    this.#dialer = new StreamDialer(wsTransportName, dialOptions, browserMac)
+    const { context } = this.#dialer.options
+    this.#open = (place) => new StandardSocket(new WebSocketClass(`${scheme}://${place}${urlPath}`), place, context)
   }
 
   /**
@@ -65,7 +64,7 @@ export class WebSocketClient implements Transport {
    * `ClosedError` if the transport is closed before or meanwhile. All are `not-applied`.
    */
   connect(address: Address, options: ConnectOptions = {}): Promise<Connection> {
-    return this.dialer.dial(address, options)
+    return this.#dialer.connect(address, options, (signal) => this.#open(placeOf(address)).opened(signal))
   }
 
   /** Always fails, because a browser cannot listen. @throws (rejects) `TransportError` `…_LISTEN_FAILED` */
@@ -77,6 +76,6 @@ export class WebSocketClient implements Transport {
   }
 
   close(): Promise<void> {
-    return this.dialer.close()
+    return this.#dialer.close()
   }
 }

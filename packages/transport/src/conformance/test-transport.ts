@@ -1,4 +1,5 @@
 import { checkOptions, type OptionRules } from '@copycat/utils'
+import { accessCases } from './access-cases.ts'
 import { closingCases } from './closing-cases.ts'
 import { clusterCases } from './cluster-cases.ts'
 import { connectingCases } from './connecting-cases.ts'
@@ -34,6 +35,7 @@ export interface TransportSuiteOptions {
 const allCases = [
   ...connectingCases,
   ...clusterCases,
+  ...accessCases,
   ...messageCases,
   ...requestCases,
   ...flowCases,

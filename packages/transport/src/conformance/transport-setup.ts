@@ -13,12 +13,19 @@ export interface TransportSetup {
   readonly unreachable?: Address
   /** Access to the byte stream below the messages. Required unless `wire` is in `unsupported`. */
   readonly wire?: WireAccess
+  /**
+   * Makes another transport that can listen at {@link host} and connect to it, with these secrets as its only credentials. The
+   * suite closes it. Required unless `secrets` is in `unsupported`.
+   */
+  readonly createTransport?: (options: {
+    readonly secrets?: { readonly members?: readonly string[]; readonly clients?: Readonly<Record<string, readonly string[]>> }
+  }) => Transport
   /** Releases everything that remains after the transports were closed. */
   dispose(): Promise<void>
 }
 
 /** Capabilities that an implementation may lack. `cluster`: `client` can listen too, as the transport of a member must. */
-export type TransportCapability = 'unreachable' | 'wire' | 'cluster'
+export type TransportCapability = 'unreachable' | 'wire' | 'cluster' | 'secrets'
 
 /** Two connected ends, and the setup from which they come. */
 export interface Pair {

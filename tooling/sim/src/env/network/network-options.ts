@@ -1,4 +1,5 @@
-import { resolveStreamLimits, type StreamLimits } from '@copycat/transport-stream'
+import type { StreamLimits } from '@copycat/transport-stream'
+import { resolveStreamLimits } from '@copycat/transport-stream/internal'
 import { noChaos } from './raft-chaos.ts'
 import type { ChaosRates } from './raft-chaos.ts'
 import { defaultLatency } from './latency.ts'

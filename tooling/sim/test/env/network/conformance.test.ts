@@ -17,6 +17,9 @@ describe.each(['message', 'stream'] as const)('SimNetwork at %s depth', (depth) 
         dispose: async () => world.stop(),
       }
     },
-    unsupported: [{ capability: 'wire', reason: 'cuts, damage and chunking of this network have tests of their own' }],
+    unsupported: [
+      { capability: 'secrets', reason: 'the simulator assigns the identities' },
+      { capability: 'wire', reason: 'cuts, damage and chunking of this network have tests of their own' },
+    ],
   })
 })

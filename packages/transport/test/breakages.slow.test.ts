@@ -1,8 +1,9 @@
-import { testTransport } from '@copycat/transport/conformance'
+// The suite is tested against pipes in memory. They are imported by path, because their package depends on this one.
+import { testTransport } from '../src/conformance/index.ts'
 import { describe, expect, it } from 'vitest'
-import { brokenTransports } from './breakages.ts'
-import { pipeSetup } from './pipe-transport.ts'
-import type { Breakage } from './pipe-transport.ts'
+import { brokenTransports } from '../../transport-stream/test/conformance/breakages.ts'
+import { pipeSetup } from '../../transport-stream/test/conformance/pipe-transport.ts'
+import type { Breakage } from '../../transport-stream/test/conformance/pipe-transport.ts'
 
 /** Milliseconds after which a case counts as failed, because it may wait forever. The slowest correct one takes a second. */
 const patience = { correct: 15_000, broken: 2500 }

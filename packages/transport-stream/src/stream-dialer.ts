@@ -1,0 +1,86 @@
+import { type Address, type Connection, type ConnectOptions, TransportError, type TransportOptions } from '@copycat/transport'
+import { checkDuration, definedOptions, SystemContext, warningLogger } from '@copycat/utils'
+import type { ByteStream } from './byte-stream.ts'
+import { transportErrorOf } from './dial-errors.ts'
+import { Dialer } from './dialer.ts'
+import { Access, type AccessOptions } from './handshake/access.ts'
+import type { Mac } from './mac.ts'
+import { rateLimitedLogger } from './rate-limited-logger.ts'
+import type { OpenedStream } from './stream-listener.ts'
+import { resolveStreamLimits, type StreamConnectionOptions, type StreamLimits } from './stream-options.ts'
+import { TrackedConnection } from './tracked-connection.ts'
+
+/** Options of a {@link StreamDialer}. */
+export interface StreamDialerOptions extends TransportOptions, StreamLimits, AccessOptions {
+  /** Timeout of `connect` in milliseconds, including all handshakes. @default 1000 */
+  readonly connectTimeout?: number
+}
+
+/** The half of `StreamTransport` that connects. A browser cannot listen, and uses it alone to keep the server out of its bundle. */
+export class StreamDialer {
+  /** The options that all connections share, with defaults filled in. */
+  readonly options: StreamConnectionOptions & Required<StreamLimits>
+  /** The secrets, which the listening half shares. */
+  readonly access: Access
+  readonly #dialer: Dialer
+
+  /** Takes the same arguments as `StreamTransport`. @throws {ConfigurationError} */
+  constructor(name: string, options: StreamDialerOptions, mac: Mac) {
+    const { context = new SystemContext(), logger = warningLogger(), secrets, insecure, connectTimeout = 1000 } = options
+    checkDuration('connectTimeout', connectTimeout)
+    this.options = { ...resolveStreamLimits(options), context, logger: rateLimitedLogger(context, logger), transportName: name }
+    this.access = new Access(definedOptions({ secrets, insecure }) as AccessOptions, mac)
+    this.#dialer = new Dialer(context, connectTimeout)
+  }
+
+  /** Whether {@link close} was called. */
+  get isClosed(): boolean {
+    return this.#dialer.isClosed
+  }
+
+  /** Like `StreamTransport.connect`. @param dial like `StreamTransport.dial`. */
+  connect(
+    address: Address,
+    options: ConnectOptions,
+    dial: (signal: AbortSignal) => ByteStream | OpenedStream | Promise<ByteStream | OpenedStream>,
+  ): Promise<Connection> {
+    const place = `${address.host}:${address.port}`
+    const { memberId } = options
+    return this.#dialer.connect(place, options, ({ connected, failed, gone }) => {
+      const authentication = this.access.dialing
+      const attempt = new AbortController()
+      let connection: TrackedConnection | undefined
+      const start = (opened: OpenedStream): void => {
+        if (attempt.signal.aborted) return opened.stream.destroy()
+        // Otherwise a client could listen in place of a stopped member and get the log.
+        if (memberId !== undefined && authentication === undefined && opened.identity?.role === 'client') {
+          opened.stream.destroy()
+          const error = new TransportError(
+            'COPYCAT_TRANSPORT_HANDSHAKE',
+            `${place} has the identity of a client, not of a member`,
+          )
+          return failed(opened.explain?.(error) ?? error)
+        }
+        // The timeout of `connect` covers the handshake.
+        const own = { role: 'dialing', handshakeTimeout: Infinity, authentication, memberId } as const
+        const opening = (connection = new TrackedConnection(opened, { ...this.options, ...own }, gone))
+        opening.onOpen((error) => (error === undefined ? connected(opening) : failed(opened.explain?.(error) ?? error)))
+      }
+      new Promise<ByteStream | OpenedStream>((resolve) => resolve(dial(attempt.signal)))
+        .then((stream) => start('write' in stream ? { stream } : stream))
+        .catch((cause: unknown) =>
+          failed(transportErrorOf('COPYCAT_TRANSPORT_CONNECT_FAILED', `cannot connect to ${place}`, cause)),
+        )
+      return () => {
+        if (connection !== undefined) return connection.close()
+        attempt.abort()
+        gone()
+      }
+    })
+  }
+
+  /** Ends all connections and attempts. */
+  close(): Promise<void> {
+    return this.#dialer.close()
+  }
+}
