@@ -24,7 +24,12 @@ export interface RaftCoreOptions {
   readonly electionTimeout: number
   readonly heartbeatInterval: number
   /**
-   * How far the rate of a clock may be off, as a fraction. A lease is shorter than an election timeout by twice this fraction.
+   * Milliseconds that no lease exceeds, and for which a follower supports a lease even if its election timeout is shorter. Unlike
+   * the election timeout, it must be the same on all servers and across restarts.
+   */
+  readonly leaseTimeout: number
+  /**
+   * How far the rate of a clock may be off, as a fraction. A lease is shortened by twice this fraction.
    */
   readonly maxClockDriftRatio: number
   /**

@@ -47,13 +47,13 @@ export class RaftCore {
    */
   constructor(options: RaftCoreOptions) {
     const state = new RaftState(options)
-    const { now, electionTimeout } = options
+    const { now } = options
     if (state.isAlone) {
       // The only voter need not wait for another leader or its lease, so it elects itself at the first tick (FAULTS E14).
       state.timer.hasten(now)
     } else if (options.isRestart) {
       const voters = state.followers.filter(({ isVoter }) => isVoter).map(({ incarnation }) => incarnation)
-      state.restart = new RestartVoteGuard(state.currentTerm, voters, now + electionTimeout)
+      state.restart = new RestartVoteGuard(state.currentTerm, voters, now + state.promiseMillis)
     }
     checkForLostEntries(state)
     this.#state = state

@@ -198,7 +198,12 @@ export class RaftState {
    * even after `leader` is cleared (§6.4.1).
    */
   get isPromised(): boolean {
-    return this.mayLeasesBeOn && this.now - this.leaderHeardAt < this.options.electionTimeout
+    return this.mayLeasesBeOn && this.now - this.leaderHeardAt < this.promiseMillis
+  }
+
+  /** How long this server supports the lease of a leader that it has heard, whatever that leader's election timeout is. */
+  get promiseMillis(): number {
+    return Math.max(this.options.electionTimeout, this.options.leaseTimeout)
   }
 
   /** Whether lease reads may be enabled. If so, this server must not vote or campaign soon after it has heard a leader. */

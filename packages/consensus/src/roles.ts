@@ -46,7 +46,7 @@ export function followLeader(state: RaftState, leader: Incarnation): void {
 
 /** Keeps this server from campaigning for an election timeout after it heard the leader, whose lease may depend on that. */
 export function promiseLeader(state: RaftState): void {
-  if (state.mayLeasesBeOn) state.timer.forbidBefore(state.leaderHeardAt + state.options.electionTimeout)
+  if (state.mayLeasesBeOn) state.timer.forbidBefore(state.leaderHeardAt + state.promiseMillis)
 }
 
 /** The election timer fired. */

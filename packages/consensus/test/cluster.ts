@@ -98,6 +98,7 @@ export class Server {
       lastIndex: this.log.length,
       electionTimeout: options.electionTimeout ?? 500,
       heartbeatInterval: options.heartbeatInterval ?? 100,
+      leaseTimeout: options.electionTimeout ?? 500,
       maxClockDriftRatio: 0.1,
       isRestart,
       acknowledged: this.disk.acknowledged,

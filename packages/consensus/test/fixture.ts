@@ -47,6 +47,7 @@ export class Fixture {
       lastIndex: logStart.index + terms.length,
       electionTimeout: 500,
       heartbeatInterval: 100,
+      leaseTimeout: 500,
       maxClockDriftRatio: 0.1,
       isRestart: false,
       acknowledged: [],

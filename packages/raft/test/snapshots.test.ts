@@ -1,5 +1,4 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
-import { tuned } from '@copycat/utils/flow'
 import { raftChannel } from '@copycat/utils/internal'
 import { afterEach, describe, expect, it } from 'vitest'
 import type { RaftClient } from '@copycat/client'
@@ -79,7 +78,7 @@ describe('snapshots', () => {
     await client.close()
     const { lastIndex } = before.status
     await before.close()
-    const again = await cluster.open(1, 10_000, tuned({ snapshotThresholdBytes: fillBytes }))
+    const again = await cluster.open(1, 10_000, { snapshotThresholdBytes: fillBytes })
     await cluster.time.until(() => again.status.snapshotIndex > 0)
     expect(again.status.snapshotIndex).toBeGreaterThanOrEqual(lastIndex)
   })

@@ -163,8 +163,8 @@ export const reads: readonly Mutant[] = [
     edits: [
       {
         file: 'consensus/src/replication/leases.ts',
-        replace: 'electionTimeout * (1 - 2 * maxClockDriftRatio)',
-        by: 'electionTimeout',
+        replace: ' * (1 - 2 * maxClockDriftRatio)',
+        by: '',
       },
     ],
   },

@@ -22,16 +22,19 @@ export function isLeaseActive(state: RaftState): boolean {
  * majority is bound. The leader does not know when a follower received its message, only that it was after the round began. So
  * it counts from the start of the round, never from the arrival of the answer, which may have been delayed.
  *
+ * Election timeouts may differ between servers, and a server may restart with a smaller one. So the leader counts on no more than
+ * `leaseTimeout`, and every server promises at least that.
+ *
  * Unlike the rest of Raft, this relies on clocks. The leader's may run slow and a follower's fast, so the lease is shortened by
  * twice the allowed drift. It is computed for each read, because a timer that ends it could fire late (FAULTS L7).
  */
 export function leaseUntil(state: RaftState): number {
   if (!isLeaseActive(state)) return -Infinity
-  const { electionTimeout, maxClockDriftRatio } = state.options
+  const { electionTimeout, leaseTimeout, maxClockDriftRatio } = state.options
   const { index } = state.configurations.newest
   // A voter that has not stored this configuration may not know that leases are on, so its answer is no promise.
   const promisedAt = state.voters.reached(Infinity, ({ matchIndex, confirmedAt }) =>
     matchIndex >= index ? confirmedAt : -Infinity,
   )
-  return promisedAt + electionTimeout * (1 - 2 * maxClockDriftRatio)
+  return promisedAt + Math.min(electionTimeout, leaseTimeout) * (1 - 2 * maxClockDriftRatio)
 }

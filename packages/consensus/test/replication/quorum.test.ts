@@ -81,6 +81,7 @@ describe('the quorum of a state', () => {
       lastIndex: 0,
       electionTimeout: 500,
       heartbeatInterval: 100,
+      leaseTimeout: 500,
       maxClockDriftRatio: 0.1,
       isRestart: false,
       acknowledged: [],

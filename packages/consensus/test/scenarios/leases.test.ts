@@ -8,8 +8,8 @@ const withLeasesOn = configurationOf([1, 2, 3], [], true)
 const withLeasesOff = configurationOf([1, 2, 3])
 
 /** A leader of a cluster whose switch, entry 2, is on and known to 2 and 3; its lease starts with the next heartbeat. */
-function withLeases(): Fixture {
-  const fixture = new Fixture()
+function withLeases(electionTimeout = 500): Fixture {
+  const fixture = new Fixture({ electionTimeout })
   fixture.serve()
   fixture.sendAll(fixture.step({ type: 'configure', settings: { leases: true } }))
   for (const from of [2, 3]) fixture.receive(from, fixture.success(2))
@@ -239,6 +239,28 @@ describe('leases: what a follower promises', () => {
     expect(
       sends(fixture.receive(3, { ...voteRequest, transfer: true }), 'RequestVoteResponse').map(({ message }) => message),
     ).toEqual([{ type: 'RequestVoteResponse', term: 5, granted: true }])
+  })
+})
+
+describe('leases: while election timeouts differ', () => {
+  it.each([
+    ['has heard the leader', false],
+    ['has restarted', true],
+  ])('a voter with a short timeout that %s elects nobody during the lease', (_, isRestart) => {
+    const leader = withLeases(5_000)
+    const sentAt = beat(leader)
+    const lease = leader.core.leaseUntil - sentAt
+    expect(lease).toBe(400)
+
+    const voter = new Fixture({ electionTimeout: 150, isRestart, configurations: [{ index: 0, configuration: withLeasesOn }] })
+    if (!isRestart) voter.receive(2, append(1, 0, 0))
+    while (voter.core.nextTick <= lease) expect(sends(voter.tick(), 'PreVoteRequest')).toEqual([])
+    const voteAt = (now: number): unknown => {
+      voter.now = now
+      const effects = voter.receive(3, { type: 'RequestVoteRequest', term: 5, lastLogIndex: 9, lastLogTerm: 4 })
+      return sends(effects, 'RequestVoteResponse')[0]!.message
+    }
+    expect([voteAt(lease), voteAt(500)]).toMatchObject([{ granted: false }, { granted: true }])
   })
 })
 

@@ -127,6 +127,11 @@ export interface RaftServerOptions extends Partial<ClusterLimits> {
   /** Milliseconds between the leader's heartbeats. @default 150 */
   readonly heartbeatInterval?: number
   /**
+   * Bytes by which the log must grow before a snapshot is taken, or the size of the last snapshot if that is more. A larger value
+   * means fewer snapshots, but more disk space and a slower restart. @default 16 MiB
+   */
+  readonly snapshotThresholdBytes?: number
+  /**
    * Milliseconds without a keep-alive or request after which a session may expire, unless its client asks for another value.
    * @default 5000
    */
@@ -189,9 +194,10 @@ export type ResolvedRaftServerOptions = Required<Omit<RaftServerOptions, Optiona
   }
 
 /** See `Tuning` for their meaning. */
-const constants: { readonly maxPendingCommands: number; readonly snapshotThresholdBytes: number } = {
+const constants: { readonly maxPendingCommands: number; readonly leaseTimeout: number } = {
   maxPendingCommands: 65_536,
-  snapshotThresholdBytes: 16 * 1024 * 1024,
+  // Part of the protocol: members with different values could serve stale reads.
+  leaseTimeout: 500,
 }
 
 /** Every option, with its rule and its default. Rules that involve several options are in {@link resolveRaftServerOptions}. */
@@ -217,6 +223,7 @@ const table: OptionTable<Omit<RaftServerOptions, keyof ClusterLimits>> = {
   logger: {},
   electionTimeout: { check: checkDuration, default: 500 },
   heartbeatInterval: { check: checkDuration, default: 150 },
+  snapshotThresholdBytes: { check: (option, value) => checkInteger(option, value, 1), default: 16 * 1024 * 1024 },
   sessionTimeout: { default: 5_000 },
   maxSessionTimeout: { check: (option, value) => checkInteger(option, value, 1, 0xffff_ffff), default: 3_600_000 },
   maxMemoryBytes: { check: (option, value) => (value === Infinity ? undefined : checkInteger(option, value, 1)) },

@@ -28,7 +28,7 @@ export function createCore(
   { storage, log, isRestart, state }: RecoveredMember,
   configurations: readonly LoggedConfiguration[],
 ): RaftCore {
-  const { context, logger, memberId, electionTimeout, heartbeatInterval } = options
+  const { context, logger, memberId, electionTimeout, heartbeatInterval, leaseTimeout } = options
   const random = context.random('election')
   return new RaftCore({
     id: memberId,
@@ -41,6 +41,7 @@ export function createCore(
     lastIndex: log.lastIndex,
     electionTimeout,
     heartbeatInterval,
+    leaseTimeout,
     maxClockDriftRatio,
     isRestart,
     acknowledged: storage.acknowledged,

@@ -13,8 +13,8 @@ export interface Tuning {
   readonly maxQueueDelay?: number
   /** Server: commands that may wait on the leader to be applied. More are rejected with `COPYCAT_OVERLOADED`. */
   readonly maxPendingCommands?: number
-  /** Server: bytes by which the log must grow before a snapshot is taken, or the size of the last snapshot if that is more. */
-  readonly snapshotThresholdBytes?: number
+  /** Server: milliseconds that no read lease exceeds, and that every follower promises at least. */
+  readonly leaseTimeout?: number
   /** Storage: bytes of the log's end that stay in memory. Entries that are not synced yet stay in any case. */
   readonly cacheBytes?: number
 }

@@ -92,10 +92,11 @@ export class SimServer {
     this.wasUpdated ||= this.release === 2
     this.machine = this.events.machine(this)
     const { memberIds: _all, initialIds: _initial, maxSegmentSize, cacheBytes: _cache, ...rest } = settings
-    const { maxPendingCommands: _pending, snapshotThresholdBytes: _threshold, ...timing } = rest
+    const { maxPendingCommands: _pending, ...timing } = rest
     RaftServer.open({
       ...timing,
-      ...tuned(settings),
+      // Scaled with the run's timing, so that no slack between lease and promise hides a fault.
+      ...tuned({ ...settings, leaseTimeout: settings.electionTimeout }),
       memberId: this.id,
       ...this.membership,
       join: this.isJoining,
