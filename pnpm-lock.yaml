@@ -287,9 +287,6 @@ importers:
       '@copycat/all':
         specifier: workspace:^
         version: link:../all
-      '@copycat/bullmq':
-        specifier: workspace:^
-        version: link:../bullmq
       '@copycat/client':
         specifier: workspace:^
         version: link:../client
@@ -338,6 +335,9 @@ importers:
       commander:
         specifier: ^14.0.3
         version: 14.0.3
+      import-meta-resolve:
+        specifier: ^4.2.0
+        version: 4.2.0
       prom-client:
         specifier: ^15.1.3
         version: 15.1.3
@@ -348,9 +348,15 @@ importers:
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
+      '@copycat/bullmq':
+        specifier: workspace:^
+        version: link:../bullmq
       '@copycat/transport':
         specifier: workspace:^
         version: link:../transport
+      '@copycat/transport-ws':
+        specifier: workspace:^
+        version: link:../transport-ws
       tsup:
         specifier: 'catalog:'
         version: 8.5.1(@microsoft/api-extractor@7.61.0(@types/node@20.19.43))(jiti@2.7.0)(postcss@8.5.33)(supports-color@7.2.0)(tsx@4.23.15)(typescript@6.0.3)(yaml@2.9.1)
@@ -1197,6 +1203,9 @@ importers:
       '@copycat/state-machine':
         specifier: workspace:^
         version: link:../state-machine
+      '@copycat/transport-ws':
+        specifier: workspace:^
+        version: link:../transport-ws
       tsup:
         specifier: 'catalog:'
         version: 8.5.1(@microsoft/api-extractor@7.61.0(@types/node@20.19.43))(jiti@2.7.0)(postcss@8.5.33)(supports-color@7.2.0)(tsx@4.23.15)(typescript@6.0.3)(yaml@2.9.1)
@@ -6089,6 +6098,9 @@ packages:
   import-lazy@4.0.0:
     resolution: {integrity: sha512-rKtvo6a868b5Hu3heneU+L4yEQ4jYKLtjpnPeUdK7h0yzXGmyBTypknlkCvHFBqfX9YlorEiMM6Dnq/5atfHkw==}
     engines: {node: '>=8'}
+
+  import-meta-resolve@4.2.0:
+    resolution: {integrity: sha512-Iqv2fzaTQN28s/FwZAoFq0ZSs/7hMAHJVX+w8PZl3cY19Pxk6jFFalxQoIfW2826i/fDLXv8IiEZRIT0lDuWcg==}
 
   imurmurhash@0.1.4:
     resolution: {integrity: sha512-JmXMZ6wuvDmLiHEml9ykzqO6lwFbof0GG4IkcGaENdCRDDmMVnny7s5HsIgHCbaq0w2MyPhDqkhTUgS2LU2PHA==}
@@ -11061,6 +11073,8 @@ snapshots:
   ignore@7.0.5: {}
 
   import-lazy@4.0.0: {}
+
+  import-meta-resolve@4.2.0: {}
 
   imurmurhash@0.1.4: {}
 

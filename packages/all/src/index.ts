@@ -9,7 +9,7 @@
  */
 export { allResources } from './all-resources.ts'
 export { openCopycat } from './open-copycat.ts'
-export type { CopycatInstance, OpenCopycatOptions } from '@copycat/open'
+export type { CopycatInstance, OpenCopycatOptions, TransportFactory, TransportSettings } from '@copycat/open'
 export { RaftClient } from '@copycat/client'
 export type { RaftClientOptions, RaftSession, SessionLease, SessionState } from '@copycat/client'
 export {

@@ -4,7 +4,7 @@ import type { Copycat } from '@copycat/core'
 import type { MemberReport } from '@copycat/protocol'
 import { CopycatError } from '@copycat/utils'
 import type { Command } from 'commander'
-import type { ConnectionOptions } from './connection.ts'
+import { type ConnectionOptions, openConnection } from './connection.ts'
 import { ClusterClients } from './cluster-clients.ts'
 import { ExitCode } from './exit-code.ts'
 import { CommandFailure, failureText } from './failure.ts'
@@ -111,7 +111,7 @@ export class Cli {
 
   /** Runs `use` with the clients of the cluster, and closes them afterwards. */
   async useClients<T>(use: (clients: ClusterClients) => Promise<T>): Promise<T> {
-    await using clients = new ClusterClients(this.options, this.terminal.env)
+    await using clients = new ClusterClients(await openConnection(this.options, this.terminal.env), this.terminal.env)
     this.origin = clients.origin
     const reason = await clients.unreachableReason()
     if (reason !== undefined) {

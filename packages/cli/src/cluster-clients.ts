@@ -4,7 +4,7 @@ import { AdminClient } from '@copycat/client'
 import { CopycatClient } from '@copycat/core'
 import { claimedName } from '@copycat/protocol/internal'
 import { silentLogger } from '@copycat/utils'
-import { type Connection, type ConnectionOptions, openConnection } from './connection.ts'
+import type { Connection, OpenedConnection } from './connection.ts'
 import { TolerantSerializer } from './tolerant-serializer.ts'
 
 /** Milliseconds in which a client must find the cluster, and in which each of its calls must be answered. */
@@ -23,9 +23,7 @@ export class ClusterClients implements AsyncDisposable {
   private readonly admins = new Map<number | undefined, AdminClient>()
   private client: Promise<CopycatClient> | undefined
 
-  /** @throws as {@link openConnection}. */
-  constructor(options: ConnectionOptions, env: Readonly<Record<string, string | undefined>>) {
-    const { connection, origin, directory } = openConnection(options, env)
+  constructor({ connection, origin, directory }: OpenedConnection, env: Readonly<Record<string, string | undefined>>) {
     this.directory = directory
     this.connection = connection
     this.origin = origin

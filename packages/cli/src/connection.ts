@@ -1,6 +1,8 @@
-import { readFileSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import {
+  createTransport,
   type Environment,
   type GivenSettings,
   findLocalDirectory,
@@ -14,7 +16,7 @@ import {
 } from '@copycat/open/internal'
 import { formatAddress, type MemberAddress } from '@copycat/protocol'
 import type { Transport } from '@copycat/transport'
-import { TcpTransport, type TcpTransportOptions } from '@copycat/transport-tcp'
+import type { TcpTransportOptions } from '@copycat/transport-tcp'
 import { definedOptions, silentLogger } from '@copycat/utils'
 import { type Command, Option } from 'commander'
 import { ExitCode } from './exit-code.ts'
@@ -26,6 +28,7 @@ export interface ConnectionOptions {
   readonly clusterId?: string
   readonly secretFile?: string
   readonly client?: string
+  readonly transport?: string
   readonly tls?: boolean
   readonly tlsCa?: string
   readonly tlsCert?: string
@@ -47,6 +50,7 @@ export function addConnectionOptions(command: Command): void {
     .option('--cluster-id <id>', 'connect only to the cluster with this id (or COPYCAT_CLUSTER_ID)')
     .option('--secret-file <file>', 'file containing the secret (or the secret itself in COPYCAT_SECRET)')
     .option('--client <name>', 'client that the secret belongs to (or COPYCAT_CLIENT; default: the members)')
+    .option('--transport <module>', 'file or package whose default export creates the transport (default: TCP)')
     .option('--tls', 'connect with TLS')
     .addOption(tls('--tls-ca <file>', 'CA certificates to trust'))
     .addOption(tls('--tls-cert <file>', 'client certificate, if the members require one'))
@@ -61,17 +65,21 @@ export interface Connection {
   readonly clusterId?: string
 }
 
+/** A {@link Connection}, and what is known about its cluster. */
+export interface OpenedConnection {
+  readonly connection: Connection
+  /** A phrase that tells the user which cluster this is and why it was chosen. */
+  readonly origin: string
+  /** The directory of the local cluster, if it is that one. */
+  readonly directory: SharedDirectory | undefined
+}
+
 /**
  * The addresses to ask, and the transport to do it with.
- * @returns as `origin`, a phrase that tells the user which cluster this is and why it was chosen; and as `directory`, that of
- * the local cluster if it is that one.
  * @throws {ConfigurationError} as the transport does.
  * @throws {CommandFailure} if a file cannot be read.
  */
-export function openConnection(
-  options: ConnectionOptions,
-  env: Environment,
-): { readonly connection: Connection; readonly origin: string; readonly directory: SharedDirectory | undefined } {
+export async function openConnection(options: ConnectionOptions, env: Environment): Promise<OpenedConnection> {
   const given = readSettings(connectionSettings(options), env)
   const path = given.dataDir === undefined ? findLocalDirectory() : resolve(given.dataDir)
   const local = given.members === undefined ? readLocalCluster(path) : undefined
@@ -79,14 +87,33 @@ export function openConnection(
   const settings = { ...local, ...given }
   const { members = [directory === undefined ? defaultMember : localMember(directory.listening?.port)], clusterId } = settings
   const secrets = secretsOf(settings)
-  const tcp = new TcpTransport({
+  const inner = await createTransport(await transportModule(options), {
     ...(secrets !== undefined && { secrets }),
     ...(options.tls === true && { tls: tlsOptions(options) }),
     logger: silentLogger,
   })
-  const transport = directory === undefined ? tcp : new LocalClusterTransport(directory, tcp)
+  const transport = directory === undefined ? inner : new LocalClusterTransport(directory, inner)
   const connection = { members, transport, ...(clusterId !== undefined && { clusterId }) }
   return { connection, origin: originOf(given, path, local !== undefined), directory }
+}
+
+/**
+ * Finds the module of `--transport` from the working directory, because it is the project's dependency and not this package's.
+ * @throws (rejects) {CommandFailure} if there is no such package.
+ */
+export async function transportModule({ transport }: ConnectionOptions): Promise<URL | undefined> {
+  if (transport === undefined) return undefined
+  const { resolve: resolveImport } = await import('import-meta-resolve')
+  try {
+    if (statSync(transport, { throwIfNoEntry: false })?.isFile() === true) return pathToFileURL(transport)
+    return new URL(resolveImport(transport, pathToFileURL('./').href))
+  } catch (cause) {
+    throw new CommandFailure(
+      `--transport must name a file or an installed package: ${(cause as Error).message}.`,
+      ExitCode.usage,
+      { cause },
+    )
+  }
 }
 
 function originOf({ members, sources, dataDir }: Settings, path: string, hasLocalCluster: boolean): string {

@@ -7,6 +7,7 @@
  *
  * @packageDocumentation
  */
+export type { TransportFactory, TransportSettings } from './environment/create-transport.ts'
 export type { CopycatInstance } from './open/copycat-instance.ts'
 export { openCopycat } from './open/open-copycat.ts'
 export type { OpenCopycatOptions } from './open/options.ts'

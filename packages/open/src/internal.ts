@@ -1,4 +1,5 @@
 // For `@copycat/cli`, which reads the same variables as `openCopycat`. Not covered by semver: it may change in any release.
+export { createTransport } from './environment/create-transport.ts'
 export { checkDirectoryMember } from './environment/directory-member.ts'
 export {
   ensureLocalCluster,

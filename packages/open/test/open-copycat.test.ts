@@ -4,11 +4,14 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { AdminClient } from '@copycat/client'
+import { TcpTransport } from '@copycat/transport-tcp'
+import { WebSocketTransport } from '@copycat/transport-ws'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { ResourceType } from '@copycat/core'
 import { defineResource } from '@copycat/define-resource'
 import { DistributedMap } from '@copycat/resources-collections'
 import { type CopycatInstance, openCopycat, type OpenCopycatOptions } from '../src/index.ts'
+import { variables } from '../src/environment/settings.ts'
 import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 
 interface Project {
@@ -153,7 +156,14 @@ describe('openCopycat', () => {
     [{ thread: 'workers' }, /thread must be 'main' or 'worker'/],
     [{ directory: 'data' }, /unknown option directory.*dataDir/],
     [{ maxMemoryBytes: -1 }, /maxMemoryBytes must be/],
-    [{ electionTimeout: 900 }, /unknown option electionTimeout/],
+    [{ electionTimeout: 400 }, /electionTimeout must be at least/],
+    [{ snapshotThresholdBytes: 0 }, /snapshotThresholdBytes must be/],
+    [{ resources: [] }, /resources must list the resource types/],
+    [{ transport: TcpTransport }, /transport must be a function such as/],
+    [{ transport: () => undefined }, /must create a Transport/],
+    [{ transport: () => new TcpTransport() }, /must pass its settings on/],
+    [{ transport: () => new TcpTransport(), thread: 'worker' }, /transport must be the URL of its module/],
+    [{ transport: new URL('missing.js', import.meta.url) }, /must be a module that can be loaded/],
     [
       {
         thread: 'worker',
@@ -163,6 +173,35 @@ describe('openCopycat', () => {
     ],
   ])('refuses %j', async (options, message) => {
     await expect(newProject().open(options as OpenCopycatOptions)).rejects.toThrow(message)
+  })
+
+  it('gives the secret to the transport that a factory creates, and closes that transport', async () => {
+    const secret = 'the secret of the members'
+    const copycat = await newProject().open({
+      members: '127.0.0.1:0',
+      memberId: 1,
+      secret,
+      transport: (settings) => new WebSocketTransport(settings),
+    })
+    const { address } = copycat.server!
+    const logger = { warn: vi.fn() }
+    const [friend, stranger] = [new WebSocketTransport({ secrets: { members: [secret] } }), new WebSocketTransport({ logger })]
+    await friend.connect(address, { timeout: 10_000 })
+    await expect(stranger.connect(address, { timeout: 10_000 })).rejects.toThrow('requires a secret')
+    await Promise.all([friend.close(), stranger.close(), copycat.close()])
+    await expect(copycat.connection.transport.connect(address)).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
+  })
+
+  it.each(Object.keys(variables))('has the option %s for the matching variable', async (option) => {
+    const opening = newProject().open({ members: '127.0.0.1:0', memberId: 1, [option]: '' })
+    await expect(opening).rejects.toThrow(new RegExp(`^option ${option} must`))
+  })
+
+  it('passes COPYCAT_ELECTION_TIMEOUT to the member', async () => {
+    vi.stubEnv('COPYCAT_ELECTION_TIMEOUT', '400')
+    onTestFinished(() => void vi.unstubAllEnvs())
+    await expect(newProject().open()).rejects.toThrow('COPYCAT_ELECTION_TIMEOUT must be at least')
+    expect((await newProject().open({ electionTimeout: 2_000 })).isOpen).toBe(true)
   })
 
   it('does not open while `next build` runs', async () => {

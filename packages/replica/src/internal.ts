@@ -2,3 +2,4 @@
 export type { AnyReplicaOptions } from './options.ts'
 export { handleStopSignals } from './stop-signals.ts'
 export { loadResources } from './thread/load-resources.ts'
+export { load as loadReference } from './thread/module-reference.ts'

@@ -13,7 +13,7 @@ const maxListed = 20
 
 /** Reads a whole backup, as a new cluster would, and prints its contents. */
 export async function checkBackup(cli: Cli, file: string): Promise<void> {
-  const manager = new ResourceManager(serverResources)
+  const manager = new ResourceManager(await serverResources())
   const contents = await cli
     .wait('the end of the backup', readBackup({ file, stateMachine: manager }))
     .catch((error: unknown) => {

@@ -17,7 +17,7 @@ export async function recover(cli: Cli, directory: string, file: string, isConfi
   const memberId = usableMember(directory, report)
   for (const paragraph of warnings(report)) cli.notify(paragraph)
   await cli.confirm(`This writes ${file} and changes nothing else.`, isConfirmed)
-  const manager = new ResourceManager(serverResources)
+  const manager = new ResourceManager(await serverResources())
   const { COPYCAT_IGNORE_HASHES_BEFORE } = cli.terminal.env
   const { ignoreHashesBefore } = readSettings({}, { COPYCAT_IGNORE_HASHES_BEFORE })
   const options = { directory, memberId, file, stateMachine: manager, logger: silentLogger }

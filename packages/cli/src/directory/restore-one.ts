@@ -16,12 +16,11 @@ export interface RestoreFlags {
 /** Writes one resource of a backup into the cluster. */
 export async function restoreOne(cli: Cli, file: string, flags: RestoreFlags): Promise<void> {
   const { path, to = path } = flags
+  const resources = await serverResources()
   const restored = await cli.useResources((copycat) =>
-    cli
-      .wait(`the restore of ${path}`, restoreResource(copycat, { file, resources: serverResources, ...flags }))
-      .catch((error: unknown) => {
-        throw failureOf(error, file, flags)
-      }),
+    cli.wait(`the restore of ${path}`, restoreResource(copycat, { file, resources, ...flags })).catch((error: unknown) => {
+      throw failureOf(error, file, flags)
+    }),
   )
   const { type, commands, timeOfDay } = restored
   cli.print(

@@ -2,6 +2,10 @@ import { unwatchFile, watchFile } from 'node:fs'
 import type { Logger, TcpTransport } from '@copycat/all'
 import type { ServerAccess } from './settings.ts'
 
+/** A custom transport may lack any of these. */
+type Reloadable = Pick<TcpTransport, 'name'>
+  & Partial<Pick<TcpTransport, 'reloadSecrets' | 'reloadCertificates' | 'certificateEnd'>>
+
 /** Polling interval in milliseconds. File system events would miss the symlink swaps by which Kubernetes updates secrets. */
 const interval = 1_000
 
@@ -10,14 +14,14 @@ const settling = 200
 
 /** Reloads a transport's secrets and certificates when their files change. Invalid ones are logged, and the old ones stay. */
 export class CredentialWatch implements Disposable {
-  private readonly transport: TcpTransport
+  private readonly transport: Reloadable
   private readonly read: () => ServerAccess
   private readonly logger: Logger
   private readonly files = new Set<string>()
   private timer: NodeJS.Timeout | undefined
 
   /** @param read reads the settings again. */
-  constructor(transport: TcpTransport, files: readonly string[], read: () => ServerAccess, logger: Logger) {
+  constructor(transport: Reloadable, files: readonly string[], read: () => ServerAccess, logger: Logger) {
     this.transport = transport
     this.read = read
     this.logger = logger
@@ -44,11 +48,13 @@ export class CredentialWatch implements Disposable {
     this.watch(files)
     this.attempt('secrets', () => {
       if (secrets === undefined) return
+      if (this.transport.reloadSecrets === undefined) throw new Error(`the transport ${this.transport.name} needs a restart`)
       this.transport.reloadSecrets(secrets)
       this.logger.info('reloaded its secrets')
     })
     this.attempt('certificates', () => {
       if (tls === undefined) return
+      if (this.transport.reloadCertificates === undefined) throw new Error(`the transport ${this.transport.name} needs a restart`)
       this.transport.reloadCertificates(tls)
       this.warnOfExpiry()
     })

@@ -1,9 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { CopycatReplica, livenessHandler, type Logger, readinessHandler, Storage, TcpTransport } from '@copycat/all'
-import { checkDirectoryMember, SharedDirectory, withSource } from '@copycat/open/internal'
+import { CopycatReplica, livenessHandler, type Logger, readinessHandler, Storage } from '@copycat/all'
+import { checkDirectoryMember, createTransport, SharedDirectory, withSource } from '@copycat/open/internal'
 import type { Health } from '@copycat/protocol'
 import { CopycatError } from '@copycat/utils'
 import type { Cli } from '../cli.ts'
+import { transportModule } from '../connection.ts'
 import { CommandFailure } from '../failure.ts'
 import type { Terminal } from '../terminal.ts'
 import { serverResources } from '../server-resources.ts'
@@ -29,7 +30,8 @@ export async function runServer(cli: Cli, flags: ServerFlags): Promise<void> {
     replica: options,
   } = await serverSettings(flags, cli.options, terminal.env)
   const logger = loggerFor(terminal)
-  const transport = new TcpTransport({ ...access, logger })
+  const transport = await createTransport(await transportModule(cli.options), { ...access, logger })
+  await using _closing = { [Symbol.asyncDispose]: () => transport.close() }
   using credentials = new CredentialWatch(transport, files, read, logger)
   terminal.onReload?.(credentials.changed)
   const shared = new SharedDirectory(directory)
@@ -37,7 +39,7 @@ export async function runServer(cli: Cli, flags: ServerFlags): Promise<void> {
     // Wait for the cluster without a timeout: a supervisor may start the members in any order, and perhaps hours apart.
     openTimeout: Infinity,
     ...options,
-    resources: serverResources,
+    resources: await serverResources(),
     storage: new Storage({ directory }),
     transport,
     logger,

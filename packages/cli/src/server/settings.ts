@@ -83,8 +83,11 @@ export async function serverSettings(flags: ServerFlags, common: ConnectionOptio
     const text = `A server must know which member it is, but ${placement.reason}. Set --id or COPYCAT_ID.`
     throw new CommandFailure(text, ExitCode.usage)
   }
-  const { clusterId, bootstrap, join, restore, ignoreHashesBefore } = settings
-  const replica = { ...options, ...(definedOptions({ clusterId, bootstrap, restore, join, ignoreHashesBefore }) as PlainOptions) }
+  const { clusterId, bootstrap, join, restore, ignoreHashesBefore, electionTimeout } = settings
+  const replica = {
+    ...options,
+    ...(definedOptions({ clusterId, bootstrap, restore, join, ignoreHashesBefore, electionTimeout }) as PlainOptions),
+  }
   const rest = {
     placement,
     directory: placement.dataDir,

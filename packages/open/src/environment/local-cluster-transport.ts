@@ -1,5 +1,4 @@
 import { type Connection, type ConnectOptions, type Transport, TransportError } from '@copycat/transport'
-import type { TcpTransport } from '@copycat/transport-tcp'
 import { localMember, unreachableReason } from './local-cluster.ts'
 import type { SharedDirectory } from './shared-directory.ts'
 
@@ -10,13 +9,13 @@ import type { SharedDirectory } from './shared-directory.ts'
 export class LocalClusterTransport implements Transport {
   readonly name: string
   private readonly directory: SharedDirectory
-  private readonly tcp: TcpTransport
+  private readonly inner: Transport
 
-  /** @param tcp makes the connections, and is closed with this transport. */
-  constructor(directory: SharedDirectory, tcp: TcpTransport) {
-    this.name = tcp.name
+  /** @param inner makes the connections, and is closed with this transport. */
+  constructor(directory: SharedDirectory, inner: Transport) {
+    this.name = inner.name
     this.directory = directory
-    this.tcp = tcp
+    this.inner = inner
   }
 
   async connect(_address: unknown, options?: ConnectOptions): Promise<Connection> {
@@ -25,16 +24,16 @@ export class LocalClusterTransport implements Transport {
     const unreachable = unreachableReason(directory.path, owner)
     const listening = directory.listening
     if (unreachable === undefined && listening !== undefined && listening.lock === owner?.id)
-      return this.tcp.connect(localMember(listening.port), options)
+      return this.inner.connect(localMember(listening.port), options)
     const reason = unreachable ?? `process ${owner!.pid} is still opening the local cluster in ${directory.path}`
     throw new TransportError('COPYCAT_TRANSPORT_CONNECT_FAILED', reason)
   }
 
   listen(...args: Parameters<Transport['listen']>): ReturnType<Transport['listen']> {
-    return this.tcp.listen(...args)
+    return this.inner.listen(...args)
   }
 
   close(): Promise<void> {
-    return this.tcp.close()
+    return this.inner.close()
   }
 }

@@ -133,6 +133,7 @@ function signOfDeployment(settings: Settings, env: Environment, dataDir: string)
   const isTest = testRunnerOf(env) !== undefined
   const isHarmless = (name: keyof typeof variables): boolean =>
     name === 'ignoreHashesBefore'
+    || name === 'electionTimeout'
     || ((name === 'dataDir' || name === 'restore')
       && (sources[name] !== variables[name] || isTest || existsSync(localFile(dataDir))))
   const names = Object.keys(variables) as (keyof typeof variables)[]

@@ -8,7 +8,7 @@ import { parseMembers } from './member-list.ts'
 export type Environment = Readonly<Record<string, string | undefined>>
 
 /** The settings that differ from one deployment to the next. Each has an environment variable, which the option overrides. */
-export interface EnvironmentOptions {
+export interface GivenSettings {
   /**
    * `COPYCAT_MEMBERS`: the voters, the same list for all processes. Examples: `shop-{0..2}.shop`, `a:5001,b:5001,c:5001`,
    * `1=a,2=b,3=c`. Without ids, members are numbered by their position in the list, starting at 1, so only add new ones at the
@@ -43,10 +43,11 @@ export interface EnvironmentOptions {
    * @default its own entry in `members` if that is an IP address or `localhost`; otherwise all addresses of the machine
    */
   readonly listen?: string | { readonly host?: string; readonly port?: number }
-}
-
-/** Adds the settings that `openCopycat` reads only from variables. The command `copycat` also has flags for them. */
-export interface GivenSettings extends EnvironmentOptions {
+  /**
+   * `COPYCAT_ELECTION_TIMEOUT`: milliseconds without a leader after which a member starts an election; at least 450. Raise it on
+   * slow networks or busy machines. Members may differ while a new value is rolled out. @default 500
+   */
+  readonly electionTimeout?: number
   /** `COPYCAT_CLIENT`: the client name to authenticate as, with `secret`. @default none: `secret` is the members' secret */
   readonly client?: string
   /** `COPYCAT_JOIN`, `true` or `false`: a member never bootstraps, and may take an id that was removed. @default false */
@@ -71,6 +72,7 @@ export const variables: Readonly<Record<keyof GivenSettings, string>> = Object.f
   bootstrap: 'COPYCAT_BOOTSTRAP',
   join: 'COPYCAT_JOIN',
   listen: 'COPYCAT_LISTEN',
+  electionTimeout: 'COPYCAT_ELECTION_TIMEOUT',
   restore: 'COPYCAT_RESTORE',
   ignoreHashesBefore: 'COPYCAT_IGNORE_HASHES_BEFORE',
 })
@@ -100,7 +102,7 @@ export function readSettings(options: GivenSettings, env: Environment): Settings
   return definedOptions({
     sources,
     members: read('members', membersOf),
-    memberId: read('memberId', memberIdOf),
+    memberId: read('memberId', positiveIntegerOf),
     dataDir: read('dataDir', textOf),
     secret: read('secret', secretOf),
     client: read('client', textOf),
@@ -108,6 +110,7 @@ export function readSettings(options: GivenSettings, env: Environment): Settings
     bootstrap: read('bootstrap', bootstrapOf),
     join: read('join', booleanOf),
     listen: read('listen', listenOf),
+    electionTimeout: read('electionTimeout', positiveIntegerOf),
     restore: read('restore', textOf),
     ignoreHashesBefore: read('ignoreHashesBefore', dateOf),
   }) as Settings
@@ -174,10 +177,10 @@ function membersOf(value: unknown, source: string): readonly Member[] {
   throw new ConfigurationError(source, value, 'must be a string such as a:5001,b:5001,c:5001, or a list of { id, host, port }')
 }
 
-function memberIdOf(value: unknown, source: string): number {
-  const id = typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value
-  checkInteger(source, id, 1)
-  return id
+function positiveIntegerOf(value: unknown, source: string): number {
+  const number = typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value
+  checkInteger(source, number, 1)
+  return number
 }
 
 function textOf(value: unknown, source: string): string {

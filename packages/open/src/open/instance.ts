@@ -24,7 +24,7 @@ import { listenerLogger } from '@copycat/utils/internal'
 import { withSource } from '../environment/settings.ts'
 import type { CopycatInstance } from './copycat-instance.ts'
 import { RoleRunner } from './role-runner.ts'
-import { planOf, type Request } from './plan.ts'
+import { type Plan, planOf, type Request } from './plan.ts'
 
 type Opened = CopycatReplica | CopycatClient
 
@@ -175,14 +175,17 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
 
   private async prepare(): Promise<RoleRunner> {
     const { request, logger } = this
+    let plan: Plan | undefined
     try {
-      return (this.runner = new RoleRunner(request, await planOf(request), logger, {
+      plan = await planOf(request)
+      return (this.runner = new RoleRunner(request, plan, logger, {
         // The default logger shows only warnings, so write this informational line to the standard error directly.
         announce: (line) =>
           request.options.logger === undefined ? void process.stderr.write(`Copycat ${line}\n`) : logger.info(line),
         failed: (failure) => this.failed(failure),
       }))
     } catch (error) {
+      await plan?.transport.close()
       throw withSource(error, request.settings)
     }
   }

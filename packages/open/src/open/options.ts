@@ -10,16 +10,17 @@ import {
   type OptionRules,
 } from '@copycat/utils'
 import { oneOf } from '@copycat/utils/flow'
-import type { EnvironmentOptions } from '../environment/settings.ts'
+import type { TransportFactory } from '../environment/create-transport.ts'
+import type { GivenSettings } from '../environment/settings.ts'
 
 /**
  * Options for {@link openCopycat}. A client ignores those that only apply to members. For anything else that a member or a client
- * can be given, such as different election timeouts, use `CopycatReplica.open` or `CopycatClient.open`.
+ * can be given, such as a different storage, use `CopycatReplica.open` or `CopycatClient.open`.
  */
 export interface OpenCopycatOptions
   extends
-    EnvironmentOptions,
-    Pick<CopycatReplicaOptions, 'sessionTimeout' | 'callTimeout' | 'serializer'>,
+    GivenSettings,
+    Pick<CopycatReplicaOptions, 'sessionTimeout' | 'callTimeout' | 'serializer' | 'snapshotThresholdBytes'>,
     Pick<CopycatReplicaOptions, 'permissions' | 'maxMemoryBytes' | 'upgradeAfter' | 'checkDeterminism'>,
     Pick<TcpTransportOptions, 'tls' | 'secrets' | 'insecure'> {
   /**
@@ -27,6 +28,11 @@ export interface OpenCopycatOptions
    * and lists of types that it exports are used. `thread: 'worker'` needs URLs for types that are not built in. @default []
    */
   readonly resources?: readonly (ResourceType | URL)[]
+  /**
+   * Creates the transport from the configured secrets. A URL names a module whose default export is such a function or a transport
+   * class. `thread: 'worker'` needs a URL. @default TCP
+   */
+  readonly transport?: TransportFactory | URL
   /** With `client`, this process never runs a member, not even as a standby. Use it for scripts. @default 'auto' */
   readonly role?: 'auto' | 'client'
   /**
@@ -68,6 +74,17 @@ const rules: OptionRules<OpenCopycatOptions> = {
   clusterId: true,
   bootstrap: true,
   listen: true,
+  client: true,
+  join: true,
+  restore: true,
+  ignoreHashesBefore: true,
+  electionTimeout: true,
+  snapshotThresholdBytes: true,
+  transport: (option, value) => {
+    if (value instanceof URL || (typeof value === 'function' && !('connect' in Object(value.prototype)))) return
+    const rule = 'must be a function such as (settings) => new MyTransport(settings), or the URL of a module'
+    throw new ConfigurationError(option, typeof value === 'string' ? value : '(hidden)', rule)
+  },
   tls: true,
   secrets: true,
   insecure: true,
@@ -93,4 +110,8 @@ const rules: OptionRules<OpenCopycatOptions> = {
 /** @throws {ConfigurationError} */
 export function checkOpenOptions(options: OpenCopycatOptions): void {
   checkOptions(options, rules)
+  if (options.thread === 'worker' && typeof options.transport === 'function') {
+    const rule = "must be the URL of its module for thread: 'worker', such as new URL('./transport.js', import.meta.url)"
+    throw new ConfigurationError('transport', 'a function', rule)
+  }
 }

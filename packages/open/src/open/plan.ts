@@ -4,8 +4,9 @@ import type { ResourceType } from '@copycat/core'
 import type { Member } from '@copycat/protocol'
 import { type AnyReplicaOptions, loadResources } from '@copycat/replica/internal'
 import { Storage } from '@copycat/storage'
-import { TcpTransport } from '@copycat/transport-tcp'
-import { ConfigurationError, definedOptions, loggerOf, type LoggerTarget, warningLogger } from '@copycat/utils'
+import type { Transport } from '@copycat/transport'
+import { ConfigurationError, definedOptions, loggerOf, warningLogger } from '@copycat/utils'
+import { createTransport, type TransportSettings } from '../environment/create-transport.ts'
 import { createIgnoredDirectory, ensureLocalCluster, localMember, readLocalCluster } from '../environment/local-cluster.ts'
 import { LocalClusterTransport } from '../environment/local-cluster-transport.ts'
 import { isLoopback } from '../environment/member-list.ts'
@@ -25,7 +26,7 @@ export interface Request {
 
 /** The transport and the options from which this process opens its client or member. */
 export interface Plan {
-  readonly transport: TcpTransport
+  readonly transport: Transport
   readonly client: RaftClientOptions
   /** Absent: the process never runs a member. */
   readonly member?: AnyReplicaOptions
@@ -45,9 +46,14 @@ export async function planOf(request: Request): Promise<Plan> {
   const secrets = isConfigured ? given : withGeneratedSecret(await generatedSecretOf(request), given)
   const directory = 'dataDir' in placement ? new SharedDirectory(placement.dataDir) : undefined
   const logger = options.logger ?? warningLogger()
-  const transport = transportOf(secrets, options, members, logger)
+  const access = accessOf(secrets, options, members)
+  // Nobody else could run a temporary cluster, so there even a script with the role `client` runs the member.
+  const isClient = placement.kind === 'client' || (options.role === 'client' && placement.kind !== 'temporary')
+  const resources = isClient ? [] : await resourcesOf(request)
+  if (!isClient && directory !== undefined) await createIgnoredDirectory(directory.path)
+  const transport = await createTransport(options.transport, { ...access, logger: loggerOf(logger, 'transport') })
   const { sessionTimeout, callTimeout, serializer, thread, permissions, maxMemoryBytes, upgradeAfter, checkDeterminism } = options
-  const { clusterId, bootstrap, join, restore, ignoreHashesBefore } = settings
+  const { clusterId, bootstrap, join, restore, ignoreHashesBefore, electionTimeout } = settings
   // In development, compilers often block the event loop, so warn only about stalls long enough to end the session.
   const stallThreshold = isConfigured ? undefined : (sessionTimeout ?? 5_000)
   const shared = {
@@ -63,8 +69,7 @@ export async function planOf(request: Request): Promise<Plan> {
   const clientTransport = placement.kind === 'local' ? new LocalClusterTransport(directory!, transport) : transport
   const client = definedOptions({ ...shared, transport: clientTransport }) as RaftClientOptions
   const plan = { transport, client, ...(directory !== undefined && { directory }) }
-  // Nobody else could run a temporary cluster, so there even a script with the role `client` runs the member.
-  if (placement.kind === 'client' || (options.role === 'client' && placement.kind !== 'temporary')) return plan
+  if (isClient) return plan
   const place =
     placement.kind === 'member'
       ? { memberId: placement.memberId, listen: placement.listen, upgradeAfter, bootstrap }
@@ -79,12 +84,16 @@ export async function planOf(request: Request): Promise<Plan> {
     join,
     restore,
     ignoreHashesBefore,
-    transport,
+    electionTimeout,
+    snapshotThresholdBytes: options.snapshotThresholdBytes,
+    transport:
+      thread === 'worker' && options.transport instanceof URL
+        ? { module: options.transport, export: 'default', options: access }
+        : transport,
     storage: new Storage(directory === undefined ? { level: 'MEMORY' } : { directory: directory.path }),
-    resources: await resourcesOf(request),
+    resources,
     openTimeout: options.openTimeout ?? Infinity,
   }) as AnyReplicaOptions
-  if (directory !== undefined) await createIgnoredDirectory(directory.path)
   return { ...plan, member: replica }
 }
 
@@ -97,24 +106,22 @@ async function generatedSecretOf({ options, placement }: Request): Promise<strin
   throw new ConfigurationError(variables.members, undefined, rule)
 }
 
-function transportOf(
+function accessOf(
   secrets: OpenCopycatOptions['secrets'],
   options: OpenCopycatOptions,
   members: readonly Member[],
-  logger: LoggerTarget,
-): TcpTransport {
+): TransportSettings {
   const { tls, insecure } = options
   const hasSecrets = secrets !== undefined && Object.keys(secrets).length > 0
   if (!hasSecrets && tls === undefined && insecure !== true && !members.every(({ host }) => isLoopback(host))) {
     const rule = 'must be the same random string on all instances, such as the output of `openssl rand -hex 32`'
     throw new ConfigurationError(variables.secret, undefined, rule)
   }
-  return new TcpTransport({
+  return {
     ...(hasSecrets && { secrets }),
     ...(tls !== undefined && { tls }),
     ...(insecure !== undefined && { insecure }),
-    logger: loggerOf(logger, 'transport'),
-  })
+  }
 }
 
 async function resourcesOf({

@@ -1,0 +1,1 @@
+export { WebSocketTransport as default } from '@copycat/transport-ws'
