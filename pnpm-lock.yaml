@@ -918,15 +918,33 @@ importers:
       '@copycat-tooling/build-config':
         specifier: workspace:*
         version: link:../../tooling/build-config
+      '@copycat-tooling/release':
+        specifier: workspace:*
+        version: link:../../tooling/release
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
       '@copycat/cli':
         specifier: workspace:*
         version: link:../cli
+      '@copycat/executor':
+        specifier: workspace:*
+        version: link:../executor
+      '@copycat/kit':
+        specifier: workspace:*
+        version: link:../kit
+      '@copycat/transport':
+        specifier: workspace:*
+        version: link:../transport
+      '@copycat/transport-stream':
+        specifier: workspace:*
+        version: link:../transport-stream
       cross-env:
         specifier: 'catalog:'
         version: 10.1.0
+      execa:
+        specifier: 'catalog:'
+        version: 9.6.1
       kubernetes-models:
         specifier: 5.1.0
         version: 5.1.0

@@ -29,4 +29,4 @@ export type { Guard, Precondition, Transaction, Transactional, TransactionParts 
 // What no resource class can do without. Under pnpm, a program can import only what it has installed itself.
 export { Command, Query } from '@copycat/protocol'
 export { StateMachine } from '@copycat/state-machine'
-export type { Commit, Executor } from '@copycat/state-machine'
+export type { ClientSession, Commit, Executor } from '@copycat/state-machine'

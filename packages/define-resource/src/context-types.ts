@@ -65,6 +65,7 @@ export interface QueryContext<State, Code extends string = never> {
   readonly session: SessionId
   /**
    * Ends the handler and drops its changes. The caller gets an `ApplicationError` with this code and the outcome `not-applied`.
+   * Write `return c.fail(…)`, or TypeScript does not narrow types after the call.
    * @param message @default the code
    * @param data becomes `error.data`: plain data of at most 2,048 bytes.
    */

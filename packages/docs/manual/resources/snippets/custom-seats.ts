@@ -23,14 +23,14 @@ const Seats = defineResource({
   commands: {
     hold(c, { seats, ms }) {
       for (const seat of seats) {
-        if (c.state.holds.has(seat) || c.state.sold.has(seat)) c.fail('TAKEN', `${seat} is taken`, { seat })
+        if (c.state.holds.has(seat) || c.state.sold.has(seat)) return c.fail('TAKEN', `${seat} is taken`, { seat })
         c.state.holds.set(seat, c.session)
         c.timers.expire.set(seat, { after: ms, orSessionEnd: true })
       }
       return c.now + ms
     },
     book(c, { seat, name }) {
-      if (c.state.holds.get(seat) !== c.session) c.fail('NOT_YOURS')
+      if (c.state.holds.get(seat) !== c.session) return c.fail('NOT_YOURS')
       c.state.holds.delete(seat)
       c.timers.expire.cancel(seat)
       c.state.sold.set(seat, name)

@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict'
+import { describe, it } from 'node:test'
+import { testStateMachine } from '@copycat/executor/conformance'
+import { TestCluster } from '@copycat/testing'
+import { Gate } from './index.ts'
+import { IsOpen, Leave, Open, Wait } from './operations.ts'
+
+testStateMachine({
+  test: { describe, it },
+  create: () => Gate.stateMachine(),
+  operation: (random) => {
+    if (random.integer(30) === 0) return new Open()
+    return random.integer(3) === 0 ? new Leave(random.integer(5)) : new Wait(random.integer(5))
+  },
+  probes: [new IsOpen()],
+  logs: 10,
+})
+
+it('keeps callers waiting until the gate opens', async () => {
+  await using cluster = await TestCluster.open({ resources: [Gate] })
+  const gate = await (await cluster.client()).create('/start', Gate)
+  const waiting = gate.wait()
+  await assert.rejects(gate.wait({ timeout: 1_000 }), { code: 'COPYCAT_TIMEOUT' })
+  await gate.open()
+  await waiting
+  await gate.wait()
+})
+
+it('rejects waiting calls when the gate is deleted', async () => {
+  await using cluster = await TestCluster.open({ resources: [Gate] })
+  const copycat = await cluster.client()
+  const gate = await copycat.create('/start', Gate)
+  await Promise.all([assert.rejects(gate.wait(), { code: 'COPYCAT_RESOURCE_DELETED' }), copycat.delete('/start')])
+})
