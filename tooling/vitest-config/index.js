@@ -36,7 +36,12 @@ export function vitestConfig(test = {}) {
     test: {
       include: ['test/**/*.test.ts'],
       // Applies with `--coverage`, which CI passes to every published package.
-      coverage: { include: ['src/**/*.ts'], reporter: ['text'], thresholds: { lines: 80 } },
+      // The path is absolute, because vitest would otherwise count `client/src` as part of `cli`, whose name it starts with.
+      coverage: {
+        include: [`${process.cwd().replaceAll(path.sep, '/')}/src/**/*.ts`],
+        reporter: ['text'],
+        thresholds: { lines: 80 },
+      },
       setupFiles: [path.join(import.meta.dirname, 'fail-on-warnings.ts')],
       // Measuring coverage slows down busy code several times.
       testTimeout: process.argv.includes('--coverage') ? 60_000 : 20_000,
