@@ -1,5 +1,5 @@
 import { type Address, type Connection, type ConnectOptions, TransportError, type TransportOptions } from '@copycat/transport'
-import { checkDuration, definedOptions, SystemContext, warningLogger } from '@copycat/utils'
+import { checkDuration, ContextFreeAbortController, definedOptions, SystemContext, warningLogger } from '@copycat/utils'
 import type { ByteStream } from './byte-stream.ts'
 import { transportErrorOf } from './dial-errors.ts'
 import { Dialer } from './dialer.ts'
@@ -16,7 +16,7 @@ export interface StreamDialerOptions extends TransportOptions, StreamLimits, Acc
   readonly connectTimeout?: number
 }
 
-/** The half of `StreamTransport` that connects. A browser cannot listen, and uses it alone to keep the server out of its bundle. */
+/** The half of `StreamTransport` that connects. A browser uses it alone, to keep the server out of its bundle. */
 export class StreamDialer {
   /** The options that all connections share, with defaults filled in. */
   readonly options: StreamConnectionOptions & Required<StreamLimits>
@@ -48,7 +48,7 @@ export class StreamDialer {
     const { memberId } = options
     return this.#dialer.connect(place, options, ({ connected, failed, gone }) => {
       const authentication = this.access.dialing
-      const attempt = new AbortController()
+      const attempt = new ContextFreeAbortController()
       let connection: TrackedConnection | undefined
       const start = (opened: OpenedStream): void => {
         if (attempt.signal.aborted) return opened.stream.destroy()

@@ -31,7 +31,6 @@ export async function runServer(cli: Cli, flags: ServerFlags): Promise<void> {
   } = await serverSettings(flags, cli.options, terminal.env)
   const logger = loggerFor(terminal)
   const transport = await createTransport(await transportModule(cli.options), { ...access, logger })
-  await using _closing = { [Symbol.asyncDispose]: () => transport.close() }
   using credentials = new CredentialWatch(transport, files, read, logger)
   terminal.onReload?.(credentials.changed)
   const shared = new SharedDirectory(directory)
@@ -76,7 +75,7 @@ export async function runServer(cli: Cli, flags: ServerFlags): Promise<void> {
     if (terminal.signal.aborted) logger.info('draining')
     await replica.drain()
   } finally {
-    await replica.close()
+    await replica.close().finally(() => transport.close())
   }
 }
 

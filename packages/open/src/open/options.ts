@@ -24,13 +24,13 @@ export interface OpenCopycatOptions
     Pick<CopycatReplicaOptions, 'permissions' | 'maxMemoryBytes' | 'upgradeAfter' | 'checkDeterminism'>,
     Pick<TcpTransportOptions, 'tls' | 'secrets' | 'insecure'> {
   /**
-   * The resource types that a member runs, to which `@copycat/all` adds the built-in ones. A URL names a module, and all the types
-   * and lists of types that it exports are used. `thread: 'worker'` needs URLs for types that are not built in. @default []
+   * The resource types that a member runs, to which `@copycat/all` adds the built-in ones. A URL names a module, and all the
+   * types and lists of types that it exports are used. `thread: 'worker'` needs URLs for custom types. @default []
    */
   readonly resources?: readonly (ResourceType | URL)[]
   /**
-   * Creates the transport from the configured secrets. A URL names a module whose default export is such a function or a transport
-   * class. `thread: 'worker'` needs a URL. @default TCP
+   * Creates the transport from the configured secrets. A URL names a module whose default export is such a function or a
+   * transport class. `thread: 'worker'` needs a URL. @default TCP
    */
   readonly transport?: TransportFactory | URL
   /** With `client`, this process never runs a member, not even as a standby. Use it for scripts. @default 'auto' */

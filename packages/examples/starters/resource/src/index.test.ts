@@ -20,7 +20,10 @@ it('keeps callers waiting until the gate opens', async () => {
   await using cluster = await TestCluster.open({ resources: [Gate] })
   const gate = await (await cluster.client()).create('/start', Gate)
   const waiting = gate.wait()
-  await assert.rejects(gate.wait({ timeout: 1_000 }), { code: 'COPYCAT_TIMEOUT' })
+  const impatient = assert.rejects(gate.wait({ timeout: 1_000 }), { code: 'COPYCAT_TIMEOUT' })
+  // The cluster runs on virtual time, so a timeout expires only if the test moves the clock.
+  await cluster.advance(2_000)
+  await impatient
   await gate.open()
   await waiting
   await gate.wait()
