@@ -311,6 +311,9 @@ importers:
       '@copycat/raft-types':
         specifier: workspace:^
         version: link:../raft-types
+      '@copycat/replicated-state':
+        specifier: workspace:*
+        version: link:../replicated-state
       '@copycat/resource-manager':
         specifier: workspace:*
         version: link:../resource-manager

@@ -57,7 +57,7 @@ export const ManagerTag: Readonly<
 
   // Only a leader writes the following, for defined resources. Servers reject them from clients, like any unknown tag.
 
-  /** In place of a `command`, or for a timer: u64 resource, and what its handlers did (`defined/outcome.ts`). */
+  /** In place of a `command`, or for a timer: u64 resource, and what its handlers did (a `HandlerOutcome`). */
   outcome: 32,
   /** In place of a condition of a transaction: u64 resource, varint base, u8 1 if the condition is met. */
   verdict: 33,

@@ -6,7 +6,5 @@ export { checksDeterminismByDefault } from './base/development.ts'
 export { raftServerDefaults, serverOptionRules } from './base/options.ts'
 export { copycatVersion } from './base/version.ts'
 
-// The `copycat` command lists the entries of a log.
-export { listEntries, readSnapshotParts } from './recovery/list-entries.ts'
-export type { ListedEntry } from './recovery/list-entries.ts'
-export { LogDates } from './recovery/log-dates.ts'
+// The `copycat` command reads snapshots in order to describe the entries around them.
+export { readSnapshotParts } from './recovery/read-snapshot-parts.ts'

@@ -26,16 +26,18 @@ export { Session } from './sessions/session.ts'
 
 // The entries that a leader logs besides commands.
 export { capabilitiesOf, missingRevision } from './control-state.ts'
-export { clockChangeOf, encodeClockChange } from './entries/clock-change.ts'
-export type { ClockChange } from './entries/clock-change.ts'
+export { encodeClockChange } from './entries/clock-change.ts'
 export { clientLimitRules, clusterLimitNames, clusterLimitRules, defaultLimits, limitsOf } from './entries/cluster-limits.ts'
-export { decodeControlRecord, encodeControlRecord, readCapabilities, writeCapabilities } from './entries/control-record.ts'
+export { encodeControlRecord, readCapabilities, writeCapabilities } from './entries/control-record.ts'
 export type { ControlRecord } from './entries/control-record.ts'
 export { hasAlarms, isOverQuota } from './entries/quota-alarms.ts'
 export type { QuotaAlarms } from './entries/quota-alarms.ts'
-export { decodeSessionRecord, encodeSessionRecord } from './entries/session-record.ts'
+export { encodeSessionRecord } from './entries/session-record.ts'
 export type { SessionRecord } from './entries/session-record.ts'
 export { decodeConfiguration, encodeConfiguration } from './entries/configuration.ts'
 
-// Reads a snapshot without installing it.
-export { readHeader, readState } from './snapshot-format.ts'
+// Readers of snapshots and logs, for tools that run no state machine.
+export { readState } from './snapshot-format.ts'
+export { listEntries } from './listing/list-entries.ts'
+export type { ListedEntry } from './listing/list-entries.ts'
+export { LogDates } from './listing/log-dates.ts'

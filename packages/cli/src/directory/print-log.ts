@@ -1,5 +1,6 @@
 import type { ClientOrigin } from '@copycat/protocol'
-import { type ListedEntry, listEntries, readSnapshotParts } from '@copycat/raft/internal'
+import { type ListedEntry, listEntries } from '@copycat/replicated-state'
+import { readSnapshotParts } from '@copycat/raft/internal'
 import { CommandNames } from '@copycat/resource-manager'
 import type { Block } from '@copycat/raft-types'
 import type { DirectoryReport } from '@copycat/storage/internal'

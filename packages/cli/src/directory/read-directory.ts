@@ -1,4 +1,4 @@
-import { LogDates } from '@copycat/raft/internal'
+import { LogDates } from '@copycat/replicated-state'
 import { type DirectoryReport, inspectDirectory, type InspectionOptions } from '@copycat/storage/internal'
 import { SystemContext } from '@copycat/utils'
 import type { Cli } from '../cli.ts'

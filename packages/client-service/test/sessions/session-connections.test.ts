@@ -1,4 +1,5 @@
-import { decodeSessionRecord, type Session, type SessionRegistry } from '@copycat/replicated-state'
+import { decodeSessionRecord } from '@copycat/replicated-state/test/white-box'
+import type { Session, SessionRegistry } from '@copycat/replicated-state'
 import { describe, expect, it } from 'vitest'
 import type { LeaderLink } from '../../src/interfaces/leader-link.ts'
 import type { EntryAppender } from '../../src/interfaces/replicated-log.ts'

@@ -1,4 +1,4 @@
-import { decodeControlRecord } from '@copycat/replicated-state'
+import { decodeControlRecord } from '@copycat/replicated-state/test/white-box'
 import type { Block } from '@copycat/raft-types'
 import type { MemberId } from '@copycat/utils'
 import type { ServerView } from './server-view.ts'

@@ -1,8 +1,9 @@
 import { HeapBuffer } from '@copycat/buffer'
-import { type ClockChange, clockChangeOf, readHeader } from '@copycat/replicated-state'
-import type { Position } from '@copycat/state-machine'
 import type { Block } from '@copycat/raft-types'
+import type { Position } from '@copycat/state-machine'
 import type { LogIndex } from '@copycat/utils'
+import { type ClockChange, clockChangeOf } from '../entries/clock-change.ts'
+import { readHeader } from '../snapshot-format.ts'
 
 /** Finds the time of day of log entries without applying them, for tools that read the directory of a member. */
 export class LogDates {

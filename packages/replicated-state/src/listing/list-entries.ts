@@ -1,20 +1,13 @@
-import type { ClientOrigin, SessionOrigin } from '@copycat/protocol'
-import { decodeError, isRefused, payloadStart, recordEnd, recordSequence, recordSession } from '@copycat/protocol/wire'
+import type { ClientOrigin } from '@copycat/protocol'
 import { originText } from '@copycat/protocol/internal'
-import {
-  clockChangeOf,
-  decodeConfiguration,
-  decodeControlRecord,
-  decodeSessionRecord,
-  hasAlarms,
-  readState,
-  type SessionRecord,
-} from '@copycat/replicated-state'
-import { runToEnd } from '@copycat/state-machine'
+import { decodeError, isRefused, payloadStart, recordEnd, recordSequence, recordSession } from '@copycat/protocol/wire'
 import type { Block, BlockKind, Configuration } from '@copycat/raft-types'
 import type { LogIndex, SessionId, Term } from '@copycat/utils'
-import type { StoredSnapshot } from '@copycat/storage'
-import { readChunks } from '../snapshots/load-snapshot.ts'
+import { clockChangeOf } from '../entries/clock-change.ts'
+import { decodeConfiguration } from '../entries/configuration.ts'
+import { decodeControlRecord } from '../entries/control-record.ts'
+import { hasAlarms } from '../entries/quota-alarms.ts'
+import { decodeSessionRecord, type SessionRecord } from '../entries/session-record.ts'
 
 /** An entry of the log, described so that an operator can read it. */
 export interface ListedEntry {
@@ -35,17 +28,6 @@ export interface ListedEntry {
 
 /** Describes the command at `index`, or returns `''` if it is unknown. The bytes are a view, and must not be kept. */
 export type DescribeCommand = (command: Uint8Array, index: LogIndex) => string
-
-/**
- * Reads what a tool needs of a snapshot to describe the entries around it: the clients of its sessions, and the chunks of the
- * state machine. @throws (rejects) {StorageCorruptionError} {RangeError}
- */
-export async function readSnapshotParts(
-  snapshot: Pick<StoredSnapshot, 'chunks'>,
-): Promise<{ readonly origins: ReadonlyMap<SessionId, SessionOrigin>; readonly machine: Iterable<Uint8Array> }> {
-  const { sessions, machine } = runToEnd(readState(await readChunks(snapshot)))
-  return { origins: new Map(sessions.map(({ id, origin }) => [id, origin])), machine }
-}
 
 /** The entries of a block, in order. They are copies: the block need not be kept. */
 export function* listEntries(block: Block, describe: DescribeCommand = () => ''): IterableIterator<ListedEntry> {
