@@ -23,6 +23,6 @@ export { Caller, checkPermissions, deniedChannel, memberCaller } from './auth/pe
 export type { CalledFrame, DeniedEvent, Permission } from './auth/permissions.ts'
 
 // Requests that one member sends to another on behalf of a client or an operator.
-export { decodeReadIndex, decodeReadIndexRequest, encodeReadIndex } from './queries/read-index.ts'
-export { decodeSessionList, encodeEndSession, encodeSessionListRequest, maxSessionPage } from './sessions/session-list.ts'
+export { decodeReadIndexRequest, encodeReadIndex } from './queries/read-index.ts'
 export type { SessionListRequest } from './sessions/session-list.ts'
+export { LeaderCalls } from './leader-calls.ts'

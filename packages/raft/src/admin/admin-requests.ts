@@ -1,11 +1,4 @@
-import {
-  decodeReadIndex,
-  decodeSessionList,
-  encodeEndSession,
-  encodeSessionListRequest,
-  maxSessionPage,
-  type SessionListRequest,
-} from '@copycat/client-service'
+import { LeaderCalls, type SessionListRequest } from '@copycat/client-service'
 import {
   type ClientOrigin,
   type ClusterMember,
@@ -66,6 +59,7 @@ export class AdminRequests implements ClusterPorts {
   private readonly options: AdminCallOptions
   private readonly memberListeners: MemberListeners
   private readonly auditLog: AuditLog
+  private readonly leaderCalls = new LeaderCalls((request, bytes) => this.askLeader(request, bytes))
 
   constructor(server: AdminHost, options: AdminCallOptions, memberListeners: MemberListeners) {
     this.server = server
@@ -102,16 +96,9 @@ export class AdminRequests implements ClusterPorts {
     return this.server.target()?.state.limits ?? defaultLimits
   }
 
-  /** Fetches the sessions from the leader page by page, and adds the addresses of the clients that are connected here. */
-  async sessions({ after, limit }: SessionListRequest): Promise<SessionStatus[]> {
-    const found: SessionStatus[] = []
-    for (let isMore = true; isMore && found.length < limit;) {
-      const request = { after: found.at(-1)?.id ?? after, limit: Math.min(limit - found.length, maxSessionPage) }
-      const answer = await this.askLeader('sessionList', encodeSessionListRequest(request))
-      const page = decodeSessionList(answer)
-      for (const status of page) found.push(status)
-      isMore = page.length === request.limit
-    }
+  /** Fetches the sessions from the leader, and adds the addresses of the clients that are connected here. */
+  async sessions(request: SessionListRequest): Promise<SessionStatus[]> {
+    const found = await this.leaderCalls.sessions(request)
     const target = this.server.target()
     return found.map((status) => ({
       ...status,
@@ -144,9 +131,8 @@ export class AdminRequests implements ClusterPorts {
     this.auditLog.write({ index: 0, at: this.options.context.wall(), action, path: '', details, session: 0, origin })
   }
 
-  async endSession(session: SessionId): Promise<boolean> {
-    const answer = await this.askLeader('endSession', encodeEndSession(session))
-    return answer[0] === 1
+  endSession(session: SessionId): Promise<boolean> {
+    return this.leaderCalls.endSession(session)
   }
 
   async backup(file: string): Promise<BackupStatus> {
@@ -156,8 +142,8 @@ export class AdminRequests implements ClusterPorts {
   }
 
   /** Asks the leader for a read index. Every write that was acknowledged before this call is at or below that index. */
-  async confirmedIndex(): Promise<LogIndex> {
-    return decodeReadIndex(await this.askLeader('readIndex', new Uint8Array(0)))
+  confirmedIndex(): Promise<LogIndex> {
+    return this.leaderCalls.readIndex()
   }
 
   /** A snapshot with everything that was acknowledged before the call. */

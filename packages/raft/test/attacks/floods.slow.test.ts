@@ -1,5 +1,5 @@
 import { RaftClient } from '@copycat/client'
-import { decodeSessionList, encodeEndSession, encodeSessionListRequest } from '@copycat/client-service'
+import { decodeSessionList, encodeEndSession, encodeSessionListRequest } from '@copycat/client-service/test/white-box'
 import { Consistency } from '@copycat/protocol'
 import {
   decodeResponse,

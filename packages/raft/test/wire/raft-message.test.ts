@@ -1,4 +1,5 @@
-import { decodeReadIndex, encodeReadIndex } from '@copycat/client-service'
+import { decodeReadIndex } from '@copycat/client-service/test/white-box'
+import { encodeReadIndex } from '@copycat/client-service'
 import type { RaftMessage } from '@copycat/consensus'
 import { describe, expect, it } from 'vitest'
 import { decodeRaftMessage, encodeRaftMessage } from '../../src/wire/raft-message.ts'
