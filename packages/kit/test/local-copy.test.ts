@@ -1,0 +1,213 @@
+import { type ReadOptions, Resource, ResourceDeletedError, StaleCopyError } from '@copycat/core'
+import { skipped, Subscribe, Unsubscribe } from '@copycat/core/internal'
+import { ScriptedClient, serializer, watch } from '@copycat/core/test/white-box'
+import { ForbiddenError, OverloadedError } from '@copycat/protocol'
+import { ClosedError } from '@copycat/utils'
+import { describe, expect, it, vi } from 'vitest'
+import {
+  type ChangeType,
+  CopySync,
+  defineCommand,
+  defineQuery,
+  deletion,
+  type EntryUpdate,
+  type LocalChange,
+  LocalCopy,
+  type LocalOptions,
+  noField,
+  noResult,
+  plainResult,
+  undecodable,
+  ValueDecoder,
+} from '../src/index.ts'
+
+type Row = readonly [type: ChangeType, version: number, key: string, value?: Uint8Array]
+
+const id = 7
+const Rows = defineQuery('rows', noField, plainResult<Row[]>())
+const Write = defineCommand('write', noField, noResult)
+const put = (version: number, key: string, value: unknown): Row => ['put', version, key, serializer.encode(value)]
+const garbled = (version: number, key: string): Row => ['put', version, key, Uint8Array.of(0xc1)]
+
+class LocalPrices extends LocalCopy<string, unknown> {
+  get(key: string): unknown {
+    return this.content.find(key, String)?.value
+  }
+}
+
+class Prices extends Resource {
+  static readonly type = 'prices'
+  static readonly version = 1
+  static readonly stateMachine = (): never => expect.unreachable()
+
+  write(): Promise<void> {
+    return this.submit(new Write())
+  }
+
+  async local(options?: LocalOptions): Promise<LocalPrices> {
+    const decoder = new ValueDecoder(this, options)
+    const updateOf = ([type, version, key, bytes]: Row): EntryUpdate<string, unknown> => ({
+      id: key,
+      type,
+      version,
+      decode() {
+        const value = decoder.decode(bytes!, key)
+        return value === undecodable ? undecodable : [key, value]
+      },
+    })
+    const rows = (read: ReadOptions): Promise<Row[]> => this.submit(new Rows(), read)
+    const source = {
+      topic: '',
+      updateOf: ([name, row]: [string, Row]) => (name === 'row' ? updateOf(row) : undefined),
+      async *state(read: ReadOptions) {
+        yield* (await rows(read)).map(updateOf)
+      },
+    }
+    return new LocalPrices(await CopySync.open(this, source, options))
+  }
+}
+
+class Client extends ScriptedClient {
+  change(...rows: Row[]): void {
+    this.publish(id, ...rows.map((row) => ['row', row]))
+  }
+
+  /** Answers the subscription, the query for the state, and the query that confirms it. */
+  async load(rows: Row[], ...meanwhile: Row[]): Promise<void> {
+    await this.answer(Subscribe.operation)
+    this.change(...meanwhile)
+    expect((await this.answer('rows', serializer.encode(rows))).options).toMatchObject({ consistency: 'LINEARIZABLE' })
+    await this.answer('exists')
+  }
+
+  async skipEvents(): Promise<void> {
+    this.publish(id, skipped.of(null))
+    await this.answer(Unsubscribe.operation)
+  }
+}
+
+async function open(rows: Row[], options?: LocalOptions) {
+  const client = new Client()
+  const prices = await client.create('/prices', Prices, id)
+  const [copy] = await Promise.all([prices.local(options), client.load(rows)])
+  const changes: LocalChange<string, unknown>[] = []
+  copy.onChange((change) => changes.push(change))
+  return { client, prices, copy, changes }
+}
+
+describe('a local copy', () => {
+  it('follows the events of its resource, and tells listeners the previous values', async () => {
+    const { client, copy, changes } = await open([put(1, 'apple', 1), put(2, 'pear', 2)])
+    client.change(put(3, 'apple', 5), ['expire', 3, 'pear'], put(3, 'fig', 6), ['remove', 3, 'unknown'])
+    expect(['apple', 'pear', 'fig'].map((key) => copy.get(key))).toEqual([5, undefined, 6])
+    expect(changes).toEqual([
+      { type: 'update', key: 'apple', value: 5, previous: 1 },
+      { type: 'expire', key: 'pear', previous: 2 },
+      { type: 'put', key: 'fig', value: 6 },
+    ])
+  })
+
+  it('cannot be changed through an object that it has returned', async () => {
+    const { copy } = await open([put(1, 'apple', { cents: 1 })])
+    Object.assign(copy.get('apple')!, { cents: 2 })
+    expect(copy.get('apple')).toEqual({ cents: 1 })
+  })
+
+  it('keeps its state after lost events until it has read the new one, and reports only the differences', async () => {
+    const { client, copy, changes } = await open([put(1, 'apple', 1), put(2, 'pear', 2), put(3, 'fig', 3)])
+    client.loseEvents()
+    await client.answer(Unsubscribe.operation)
+    expect(copy.get('pear')).toBe(2)
+    await client.load([put(1, 'apple', 1), put(5, 'fig', 4)])
+    expect(changes).toEqual([
+      { type: 'update', key: 'fig', value: 4, previous: 3 },
+      { type: 'remove', key: 'pear', previous: 2 },
+    ])
+  })
+
+  it('prefers the events that arrive during a reload to the rows that it reads', async () => {
+    const { client, copy } = await open([])
+    await client.skipEvents()
+    await client.load([put(1, 'apple', 1), put(2, 'pear', 2)], put(3, 'apple', 9), ['remove', 3, 'pear'])
+    expect([copy.get('apple'), copy.get('pear')]).toEqual([9, undefined])
+  })
+
+  it('tries again a second after a reload has failed', async () => {
+    const { client, copy } = await open([])
+    await client.skipEvents()
+    await client.answer(Subscribe.operation)
+    await client.fail('rows', new OverloadedError('busy'))
+    await client.answer(Unsubscribe.operation)
+    await client.advance(999)
+    expect(await client.waiting()).toEqual([])
+    await client.advance(1)
+    await client.load([put(1, 'apple', 1)])
+    expect(copy.get('apple')).toBe(1)
+  })
+
+  it('holds back the result of a write until it shows the write', async () => {
+    const { client, prices, copy } = await open([])
+    const shown = watch(prices.write().then(() => copy.get('apple')))
+    const write = await client.next('write')
+    await client.skipEvents()
+    await write.answer()
+    await client.load([put(1, 'apple', 1)])
+    await client.answer('exists')
+    expect(shown).toEqual({ value: 1 })
+  })
+
+  it('counts its age from when the last answered request was sent, and refuses reads above maxAge', async () => {
+    const { client, copy } = await open([put(1, 'apple', 1)], { maxAge: 400 })
+    await client.advance(400)
+    expect(copy.get('apple')).toBe(1)
+    await client.advance(1)
+    expect(() => copy.get('apple')).toThrow(StaleCopyError)
+    await client.answer('exists')
+    expect([copy.age, copy.get('apple')]).toEqual([301, 1])
+  })
+
+  it('stays readable after it is closed, but neither changes nor sends requests', async () => {
+    const { client, copy } = await open([put(1, 'apple', 1)])
+    await copy.close()
+    client.change(put(2, 'apple', 2))
+    await client.advance(10_000)
+    expect([copy.get('apple'), await client.waiting()]).toEqual([1, [Unsubscribe.operation]])
+    await expect(copy.refresh()).rejects.toThrow(ClosedError)
+  })
+
+  it('ends with the deletion of its resource', async () => {
+    const onDelete = vi.fn()
+    const { client, copy } = await open([], { onDelete })
+    client.publish(id, deletion.of(null))
+    expect(onDelete).toHaveBeenCalledOnce()
+    await expect(copy.refresh()).rejects.toThrow(ResourceDeletedError)
+  })
+
+  it('leaves no subscription if its first state cannot be read', async () => {
+    const { client, prices } = await open([])
+    const second = watch(prices.local())
+    await client.answer(Subscribe.operation)
+    await client.fail('rows', new ForbiddenError('no'))
+    expect([second.error, await client.waiting()]).toEqual([expect.any(ForbiddenError), [Unsubscribe.operation]])
+  })
+})
+
+describe('an undecodable value', () => {
+  it('counts as removed, and is reported once, even if a reload finds it again', async () => {
+    const onDecodeError = vi.fn()
+    const { client, changes } = await open([put(1, 'apple', 1)], { onDecodeError })
+    client.change(garbled(2, 'apple'))
+    await client.skipEvents()
+    await client.load([garbled(2, 'apple')])
+    expect(onDecodeError.mock.calls).toMatchObject([[{ path: '/prices', key: 'apple', bytes: Uint8Array.of(0xc1) }]])
+    expect([changes, client.logged]).toEqual([[{ type: 'remove', key: 'apple', previous: 1 }], []])
+  })
+
+  it('is logged without onDecodeError, eight times at first and then once a minute', async () => {
+    const { client } = await open(Array.from({ length: 20 }, (_, at) => garbled(1, `key ${at}`)))
+    expect(client.logged).toHaveLength(8)
+    await client.advance(60_000)
+    client.change(garbled(2, 'apple'), garbled(2, 'pear'))
+    expect(client.logged.slice(8)).toEqual([expect.stringMatching(/apple.*21 so far/)])
+  })
+})
