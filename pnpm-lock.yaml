@@ -655,6 +655,12 @@ importers:
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
+      '@copycat/core':
+        specifier: workspace:*
+        version: link:../core
+      '@copycat/executor':
+        specifier: workspace:*
+        version: link:../executor
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
