@@ -1,4 +1,4 @@
-import { ApplicationError } from '@copycat/protocol'
+import { ApplicationError, ResultExpiredError } from '@copycat/protocol'
 import { describe, expect, it } from 'vitest'
 import { Account, ClientAccounts } from '../../src/sessions/client-accounts.ts'
 import { defaultLimits } from '../../src/entries/cluster-limits.ts'
@@ -36,6 +36,14 @@ function start(): { apply: (record: SessionRecord, index: number) => number | un
 }
 
 describe('Session', () => {
+  it('reports the results up to the last acknowledged one as expired, and keeps the later ones', () => {
+    const session = new Session(1, 'a', 1_000)
+    for (const result of ['first', 'second', 'third']) session.record(result)
+    session.acknowledge(2)
+    const expired: unknown = expect.any(ResultExpiredError)
+    expect([1, 2, 3].map((sequence) => session.resultOf(sequence))).toEqual([expired, expired, 'third'])
+  })
+
   it('counts the memory that it keeps for its client until that is acknowledged or moves to another account', () => {
     const session = new Session(1, 'a', 1_000)
     const totals = new Account('web')
