@@ -1,14 +1,13 @@
 import { readFileSync } from 'node:fs'
 import { vitestConfig } from '@copycat-tooling/vitest-config'
-import type { ViteUserConfig } from 'vitest/config'
+import { mergeConfig, type ViteUserConfig } from 'vitest/config'
 import { mutants } from '../mutants/index.ts'
 import { editSource, pathOf } from '../src/mutation/edit-source.ts'
 
 const edits = mutants.find(({ name }) => name === process.env['MUTANT'])?.edits ?? []
 
 /** Runs tests of a package with the bug that the variable `MUTANT` names. The sources stay as they are. */
-const config: ViteUserConfig = {
-  ...vitestConfig({ cache: false }),
+const config: ViteUserConfig = mergeConfig(vitestConfig({ cache: false }), {
   plugins: [
     {
       name: 'mutant',
@@ -19,6 +18,6 @@ const config: ViteUserConfig = {
       },
     },
   ],
-}
+} satisfies ViteUserConfig)
 
 export default config
