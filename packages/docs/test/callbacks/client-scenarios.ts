@@ -1,4 +1,12 @@
-import { type CopycatClient, type CopycatReplica, drainOnSignals, LocalNetwork, LocalTransport, TcpTransport } from '@copycat/all'
+import {
+  type CopycatClient,
+  type CopycatReplica,
+  drainOnSignals,
+  LocalNetwork,
+  LocalTransport,
+  openCopycat,
+  TcpTransport,
+} from '@copycat/all'
 import { AdminClient, leaderFirst } from '@copycat/client'
 import type { ClientCore } from '@copycat/client/internal'
 import { writeOperation } from '@copycat/protocol'
@@ -127,10 +135,16 @@ export const clientScenarios: Record<string, Scenario | readonly Scenario[]> = {
     Reflect.apply(signalled as NodeJS.SignalsListener, process, [signal])
   },
   'LocalTransport.listen(onConnection)': accepting(() => [new LocalTransport({ network: new LocalNetwork() })]),
-  'TcpTransport.listen(onConnection)': accepting(() => [new TcpTransport({ logger: silentLogger })]),
-  'WebSocketTransport.listen(onConnection)': accepting(() => [new WebSocketTransport({ logger: silentLogger })]),
-  'ThreadTransport.listen(onConnection)': accepting(() => {
-    const { port1, port2 } = new MessageChannel()
-    return [new ThreadTransport({ port: port1 }), new ThreadTransport({ port: port2 })]
-  }),
+  'StreamTransport.listen(onConnection)': [
+    accepting(() => [new TcpTransport({ logger: silentLogger })]),
+    accepting(() => [new WebSocketTransport({ logger: silentLogger })]),
+    accepting(() => {
+      const { port1, port2 } = new MessageChannel()
+      return [new ThreadTransport({ port: port1 }), new ThreadTransport({ port: port2 })]
+    }),
+  ],
+  'OpenCopycatOptions.transport': async (t) => {
+    const transport = t.returning(new LocalTransport({ network: new LocalNetwork() }))
+    t.closing(await t.asOwner(() => openCopycat({ transport, logger: silentLogger, handleSignals: false })))
+  },
 }
