@@ -557,12 +557,6 @@ importers:
       '@copycat-tooling/vitest-config':
         specifier: workspace:*
         version: link:../../tooling/vitest-config
-      '@copycat/executor':
-        specifier: workspace:*
-        version: link:../executor
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.10.2
       tsup:
         specifier: 'catalog:'
         version: 8.5.1(@microsoft/api-extractor@7.61.0(@types/node@20.19.43))(jiti@2.7.0)(postcss@8.5.33)(supports-color@7.2.0)(tsx@4.23.15)(typescript@6.0.3)(yaml@2.9.1)
@@ -661,9 +655,6 @@ importers:
       '@copycat/executor':
         specifier: workspace:*
         version: link:../executor
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.10.2
       tsup:
         specifier: 'catalog:'
         version: 8.5.1(@microsoft/api-extractor@7.61.0(@types/node@20.19.43))(jiti@2.7.0)(postcss@8.5.33)(supports-color@7.2.0)(tsx@4.23.15)(typescript@6.0.3)(yaml@2.9.1)
