@@ -1,6 +1,6 @@
 import type { CloseReason } from '@copycat/transport'
 import { type ByteStream, encodePreface, FrameKind } from '@copycat/transport-stream'
-import { type Checksum, type Preface, StreamConnection } from '@copycat/transport-stream/internal'
+import { type Checksum, type Preface, StreamConnection } from '@copycat/transport-stream/test/white-box'
 import { checksumTable, silentLogger } from '@copycat/utils'
 import type { Context } from '@copycat/utils'
 import type { SeededRandom } from '@copycat/utils/testing'

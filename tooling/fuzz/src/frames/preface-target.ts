@@ -1,5 +1,11 @@
 import { encodePreface } from '@copycat/transport-stream'
-import { type Checksum, negotiateVersion, type Preface, prefaceBytes, PrefaceReader } from '@copycat/transport-stream/internal'
+import {
+  type Checksum,
+  negotiateVersion,
+  type Preface,
+  prefaceBytes,
+  PrefaceReader,
+} from '@copycat/transport-stream/test/white-box'
 import type { SeededRandom } from '@copycat/utils/testing'
 import type { Mutator } from '../mutation.ts'
 import type { Tally } from '../tally.ts'

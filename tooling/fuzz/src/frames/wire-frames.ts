@@ -1,5 +1,5 @@
 import { batchHeaderBytes, type FrameKind } from '@copycat/transport-stream'
-import { type Checksum, frameHeaderBytes } from '@copycat/transport-stream/internal'
+import { type Checksum, frameHeaderBytes } from '@copycat/transport-stream/test/white-box'
 
 /** Number of bytes before the body, in a batch of one frame. */
 export const headersBytes: number = batchHeaderBytes + frameHeaderBytes

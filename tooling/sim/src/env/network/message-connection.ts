@@ -1,7 +1,7 @@
 import { TransportError } from '@copycat/transport'
 import type { CloseReason, Parts, PeerIdentity } from '@copycat/transport'
 import { BaseConnection, FrameKind, queuedBytesHigh, maxQueuedBytesOf } from '@copycat/transport-stream'
-import { closeTimeout, Heartbeat } from '@copycat/transport-stream/internal'
+import { closeTimeout, Heartbeat } from '@copycat/transport-stream/test/white-box'
 import type { SimContext } from '@copycat-tooling/virtual-time/scheduler'
 import type { Fabric } from './fabric.ts'
 import { Envelope } from './envelope.ts'

@@ -1,5 +1,5 @@
 import type { StreamLimits } from '@copycat/transport-stream'
-import { resolveStreamLimits } from '@copycat/transport-stream/internal'
+import { resolveStreamLimits } from '@copycat/transport-stream/test/white-box'
 import { noChaos } from './raft-chaos.ts'
 import type { ChaosRates } from './raft-chaos.ts'
 import { defaultLatency } from './latency.ts'

@@ -1,5 +1,5 @@
 import type { Connection, TransportError } from '@copycat/transport'
-import { StreamConnection, type StreamConnectionOptions } from '@copycat/transport-stream/internal'
+import { StreamConnection, type StreamConnectionOptions } from '@copycat/transport-stream/test/white-box'
 import type { SimContext } from '@copycat-tooling/virtual-time/scheduler'
 import type { Fabric } from './fabric.ts'
 import { MessageConnection } from './message-connection.ts'
