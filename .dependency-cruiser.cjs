@@ -12,7 +12,8 @@ module.exports = {
       name: 'import-other-packages-by-name',
       comment: 'Then knip can check that package.json lists them, and turbo knows which tasks a change affects.',
       severity: 'error',
-      from: { path: '^([^/]+/[^/]+)/' },
+      // The transport suite is tested against the pipes of `transport-stream`. By name, that would be a cycle of packages.
+      from: { path: '^([^/]+/[^/]+)/', pathNot: '^packages/transport/test/(conformance|breakages)\\.' },
       to: { dependencyTypes: ['local'], pathNot: '^$1/' },
     },
   ],

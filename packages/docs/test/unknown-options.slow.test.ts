@@ -10,6 +10,8 @@ import { expect, it } from 'vitest'
 
 /** These take options that another call has already checked, and pick the ones that they need. */
 const exempt = new Set([
+  'AuditLog',
+  'ClientRequests',
   'ClientService',
   'RaftCore',
   'ReplicatedState',
@@ -22,6 +24,7 @@ const exempt = new Set([
   'withTuning',
   'checkOptions',
   'checkListening',
+  'limitsOf',
   'retentionOf',
   'updateRetentionOf',
 ])
