@@ -41,7 +41,7 @@ function handles(): number {
   return process.getActiveResourcesInfo().filter((name) => name === 'Worker' || name === 'MessagePort').length
 }
 
-describe('a replica in a worker thread', () => {
+describe('a replica in a worker thread', { tags: 'heavy' }, () => {
   it('publishes metrics to listeners in the thread of the application, until it is closed', async () => {
     const measured: MetricEvent[] = []
     const listener = (measurement: unknown): void => void measured.push(measurement as MetricEvent)

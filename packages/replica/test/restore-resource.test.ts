@@ -1,0 +1,114 @@
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { DistributedAtomicLong, DistributedAtomicValue, DistributedIdGenerator } from '@copycat/resources-atomic'
+import {
+  DistributedMap,
+  DistributedMultiMap,
+  DistributedQueue,
+  DistributedSet,
+  DistributedSortedMap,
+} from '@copycat/resources-collections'
+import { Storage } from '@copycat/storage'
+import { LocalTransport } from '@copycat/transport-local'
+import { silentLogger, SystemContext } from '@copycat/utils'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { CopycatReplica, restoreResource, type RestoreResourceOptions } from '../src/index.ts'
+
+const resources = [
+  DistributedAtomicLong,
+  DistributedAtomicValue,
+  DistributedIdGenerator,
+  DistributedMap,
+  DistributedMultiMap,
+  DistributedQueue,
+  DistributedSet,
+  DistributedSortedMap,
+]
+const hour = 3_600_000
+
+async function open() {
+  const folder = await mkdtemp(join(tmpdir(), 'copycat-restore-'))
+  const replica = await CopycatReplica.open({
+    memberId: 1,
+    members: [{ id: 1, host: 'member', port: 5001 }],
+    transport: new LocalTransport({ logger: silentLogger }),
+    storage: new Storage({ level: 'MEMORY' }),
+    resources,
+    logger: silentLogger,
+  })
+  onTestFinished(async () => {
+    await replica.close()
+    await rm(folder, { recursive: true })
+  })
+  const file = join(folder, 'backup')
+  const restore = (path: string, options?: Partial<RestoreResourceOptions>) =>
+    restoreResource(replica, { file, path, resources, ...options })
+  return { replica, restore, backup: () => replica.server.cluster.backup(file) }
+}
+
+async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
+  const found: T[] = []
+  for await (const item of items) found.push(item)
+  return found
+}
+
+describe('restoreResource', () => {
+  it('writes back each kind of data, in its order', async () => {
+    const { replica, restore, backup } = await open()
+    const entries = Array.from({ length: 700 }, (_, at) => [700 - at, { at }] as const)
+    await (await replica.create('/map', DistributedMap)).setAll(entries)
+    await (await replica.create('/sorted', DistributedSortedMap)).set('a', 1)
+    await (await replica.create('/multi', DistributedMultiMap)).replaceValues('a', [1, 2])
+    await (await replica.create('/set', DistributedSet)).add('a')
+    await (await replica.create('/value', DistributedAtomicValue)).set('a')
+    await (await replica.create('/long', DistributedAtomicLong)).set(7n)
+    const queue = await replica.create('/queue', DistributedQueue<string>)
+    for (const item of ['polled', 'first', 'second']) await queue.offer(item)
+    await queue.poll()
+    await backup()
+    for (const path of await replica.keys()) await restore(path, { to: `/new${path}` })
+
+    expect(await all((await replica.get('/new/map', DistributedMap))!)).toEqual(entries)
+    expect(await all((await replica.get('/new/sorted', DistributedSortedMap))!)).toEqual([['a', 1]])
+    expect(await (await replica.get('/new/multi', DistributedMultiMap))!.get('a')).toEqual([1, 2])
+    expect(await all((await replica.get('/new/set', DistributedSet))!)).toEqual(['a'])
+    expect(await (await replica.get('/new/value', DistributedAtomicValue))!.get()).toBe('a')
+    expect(await (await replica.get('/new/long', DistributedAtomicLong))!.get()).toBe(7n)
+    const restored = (await replica.get('/new/queue', DistributedQueue<string>))!
+    expect([await restored.poll(), await restored.poll(), await restored.poll()]).toEqual(['first', 'second', undefined])
+  })
+
+  it('skips expired and ephemeral values, and keeps the expiry times of the others', async () => {
+    const { replica, restore, backup } = await open()
+    const map = await replica.create('/map', DistributedMap<string, number>)
+    await map.set('lasting', 1)
+    await map.set('expired', 1, { ttl: hour / 2 })
+    await map.set('ephemeral', 1, { persistence: 'EPHEMERAL' })
+    const began = Date.now()
+    await map.set('expiring', 1, { ttl: hour + 1_500 })
+    await backup()
+    await replica.delete('/map')
+    const context = Object.assign(new SystemContext(), { wall: () => began + hour })
+    expect(await restore('/map', { context })).toMatchObject({ type: 'map', commands: 2 })
+    const restored = (await replica.get('/map', DistributedMap))!
+    await expect.poll(() => all(restored.keys()), { timeout: 10_000 }).toEqual(['lasting'])
+  })
+
+  it('adds to a resource only if asked to, keeps newer values, and needs no other type of the backup', async () => {
+    const { replica, restore, backup } = await open()
+    await (await replica.create('/before', DistributedSet)).add('x'.repeat(200_000))
+    const map = await replica.create('/map', DistributedMap<string, string>)
+    await map.setAll(Object.entries({ a: 'old', b: 'old' }))
+    await replica.create('/ids', DistributedIdGenerator)
+    await backup()
+    await map.clear()
+    await map.set('a', 'new')
+    await expect(restore('/map')).rejects.toThrow("'/map' already exists: pass merge: true")
+    await expect(restore('/nothing')).rejects.toThrow("the backup has no resource at '/nothing'")
+    await expect(restore('/ids', { to: '/other' })).rejects.toThrow('that can be restored on its own')
+    expect(await replica.keys()).toEqual(['/before', '/ids', '/map'])
+    await restore('/map', { merge: true, resources: [DistributedMap] })
+    expect(Object.fromEntries(await all(map))).toEqual({ a: 'new', b: 'old' })
+  })
+})
