@@ -130,7 +130,7 @@ describe('a member with corrupt files', () => {
     await damage(1, flipBits)
     await expect(cluster.open(1)).rejects.toMatchObject({
       code: 'COPYCAT_STORAGE_CORRUPTION',
-      message: expect.stringContaining('restore a backup') as unknown,
+      message: expect.stringMatching(/copycat recover.*restore that or another backup/) as unknown,
     })
   })
 
