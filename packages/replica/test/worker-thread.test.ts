@@ -173,7 +173,8 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
   })
 
   it('reports since when its thread has not answered, until it answers', async () => {
-    const replica = await openReplica()
+    // The session must outlast the stall, also on a busy machine.
+    await using replica = await CopycatReplica.open({ ...options, sessionTimeout: 30_000 })
     const misbehaving = await replica.create('/d', Misbehaving)
     const stalledSince = async (): Promise<number | undefined> =>
       (await replica.health()).problems.find(({ code }) => code === 'COPYCAT_THREAD_STALLED')?.since
