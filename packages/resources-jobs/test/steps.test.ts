@@ -119,6 +119,24 @@ describe('a handler that catches the errors of its steps', () => {
     },
   )
 
+  it('does the remaining steps after a deploy, although it catches their errors inside another step', async () => {
+    const sent: number[] = []
+    let finishSecond = ignore
+    const send = (to: number): unknown => sent.push(to) === 2 && new Promise<void>((resolve) => (finishSecond = resolve))
+    const handler: JobHandler<string, unknown> = ({ step }) =>
+      step('batch', async () => {
+        for (const to of [1, 2, 3]) await step(`mail ${to}`, () => send(to)).catch(ignore)
+      })
+    const { shop, queue, worker, id } = await withJob(handler)
+    void worker.close({ timeout: 100 })
+    await shop.pass(50)
+    finishSecond()
+    await settled()
+    await queue.work(handler)
+    await queue.result(id)
+    expect(sent).toEqual([1, 2, 3])
+  })
+
   it('runs again if its last step fails during a deploy', async () => {
     let fail: (error: Error) => void = ignore
     const { shop, worker, job } = await withJob(({ step }) =>
@@ -258,6 +276,20 @@ describe('sleep', () => {
     )
     await settled()
     expect([done, (await job()).state]).toEqual([['b'], 'delayed'])
+  })
+
+  it('does not hide the failure of a step that was started together with it', async () => {
+    const send = (): Promise<void> => settled().then(() => Promise.reject(new Error('the mail server is down')))
+    const { job } = await withJob(({ step, sleep }) => Promise.all([step('mail', send), sleep('a day', day)]), { attempts: 1 })
+    await settled()
+    expect(await job()).toMatchObject({ state: 'failed' })
+  })
+
+  it('pauses the job from inside parallel steps', async () => {
+    const { job } = await withJob(({ step, sleep }) =>
+      Promise.all(['a', 'b'].map((name) => step(name, () => sleep(`${name} sleeps`, day)))),
+    )
+    expect(await job()).toMatchObject({ state: 'delayed' })
   })
 
   it('pauses the job from inside a step', async () => {

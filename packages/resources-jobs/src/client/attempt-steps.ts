@@ -29,6 +29,8 @@ export class AttemptSteps {
   failure: UnrecoverableError | undefined
   /** Set once a step was called with invalid arguments. The attempt then fails, even if the handler catches the error. */
   misuse: { readonly error: unknown } | undefined
+  /** The latest error with which a step was refused or interrupted. */
+  refusal: { readonly error: unknown } | undefined
   /** The number of steps that this attempt has run successfully. */
   succeeded = 0
   /** Resolves when no step is waiting to be stored any more. The attempt's report is sent only after that. */
@@ -44,6 +46,10 @@ export class AttemptSteps {
   private readonly running = new Map<number, Promise<void>>()
   /** One resolver for each call of {@link untilInterrupted} that is waiting. */
   private readonly waits = new Set<() => void>()
+  /** The steps that have only just started, so that their functions cannot have got past their first `await`. */
+  private readonly justStarted = new Set<number>()
+  /** How many functions of steps are on the call stack. */
+  private depth = 0
 
   constructor(owner: StepOwner, queue: QueueConnection, log: WorkerLog, stored: readonly Step[]) {
     this.owner = owner
@@ -61,6 +67,11 @@ export class AttemptSteps {
   /** How many steps the handler has called, including those that an earlier attempt stored. */
   get calls(): number {
     return this.names.size
+  }
+
+  /** How many of the first {@link calls} may contain the code that is running now. */
+  get enclosingCalls(): number {
+    return this.depth > 0 ? this.calls : Math.min(this.calls, ...this.justStarted)
   }
 
   /** Whether an earlier attempt stored this step. */
@@ -96,6 +107,7 @@ export class AttemptSteps {
     try {
       check()
     } catch (error) {
+      this.refusal = { error }
       this.misuse ??= { error }
       throw error
     }
@@ -124,7 +136,13 @@ export class AttemptSteps {
     let settled!: () => void
     this.running.set(call, new Promise((resolve) => (settled = resolve)))
     try {
-      const value = await this.keep(name, await fn())
+      const { refusal } = this
+      const pending = this.start(call, fn)
+      const hasInnerSteps = this.calls > call + 1
+      const result = await pending
+      // The function may have caught the refusal of an inner step, which would never run if this one were stored.
+      if (hasInnerSteps && this.refusal !== refusal) throw this.refusal!.error
+      const value = await this.keep(name, result)
       this.succeeded += 1
       return value
     } catch (error) {
@@ -133,6 +151,17 @@ export class AttemptSteps {
     } finally {
       this.running.delete(call)
       settled()
+    }
+  }
+
+  private start<V>(call: number, fn: () => V): V {
+    this.justStarted.add(call)
+    void Promise.resolve().then(() => this.justStarted.delete(call))
+    this.depth += 1
+    try {
+      return fn()
+    } finally {
+      this.depth -= 1
     }
   }
 

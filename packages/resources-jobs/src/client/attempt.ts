@@ -143,7 +143,10 @@ export class Attempt implements JobControls, StepOwner {
       return await steps.run(name, fn)
     } catch (error) {
       // A step's own error counts too, because a shutdown also closes the connections that steps use.
-      this.hasSkippedStep ||= this.interruption !== undefined && !(error instanceof UnrecoverableError)
+      if (this.interruption !== undefined && !(error instanceof UnrecoverableError)) {
+        this.hasSkippedStep = true
+        steps.refusal = { error }
+      }
       throw error
     }
   }
@@ -151,7 +154,7 @@ export class Attempt implements JobControls, StepOwner {
   async sleep(name: string, delay: number): Promise<void> {
     const steps = this.openSteps()
     steps.validate(() => checkDelay('delay', delay))
-    const earlierCalls = steps.calls
+    const earlierCalls = steps.enclosingCalls
     const until = Number(await this.step(name, () => new Date(this.timeOfDay + Math.max(0, delay))))
     const left = (): number => Math.min(until - this.timeOfDay, limits.duration)
     if (left() > 0) {
@@ -168,7 +171,7 @@ export class Attempt implements JobControls, StepOwner {
 
   /**
    * Lets the parallel branches of the handler run their steps before a sleep stops them all. It cannot wait for steps that were
-   * called before the sleep, because the sleep may be inside one of them.
+   * already under way, because the sleep may be inside one of them.
    */
   private async otherBranches(sleep: string, earlierCalls: number): Promise<void> {
     const steps = this.openSteps()
