@@ -329,9 +329,9 @@ export class StreamConnection extends BaseConnection {
   private endedInHandshake(reason: CloseReason): void {
     const error = this.handshake.ended(reason.error)
     // A peer that sends nothing before it ends or resets the connection is a health check or a port scan. That is no reason for a
-    // warning.
+    // warning. Neither is a peer that cancels a valid attempt, as members do when they dial each other at the same time.
     const isSilent = reason.error === undefined || (reason.error as { readonly code?: unknown }).code === 'ECONNRESET'
-    if (this.handshake.hasHeard || !isSilent) return this.fail(error)
+    if ((this.handshake.hasHeard && !this.handshake.hasAcceptedPreface) || !isSilent) return this.fail(error)
     this.logger.debug(`connection with ${this.remoteAddress} ended: ${error.message}`)
     this.finish({ error })
   }

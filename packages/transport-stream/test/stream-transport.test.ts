@@ -62,6 +62,28 @@ describe('StreamTransport', () => {
     },
   })
 
+  it('does not warn of a peer that cancels its attempt before it has proved its secret', async () => {
+    const [hub, warn, debug] = [new PipeHub(), vi.fn<(line: string) => void>(), vi.fn<(line: string) => void>()]
+    const secrets = { members: ['s'.repeat(32)] }
+    const server = new Pipes(hub, { secrets, logger: { trace() {}, info() {}, debug, warn, error: warn } })
+    const client = new Pipes(hub, { secrets })
+    for (const transport of [client, server]) onTestFinished(() => transport.close())
+    const { address } = await server.listen({ host: 'here', port: 0 }, () => {})
+    const attempt = new AbortController()
+    const connecting = client.connect(address, { signal: attempt.signal })
+    const stream = client.dialed[0]!
+    const write = stream.write.bind(stream)
+    vi.spyOn(stream, 'write')
+      .mockImplementationOnce(write)
+      .mockImplementationOnce(() => {
+        queueMicrotask(() => attempt.abort())
+        return true
+      })
+    await expect(connecting).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
+    await vi.waitFor(() => expect(debug).toHaveBeenCalledWith(expect.stringContaining('during the handshake')))
+    expect(warn).not.toHaveBeenCalled()
+  })
+
   it('destroys a stream that opens after the timeout', async () => {
     const hub = new PipeHub()
     const [transport, open] = gated(hub)

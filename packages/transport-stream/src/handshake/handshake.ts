@@ -88,6 +88,11 @@ export class Handshake {
     return this.reader.receivedBytes > 0
   }
 
+  /** Whether this is the accepting side, and the peer has sent a compatible preface. */
+  get hasAcceptedPreface(): boolean {
+    return this.options.role === 'accepting' && this.peer !== undefined
+  }
+
   /**
    * Handles the bytes of `chunk` that belong to the handshake, and sends answers with `reply`.
    * @returns the number of these bytes. When {@link isComplete} is true, the others belong to frames.
