@@ -40,8 +40,11 @@ interface MemberLife extends Life {
 /** Milliseconds that opening, electing a leader and closing may take. */
 const defaultTimeout = 60_000
 
-/** Minimum milliseconds that the log must be quiet before time is skipped. Longer than the default session and call timeouts. */
-const minSettlingTime = 60_000
+/**
+ * Minimum milliseconds that the log must be quiet before time is skipped. Longer than the default session and call timeouts, and
+ * than the longest interval between two ticks.
+ */
+const minSettlingTime = 65_000
 
 const port = 5001
 
