@@ -119,12 +119,27 @@ describe('a handler that catches the errors of its steps', () => {
     },
   )
 
+  it('does not repeat a step that was only running beside a refused one', async () => {
+    const gates: (() => void)[] = []
+    const wait = (): Promise<void> => new Promise((resolve) => gates.push(resolve))
+    const handler: JobHandler<string, unknown> = ({ step }) =>
+      Promise.allSettled([step('a', wait).then(() => step('refused', ignore)), step('b', () => step('inner', ignore).then(wait))])
+    const { shop, queue, worker, job } = await withJob(handler)
+    void worker.close({ timeout: 100 })
+    await shop.pass(50)
+    for (const open of gates.splice(0)) await (open(), settled())
+    await queue.work(handler)
+    await settled()
+    expect([gates.length, (await job())?.state]).toEqual([0, 'completed'])
+  })
+
   it('does the remaining steps after a deploy, although it catches their errors inside another step', async () => {
     const sent: number[] = []
     let finishSecond = ignore
     const send = (to: number): unknown => sent.push(to) === 2 && new Promise<void>((resolve) => (finishSecond = resolve))
     const handler: JobHandler<string, unknown> = ({ step }) =>
       step('batch', async () => {
+        await Promise.resolve('the list of recipients')
         for (const to of [1, 2, 3]) await step(`mail ${to}`, () => send(to)).catch(ignore)
       })
     const { shop, queue, worker, id } = await withJob(handler)

@@ -6,6 +6,7 @@ import { type AttemptId, SaveStep } from '../formats/worker-operations.ts'
 import { checkName } from './job-options.ts'
 import { decodeValue, encodeValue } from './job-values.ts'
 import type { QueueConnection } from './queue-connection.ts'
+import type { StepScopes } from './step-scopes.ts'
 import type { WorkerLog } from './worker-log.ts'
 
 /** Milliseconds between two tries to store a step while the queue is over quota. */
@@ -29,8 +30,6 @@ export class AttemptSteps {
   failure: UnrecoverableError | undefined
   /** Set once a step was called with invalid arguments. The attempt then fails, even if the handler catches the error. */
   misuse: { readonly error: unknown } | undefined
-  /** The latest error with which a step was refused or interrupted. */
-  refusal: { readonly error: unknown } | undefined
   /** The number of steps that this attempt has run successfully. */
   succeeded = 0
   /** Resolves when no step is waiting to be stored any more. The attempt's report is sent only after that. */
@@ -38,6 +37,7 @@ export class AttemptSteps {
   private readonly owner: StepOwner
   private readonly queue: QueueConnection
   private readonly log: WorkerLog
+  private readonly scopes: StepScopes
   private readonly stored: ReadonlyMap<string, string>
   private readonly names = new Set<string>()
   /** The steps that the job will have once the running ones have succeeded. */
@@ -51,10 +51,11 @@ export class AttemptSteps {
   /** How many functions of steps are on the call stack. */
   private depth = 0
 
-  constructor(owner: StepOwner, queue: QueueConnection, log: WorkerLog, stored: readonly Step[]) {
+  constructor(owner: StepOwner, queue: QueueConnection, log: WorkerLog, scopes: StepScopes, stored: readonly Step[]) {
     this.owner = owner
     this.queue = queue
     this.log = log
+    this.scopes = scopes
     this.stored = new Map(stored.map(({ name, value }) => [name, value]))
     this.count = stored.length
   }
@@ -107,7 +108,7 @@ export class AttemptSteps {
     try {
       check()
     } catch (error) {
-      this.refusal = { error }
+      this.scopes.refuse(this.owner, error)
       this.misuse ??= { error }
       throw error
     }
@@ -136,12 +137,7 @@ export class AttemptSteps {
     let settled!: () => void
     this.running.set(call, new Promise((resolve) => (settled = resolve)))
     try {
-      const { refusal } = this
-      const pending = this.start(call, fn)
-      const hasInnerSteps = this.calls > call + 1
-      const result = await pending
-      // The function may have caught the refusal of an inner step, which would never run if this one were stored.
-      if (hasInnerSteps && this.refusal !== refusal) throw this.refusal!.error
+      const result = await this.scopes.run(this.owner, () => this.start(call, fn))
       const value = await this.keep(name, result)
       this.succeeded += 1
       return value

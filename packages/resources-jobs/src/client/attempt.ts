@@ -28,6 +28,7 @@ import { AttemptSteps, type StepOwner } from './attempt-steps.ts'
 import { checkDelay } from './job-options.ts'
 import { decodeValue, encodeValue } from './job-values.ts'
 import type { QueueConnection } from './queue-connection.ts'
+import type { StepScopes } from './step-scopes.ts'
 import { logDetailsOf, storedErrorOf } from './thrown-value.ts'
 import type { Tracing } from './tracing.ts'
 import type { WorkerLog } from './worker-log.ts'
@@ -43,6 +44,7 @@ export interface AttemptHost {
   readonly queue: QueueConnection
   readonly log: WorkerLog
   readonly tracing: Tracing
+  readonly scopes: StepScopes
   /** Called when a transaction has completed the job of this attempt. */
   completed(attempt: Attempt): void
 }
@@ -145,7 +147,7 @@ export class Attempt implements JobControls, StepOwner {
       // A step's own error counts too, because a shutdown also closes the connections that steps use.
       if (this.interruption !== undefined && !(error instanceof UnrecoverableError)) {
         this.hasSkippedStep = true
-        steps.refusal = { error }
+        this.host.scopes.refuse(this, error)
       }
       throw error
     }
@@ -180,12 +182,13 @@ export class Attempt implements JobControls, StepOwner {
   }
 
   private openSteps(): AttemptSteps {
-    return (this.steps ??= new AttemptSteps(this, this.host.queue, this.host.log, this.assignment!.steps))
+    return (this.steps ??= new AttemptSteps(this, this.host.queue, this.host.log, this.host.scopes, this.assignment!.steps))
   }
 
   /** @returns the error that stops the handler. */
   private pauseFor(delay: number): Error {
     const error = new AbortedError(`${this.description} is snoozed for ${delay} ms; let this error propagate out of the handler`)
+    this.host.scopes.refuse(this, error)
     this.pause ??= { error, succeededSteps: this.steps?.succeeded ?? 0 }
     return error
   }

@@ -30,6 +30,7 @@ import {
 import type { Job, JobHandler, JobWorker, WorkerCloseOptions, WorkOptions } from '../job-types.ts'
 import { Attempt, type AttemptHost } from './attempt.ts'
 import type { QueueConnection } from './queue-connection.ts'
+import { StepScopes } from './step-scopes.ts'
 import { Tracing } from './tracing.ts'
 import { WorkerLock } from './worker-lock.ts'
 import { WorkerLog } from './worker-log.ts'
@@ -91,6 +92,7 @@ export class Worker<T, R> implements JobWorker {
       queue,
       log: new WorkerLog(context),
       tracing: new Tracing(context),
+      scopes: new StepScopes(),
       completed: (attempt) => this.completed(attempt),
     }
     this.lock = new WorkerLock(context, settings.lockDuration, { suspended: () => this.sync(), lost: () => this.lockLost() })
