@@ -1,6 +1,6 @@
 import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 import { expect, it } from 'vitest'
-import { type Program } from './processes.ts'
+import type { Program } from './processes.ts'
 import { deployed, useProjects } from './project.ts'
 
 interface Order {

@@ -1,6 +1,6 @@
 import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 import { describe, expect, it } from 'vitest'
-import { type Program } from './processes.ts'
+import type { Program } from './processes.ts'
 import { deployed, type Project, useProjects } from './project.ts'
 
 const newProject = useProjects()

@@ -3,7 +3,7 @@ import { createServer } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { type Program } from './processes.ts'
+import type { Program } from './processes.ts'
 import { deployed, useProjects } from './project.ts'
 
 const newProject = useProjects()

@@ -81,12 +81,11 @@ export function resourceWith(configure: (executor: Executor, subscribers: Subscr
     static override readonly type = 'configured'
 
     static override stateMachine(): StateMachine {
-      const subscribers = new Subscribers()
       return new (class extends StateMachine {
-        readonly state = null
+        readonly state = { subscribers: new Subscribers() }
 
         configure(executor: Executor): void {
-          configure(executor, subscribers)
+          configure(executor, this.state.subscribers)
         }
       })()
     }
