@@ -6,7 +6,7 @@ import { connect } from '../src/jobs/run-job.ts'
 
 const hour = 3_600_000
 
-it('an idle cluster with one far timer writes an entry a second, and its files stay small', { timeout: 300_000 }, async () => {
+it('an idle cluster with one far timer writes an entry a minute, and its files stay small', { timeout: 300_000 }, async () => {
   const counts = { acknowledged: 0, failed: 0, unknown: 0, submitted: 0 }
   const program: Workload['program'] = async (world) => {
     const client = await world.open()
@@ -14,7 +14,7 @@ it('an idle cluster with one far timer writes an entry a second, and its files s
     await map.set('code', 4711, { ttl: 1_000 * hour })
     await client.close()
   }
-  // An hour of ticks is a hundred such logs. The run ends with I29, which allows a member about 50 KB of files.
+  // The run ends with I29, which allows a member about 50 KB of files.
   const smallLog = { always: ['snapshotter.small-log'], maxSegmentSize: 4_096 }
   const options = { ...drawOptions(1, 'quiet'), ...smallLog, servers: 3, faultMillis: hour - 30_000, healedMillis: 30_000 }
   const result = await runOnce(options, {
@@ -30,6 +30,6 @@ it('an idle cluster with one far timer writes an entry a second, and its files s
     },
   })
   expect(result.violation).toBeUndefined()
-  expect(result.committed).toBeGreaterThan(3_550)
-  expect(result.committed).toBeLessThan(3_650)
+  expect(result.committed).toBeGreaterThan(58)
+  expect(result.committed).toBeLessThan(80)
 })
