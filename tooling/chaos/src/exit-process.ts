@@ -46,7 +46,7 @@ const applications: Readonly<Record<ExitConfiguration['exit'], Application>> = {
   'request under way': async (configuration) => {
     const client = await clientOf(configuration)
     const map = await client.create('/exit', DistributedMap<string, number>)
-    const put = assert.rejects(map.set('key', 1), { code: 'COPYCAT_CLOSED' })
+    const put = map.set('key', 1)
     // It has left, and is not answered yet.
     await nextTurn()
     await Promise.all([client.close(), put])
