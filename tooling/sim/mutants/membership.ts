@@ -167,7 +167,7 @@ export const membership: readonly Mutant[] = [
     row: 'M9',
     bug: 'The word of an operator lets one of three voters continue alone.',
     caughtBy: [],
-    test: { file: 'consensus/test/scenarios/force-single-voter.test.ts', title: 'is no other server: not one of three voters' },
+    test: { file: 'consensus/test/scenarios/force-single-voter.test.ts', title: 'can be forced, not one of three voters' },
     edits: [
       {
         file: 'consensus/src/configuration/voters.ts',

@@ -7,10 +7,10 @@ const attempt = 'resources-jobs/src/client/attempt.ts'
 const start = 'resources-jobs/src/client/start-worker.ts'
 const worker = 'resources-jobs/src/client/worker.ts'
 
-/** A mutant that a test of workers catches. @param title the beginning of that test's title, after the row. */
+/** A mutant that a test of workers catches. @param title the beginning of that test's title. */
 function tested(name: string, bug: string, title: string, ...edits: Edit[]): Mutant {
   const row = name.split('-', 1)[0]!
-  return { name, row, bug, caughtBy: [], test: { file: 'resources-jobs/test/workers.test.ts', title: `${row}: ${title}` }, edits }
+  return { name, row, bug, caughtBy: [], test: { file: 'resources-jobs/test/workers.test.ts', title }, edits }
 }
 
 /** Bugs in the details of how attempts end. Each has a test that builds its exact situation. */

@@ -20,7 +20,7 @@ async function failuresWith(mutant: string, file: string, title: string): Promis
   const config = path.join(import.meta.dirname, 'mutated.config.ts')
   const own = ['--root', folder, '--config', config, '--reporter', 'json', '--testNamePattern', title]
   const output = await new Promise<string>((resolve) => {
-    const env = { PATH: process.env['PATH'], MUTANT: mutant }
+    const env = { PATH: process.env['PATH'], MUTANT: mutant, TEST_RUNS: 'full' }
     execFile(process.execPath, [vitest, 'run', ...own, path.join(root, 'packages', file)], { env }, (_, stdout) =>
       resolve(stdout),
     )
