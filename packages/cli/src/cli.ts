@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { AdminClient } from '@copycat/client'
+import type { AdminClient, MemberReportResult } from '@copycat/client'
 import type { Copycat } from '@copycat/core'
 import type { MemberReport } from '@copycat/protocol'
 import { CopycatError } from '@copycat/utils'
@@ -67,11 +67,15 @@ export class Cli {
   async reports(what: string): Promise<MemberReport[]> {
     const asked = await this.useAdmin((admin) => this.wait(what, admin.reports()))
     const reports = asked.flatMap(({ report }) => report ?? [])
-    if (reports.length === 0) {
-      this.nameCluster()
-      throw new CommandFailure('No member is responding. Run `copycat status` to see why.')
-    }
+    if (reports.length === 0) this.failWithoutReports(asked)
     return reports.sort((a, b) => b.lastApplied - a.lastApplied)
+  }
+
+  /** Ends a command that got no report. A member that denies the permission has responded, so its error is passed on. */
+  failWithoutReports(asked: readonly MemberReportResult[]): never {
+    for (const { error } of asked) if (CopycatError.is(error, 'COPYCAT_FORBIDDEN')) throw error
+    this.nameCluster()
+    throw new CommandFailure('No member is responding. Run `copycat status` to see why.')
   }
 
   /** Awaits a promise, and prints progress messages if that takes long. */

@@ -88,11 +88,10 @@ async function change(cli: Cli, done: string, make: (admin: AdminClient) => Prom
 
 /** The status, with only those members that the cluster lists. @throws (rejects) {CommandFailure} if no member answers. */
 async function statusOf(cli: Cli): Promise<ClusterStatus> {
-  const status = diagnose(await cli.useAdmin((admin) => cli.wait('the members', admin.reports())))
+  const asked = await cli.useAdmin((admin) => cli.wait('the members', admin.reports()))
+  const status = diagnose(asked)
   const members = status.members.filter(({ type }) => type !== undefined)
-  if (members.length > 0) return { ...status, members }
-  cli.nameCluster()
-  throw new CommandFailure('No member is responding. Run `copycat status` to see why.')
+  return members.length > 0 ? { ...status, members } : cli.failWithoutReports(asked)
 }
 
 /**
