@@ -46,8 +46,8 @@ const advice: Readonly<Record<string, string>> = Object.freeze({
   COPYCAT_TRANSPORT_CONNECT_FAILED: start,
   COPYCAT_TRANSPORT_CONNECT_TIMEOUT: 'Check that its machine is up and that no firewall is blocking it.',
   COPYCAT_TRANSPORT_HANDSHAKE:
-    'Check that you passed the secret if it requires one, that both sides agree on whether to use TLS, that their '
-    + 'certificates are valid, and that the address really belongs to a member. A custom transport needs --transport.',
+    'Check that you passed the secret if it requires one, that both sides or neither have certificates, that these '
+    + 'are valid, and that the address really belongs to a member. A custom transport needs --transport.',
 })
 
 /** The suggested remedy for an error or problem code. */

@@ -51,7 +51,7 @@ export function addConnectionOptions(command: Command): void {
     .option('--secret-file <file>', 'file containing the secret (or the secret itself in COPYCAT_SECRET)')
     .option('--client <name>', 'client that the secret belongs to (or COPYCAT_CLIENT; default: the members)')
     .option('--transport <module>', 'file or package whose default export creates the transport (default: TCP)')
-    .option('--tls', 'connect with TLS')
+    .option('--tls', "verify the members' certificates")
     .addOption(tls('--tls-ca <file>', 'CA certificates to trust'))
     .addOption(tls('--tls-cert <file>', 'client certificate, if the members require one'))
     .addOption(tls('--tls-key <file>', 'private key for the client certificate'))

@@ -28,9 +28,8 @@ export class DuplexByteStream implements ByteStream {
   constructor(socket: NodeDuplex, remoteAddress: string) {
     this.socket = socket
     this.remoteAddress = remoteAddress
-    socket.on('error', (error) => {
-      this.error ??= error
-    })
+    // A TLS socket stays open after it has reported a corrupted record.
+    socket.on('error', (error) => this.destroy(error))
     // The other side has ended the stream. It will not read any more.
     socket.on('end', () => {
       this.closed({})

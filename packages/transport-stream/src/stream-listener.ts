@@ -9,7 +9,10 @@ export interface OpenedStream {
    * no secret unless its role has secrets. A member that lacks the members' secret counts as a client.
    */
   readonly identity?: PeerIdentity | undefined
-  /** A value that only the two ends of this stream share (RFC 5056). It keeps a man in the middle from relaying a proof. */
+  /**
+   * For an encrypted stream, a value that differs between the two ends if there is a man in the middle (RFC 5056), so that proofs
+   * cannot be relayed. The stream must then protect its bytes from changes, because messages get no authentication tags.
+   */
   readonly channelBinding?: Uint8Array | undefined
   /** For a dialed stream, replaces the error of a failed handshake with one that names its cause. */
   readonly explain?: (error: TransportError) => Error

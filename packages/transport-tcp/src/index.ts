@@ -1,5 +1,5 @@
 /**
- * Copycat's transport over TCP, with optional TLS and shared secrets.
+ * Copycat's transport over TCP. A shared secret or certificates authenticate and encrypt its connections.
  *
  * @example
  * const transport = new TcpTransport()

@@ -4,7 +4,10 @@ import type { TlsOptions } from './tls-options.ts'
 
 /** Options for `TcpTransport`, including the limits for its connections. */
 export interface TcpTransportOptions extends StreamTransportOptions {
-  /** Certificates for TLS. Either both sides use TLS or neither does. @default no encryption */
+  /**
+   * Your own certificates for TLS. Set it on both sides or on neither.
+   * @default with `secrets`, TLS with a certificate that the listener generates; without, no encryption
+   */
   readonly tls?: TlsOptions
 }
 

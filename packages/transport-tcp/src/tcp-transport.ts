@@ -7,23 +7,26 @@ import type { Address, Connection, ConnectOptions } from '@copycat/transport'
 import {
   type AcceptStream,
   DnsCache,
+  DuplexByteStream,
   listenOn,
   type OpenedStream,
   peerOf,
+  type PendingStream,
   SocketUpgrades,
   type StreamListener,
   StreamTransport,
 } from '@copycat/transport-stream'
 import { checkOptions, ConfigurationError, type InstanceTest, shareClass } from '@copycat/utils'
 import { dialedStream, openSocket } from './dial.ts'
+import { HandshakeQueue } from './handshake-queue.ts'
 import { type TcpTransportOptions, tlsRules } from './options.ts'
-import { streamOf } from './socket-stream.ts'
+import { createThrowawayAccepting, ThrowawayDialing } from './throwaway-tls.ts'
 import { type TlsCredentials, TlsSettings } from './tls-options.ts'
-import { createTlsServer } from './tls-server.ts'
+import { createTlsServer, expectTls } from './tls-server.ts'
 import { tcpTransportName } from './transport-name.ts'
 
 /**
- * Connects processes over TCP, with optional encryption and authentication.
+ * Connects processes over TCP. With `secrets` or `tls`, every connection is encrypted with TLS 1.3.
  *
  * After {@link close} has resolved, nothing keeps the process alive.
  */
@@ -35,10 +38,13 @@ export class TcpTransport extends StreamTransport {
   readonly #tls: TlsSettings | undefined
   readonly #names: DnsCache
   readonly #upgrades = new SocketUpgrades()
+  readonly #handshakes = new HandshakeQueue(this.context, (socket) => this.#startTls(socket))
   /** For each open socket, a promise of its end. */
   readonly #sockets = new Set<Promise<void>>()
   /** Shared by all listeners, and created for the first one. */
   #tlsServer: TlsServer | undefined
+  /** Created for the first connection that needs it. */
+  #throwawayDialing: ThrowawayDialing | undefined
 
   /** @throws {ConfigurationError} */
   constructor(options: TcpTransportOptions = {}) {
@@ -60,22 +66,23 @@ export class TcpTransport extends StreamTransport {
   }
 
   protected dial(address: Address, signal: AbortSignal): Promise<OpenedStream> {
-    const socket = openSocket(address, this.#tls, this.#names.lookup)
+    const tls = this.#tls ?? (this.hasSecrets ? (this.#throwawayDialing ??= new ThrowawayDialing()) : undefined)
+    const socket = openSocket(address, tls, this.#names.lookup)
     this.#track(socket)
     signal.addEventListener('abort', () => socket.destroy())
-    return dialedStream(socket, `${address.host}:${address.port}`, this.#tls)
+    return dialedStream(socket, `${address.host}:${address.port}`, tls, this.logger)
   }
 
   protected async bind(address: Address, accept: AcceptStream): Promise<StreamListener> {
     const tls = this.#tls
-    const tlsServer = tls && (this.#tlsServer ??= createTlsServer(tls, this.#upgrades, this.logger))
+    if (this.#encrypts) await this.#prepareTlsServer()
     const server = createServer({ noDelay: true }, (socket) => {
       this.#track(socket)
       if (tls?.expiry !== undefined) this.logger.warn(`${peerOf(socket)} is connecting, but ${tls.expiry}`)
       // A socket without an address has already been closed by the peer.
       if (socket.remoteAddress === undefined) socket.destroy()
-      else if (tlsServer === undefined) accept(streamOf(socket, peerOf(socket), tls))
-      else accept(this.#upgrades.begin(socket, () => tlsServer.emit('connection', socket)))
+      else if (!this.#encrypts) accept(new DuplexByteStream(socket, peerOf(socket)))
+      else accept(this.#pendingTls(socket))
     })
     return { ...(await listenOn(server, address)), identifiesPeers: tls?.requestCert === true }
   }
@@ -105,6 +112,36 @@ export class TcpTransport extends StreamTransport {
     this.#names.close()
     await super.close()
     await Promise.all(this.#sockets)
+  }
+
+  /** Asked for each connection, because `reloadSecrets` can give a listening transport its first secret. */
+  get #encrypts(): boolean {
+    return this.#tls !== undefined || this.hasSecrets
+  }
+
+  async #prepareTlsServer(): Promise<TlsServer> {
+    if (this.#tlsServer !== undefined) return this.#tlsServer
+    const tls = this.#tls ?? (await createThrowawayAccepting())
+    return (this.#tlsServer ??= createTlsServer(tls, this.#upgrades, this.context, this.logger))
+  }
+
+  #pendingTls(socket: Socket): PendingStream {
+    const pending = this.#upgrades.begin(socket, () => expectTls(socket, this.logger, () => this.#handshakes.add(socket)))
+    const upgrade: PendingStream['upgrade'] = (opened) =>
+      pending.upgrade((stream) => {
+        this.#handshakes.remove(socket)
+        opened(stream)
+      })
+    return { ...pending, upgrade }
+  }
+
+  #startTls(socket: Socket): void {
+    this.#prepareTlsServer()
+      .then((server) => socket.destroyed || server.emit('connection', socket))
+      .catch((error: unknown) => {
+        this.logger.warn(`connection with ${peerOf(socket)} ended: cannot start TLS: ${(error as Error).message}`)
+        socket.destroy()
+      })
   }
 
   #track(socket: Socket): void {

@@ -1,9 +1,10 @@
 import { X509Certificate } from 'node:crypto'
-import { createSecureContext, TLSSocket } from 'node:tls'
-import type { SecureContext, SecureContextOptions } from 'node:tls'
-import type { Socket } from 'node:net'
+import { isIP } from 'node:net'
+import { createSecureContext } from 'node:tls'
+import type { ConnectionOptions, SecureContext, SecureContextOptions, TLSSocket } from 'node:tls'
 import type { PeerIdentity } from '@copycat/transport'
 import { ConfigurationError, type Context } from '@copycat/utils'
+import { type AcceptingTls, type DialingTls, minVersion, type TlsSession } from './tls-mode.ts'
 
 /** Certificates as PEM texts, with the names that Node.js uses. They can be replaced while connections are open. */
 export interface TlsCredentials {
@@ -28,16 +29,18 @@ export interface TlsOptions extends TlsCredentials {
   readonly servername?: string
 }
 
-const minVersion = 'TLSv1.3'
+/** RFC 9266: a value that only the two ends of this TLS session can calculate. */
+const bindingLabel = 'EXPORTER-Channel-Binding'
+const bindingBytes = 32
 
-/** The TLS settings of a transport. The certificates can be replaced. */
-export class TlsSettings {
+/** The configured TLS of a transport. The certificates can be replaced. */
+export class TlsSettings implements DialingTls, AcceptingTls {
   readonly requestCert: boolean
-  readonly servername: string | undefined
   /** When this side's certificate expires, in milliseconds since 1970; undefined: it has none. */
   end: number | undefined
   private readonly clock: Pick<Context, 'wall'>
   private readonly members: readonly string[]
+  private readonly servername: string | undefined
   private current: TlsCredentials
   private context: SecureContext
 
@@ -60,17 +63,23 @@ export class TlsSettings {
     return this.expiryAt(this.end)
   }
 
-  /** The identity in the peer's certificate, or undefined if clients need no certificate. */
-  identityOf(socket: Socket): PeerIdentity | undefined {
-    if (!this.requestCert || !(socket instanceof TLSSocket)) return undefined
-    const names = namesOf(socket)
-    const isMember = names.some((name) => this.members.includes(name))
-    return isMember ? { role: 'member', name: '' } : { role: 'client', name: names[0] ?? '' }
+  connectOptions(host: string): ConnectionOptions {
+    const servername = this.servername ?? (isIP(host) === 0 ? host : '')
+    // Explicit, because NODE_TLS_REJECT_UNAUTHORIZED=0 would otherwise let an unverified certificate name its owner.
+    return { secureContext: this.context, servername, rejectUnauthorized: true }
   }
 
-  /** The settings to connect with. */
-  get secureContext(): SecureContext {
-    return this.context
+  adviceFor({ code = '' }: NodeJS.ErrnoException): string | undefined {
+    if (code === 'DEPTH_ZERO_SELF_SIGNED_CERT')
+      return 'if the peer has only a secret, set tls on both sides or on neither, and otherwise add its certificate to tls.ca'
+    return code.startsWith('ERR_SSL_') ? 'check that the peer has tls too' : undefined
+  }
+
+  sessionOf(socket: TLSSocket): TlsSession {
+    return {
+      identity: this.identityOf(socket),
+      channelBinding: socket.exportKeyingMaterial(bindingBytes, bindingLabel, Buffer.alloc(0)),
+    }
   }
 
   /**
@@ -95,6 +104,14 @@ export class TlsSettings {
     this.context = context
     this.current = credentials
     this.end = end
+  }
+
+  /** The identity in the peer's certificate, or undefined if clients need no certificate. */
+  private identityOf(socket: TLSSocket): PeerIdentity | undefined {
+    if (!this.requestCert) return undefined
+    const names = namesOf(socket)
+    const isMember = names.some((name) => this.members.includes(name))
+    return isMember ? { role: 'member', name: '' } : { role: 'client', name: names[0] ?? '' }
   }
 
   private expiryAt(end = Infinity): string | undefined {

@@ -3,7 +3,7 @@ import { afterEach, describe, expect, it } from 'vitest'
 import type { TransportServer } from '@copycat/transport'
 import { TcpTransport } from '../src/index.ts'
 import type { TcpTransportOptions } from '../src/index.ts'
-import { collector, ended, goodPreface, messageFrame, rawServer, rawSocket } from './raw.ts'
+import { collector, ended, goodPreface, messageFrame, rawSocket, tlsSocket } from './raw.ts'
 
 const [old, current] = ['the secret of last year', 'the secret of this year'] as const
 const transports: TcpTransport[] = []
@@ -35,14 +35,6 @@ describe('TcpTransport with a shared secret', () => {
     expect([...lines, ...ownLines].join()).not.toContain('year')
   })
 
-  it.each<[string, TcpTransportOptions, TcpTransportOptions]>([
-    ['only the server requires one', { secrets: { clients: { web: [current] } } }, {}],
-    ['only the client requires one', {}, { secrets: { members: [current] } }],
-  ])('reports both sides when %s', async (_, serverOptions, clientOptions) => {
-    const { server } = await listen(serverOptions)
-    await expect(create(clientOptions).connect(server.address)).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_HANDSHAKE' })
-  })
-
   it('can be changed without a pause', async () => {
     const { server } = await listen({ secrets: { members: [old, current] } })
     for (const members of [[old], [old, current], [current, old], [current]]) {
@@ -52,20 +44,11 @@ describe('TcpTransport with a shared secret', () => {
 
   it('reads no frame of a client without the secret', async () => {
     const { server, lines, seen } = await listen({ secrets: { members: [current] } })
-    const socket = await rawSocket(server.address)
-    const stranger = goodPreface.slice()
-    socket.write(Buffer.concat([stranger, new Uint8Array(64), messageFrame(1, new Uint8Array(10))]))
+    const socket = await tlsSocket(server.address)
+    socket.write(Buffer.concat([goodPreface, new Uint8Array(64), messageFrame(1, new Uint8Array(10))]))
     await ended(socket)
     expect(lines).toHaveLength(1)
     expect(seen).toEqual([])
-  })
-
-  it('rejects a server that only echoes what it receives', async () => {
-    const mirror = await rawServer((socket) => socket.pipe(socket))
-    await expect(create({ secrets: { members: [current] } }).connect(mirror.address)).rejects.toMatchObject({
-      code: 'COPYCAT_TRANSPORT_AUTHENTICATION',
-    })
-    await mirror.close()
   })
 
   it('disconnects a client that does not prove it in time (T9)', async () => {

@@ -36,6 +36,27 @@ describe('TcpTransport in a separate process', () => {
     expect(JSON.parse(output)).toEqual([])
   })
 
+  it('loads the library for certificates only to listen with a secret, and changes no global', async () => {
+    const output = await runScript(`
+      import { createRequire } from 'node:module'
+      const isLoaded = () => Object.keys(createRequire(import.meta.url).cache).some((file) => file.includes('asn1js'))
+      const shared = [globalThis, Reflect, Symbol, Object, Object.prototype, Array.prototype, Uint8Array.prototype, process]
+      const globals = () => shared.flatMap((object) => Reflect.ownKeys(object))
+      const logger = { warn() {} }
+      const plain = new TcpTransport({ logger })
+      const secret = new TcpTransport({ logger, secrets: { members: ['the secret of members'] }, handshakeTimeout: 10_000 })
+      const anyPort = { host: '127.0.0.1', port: 0 }
+      await secret.connect((await plain.listen(anyPort, () => {})).address).catch(() => {})
+      const [before, wasLoaded] = [globals(), isLoaded()]
+      await secret.connect((await secret.listen(anyPort, () => {})).address, { timeout: 10_000 })
+      await Promise.all([plain.close(), secret.close()])
+      const added = globals().filter((key) => !before.includes(key)).map(String)
+      const leftovers = process.getActiveResourcesInfo().filter((name) => /TCP|Timeout/.test(name))
+      console.log(JSON.stringify({ loaded: [wasLoaded, isLoaded()], added, leftovers }))
+    `)
+    expect(JSON.parse(output)).toEqual({ loaded: [false, true], added: [], leftovers: [] })
+  })
+
   it('survives a lack of file descriptors with few lines in the log, and accepts again afterwards (T16)', async () => {
     const output = await runScript(
       `

@@ -1,5 +1,6 @@
 import { connect, createServer } from 'node:net'
 import type { AddressInfo, Socket } from 'node:net'
+import { connect as connectTls, type ConnectionOptions, type TLSSocket } from 'node:tls'
 import { encodePreface, FrameKind, OutgoingFrames } from '@copycat/transport-stream'
 import { checksumTable } from '@copycat/utils'
 import type { Logger } from '@copycat/utils'
@@ -30,6 +31,15 @@ export function messageFrame(type: number, body: Uint8Array): Uint8Array {
 export function rawSocket(address: Address): Promise<Socket> {
   return new Promise((resolve, reject) => {
     const socket = connect(address.port, address.host, () => resolve(socket))
+    socket.on('error', reject)
+    socket.resume()
+  })
+}
+
+/** A TLS socket that accepts any certificate. It ignores received bytes. */
+export function tlsSocket({ host, port }: Address, options: ConnectionOptions = {}): Promise<TLSSocket> {
+  return new Promise((resolve, reject) => {
+    const socket = connectTls({ host, port, rejectUnauthorized: false, ...options }, () => resolve(socket))
     socket.on('error', reject)
     socket.resume()
   })

@@ -4,6 +4,7 @@ import type { CloseReason } from '@copycat/transport'
 import { silentLogger } from '@copycat/utils'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { TcpTransport, type TcpTransportOptions } from '../src/index.ts'
+import { PlainTransport } from './plain-transport.ts'
 import { messageFrame, rawServer } from './raw.ts'
 
 const anyPort = { host: '127.0.0.1', port: 0 }
@@ -11,9 +12,10 @@ const handshakeBytes = 104
 /** A batch with a tag and one message of one byte. */
 const batchBytes = 33
 
+const patient = { logger: silentLogger, connectTimeout: 10_000, handshakeTimeout: 10_000, heartbeatInterval: Infinity }
+
 function create(options: TcpTransportOptions): TcpTransport {
-  const patient = { connectTimeout: 10_000, handshakeTimeout: 10_000, heartbeatInterval: Infinity }
-  const transport = new TcpTransport({ logger: silentLogger, ...patient, ...options })
+  const transport = new TcpTransport({ ...patient, ...options })
   onTestFinished(() => transport.close())
   return transport
 }
@@ -21,7 +23,7 @@ function create(options: TcpTransportOptions): TcpTransport {
 /** What the attacker has recorded: two batches of the client, and one of the server. */
 type Recorded = Record<'first' | 'second' | 'answer', Uint8Array>
 
-describe('An attacker who has relayed the proofs of a client', () => {
+describe('An attacker who has relayed the proofs of a client over a stream without TLS', () => {
   it.each<[string, (recorded: Recorded) => Uint8Array[], number[], boolean]>([
     ['can pass messages on', ({ first, second }) => [first, second], [1, 2], false],
     ['cannot add a message', () => [messageFrame(1, new Uint8Array(50))], [], true],
@@ -30,7 +32,8 @@ describe('An attacker who has relayed the proofs of a client', () => {
     ['cannot leave one out', ({ second }) => [second], [], true],
     ['cannot send the server its own message', ({ answer }) => [answer], [], true],
   ])('%s', async (_, forge, expected, isRefused) => {
-    const transport = create({ secrets: { clients: { ops: ['the secret of operators'] } } })
+    const transport = new PlainTransport({ ...patient, secrets: { clients: { ops: ['the secret of operators'] } } })
+    onTestFinished(() => transport.close())
     const seen: number[] = []
     let closed: CloseReason | undefined
     const server = await transport.listen(anyPort, (connection) => {

@@ -1,6 +1,6 @@
 import { connect as connectTls } from 'node:tls'
 import { TestAuthority } from '@copycat-tooling/vitest-config/certificates'
-import { afterEach, describe, expect, it } from 'vitest'
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { CloseReason, TransportServer } from '@copycat/transport'
 import { TcpTransport } from '../src/index.ts'
 import type { TcpTransportOptions } from '../src/index.ts'
@@ -46,13 +46,8 @@ describe('TcpTransport with TLS', () => {
       { tls: { ca } },
       /TLS with .* failed: certificate has expired/,
     ],
-    ['a server without TLS', {}, { tls: { ca } }, /TLS with .* failed/],
-    [
-      'a server with TLS, if the client has none',
-      { tls: serverCertificate },
-      {},
-      /these bytes look like TLS|ended the connection/,
-    ],
+    ['a server without TLS', {}, { tls: { ca } }, /TLS with .* failed: .*check that the peer has tls too/],
+    ['a server with TLS, if the client has none', { tls: serverCertificate }, {}, /requires a secret or the tls option/],
     [
       'a server that requires a certificate, if the client has none',
       { tls: { ...serverCertificate, ca, requestCert: true } },
@@ -76,6 +71,16 @@ describe('TcpTransport with TLS', () => {
     expect(accepted).toBe(0)
     await transport.close()
     expect(lines.length).toBeLessThanOrEqual(1)
+  })
+
+  it('verifies the server even if NODE_TLS_REJECT_UNAUTHORIZED turns that off for the process', async () => {
+    const { server } = await listen({ tls: stranger.issue('server') })
+    // Node.js warns about the variable.
+    const warning = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+    vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', '0')
+    onTestFinished(() => void (vi.unstubAllEnvs(), warning.mockRestore()))
+    const member = create({ tls: { ...clientCertificate, ca, requestCert: true, members: ['localhost'] } })
+    await expect(member.connect(server.address, { memberId: 2 })).rejects.toThrow(/TLS with .* failed/)
   })
 
   it('accepts a client with a certificate of the authority if certificates are required', async () => {
@@ -175,7 +180,7 @@ describe('TcpTransport with TLS', () => {
     const socket = await rawSocket(server.address)
     socket.write(goodPreface)
     await ended(socket)
-    expect(lines).toEqual([expect.stringContaining('TLS failed')])
+    expect(lines).toEqual([expect.stringContaining('it does not use TLS')])
   })
 
   it('can be closed during TLS handshakes', async () => {

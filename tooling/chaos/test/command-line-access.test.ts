@@ -41,7 +41,7 @@ it('the command copycat proves who it is, and trusts only the certificates that 
     [[...asWeb, 'resources'], /COPYCAT_SECRET/],
     [['--tls-ca', ca, 'status'], /Check that you passed the secret/],
     [['--tls', '--secret-file', members, 'status'], /certificate/],
-    [['--secret-file', members, 'status'], /both sides agree on whether to use TLS/],
+    [['--secret-file', members, 'status'], /both sides or neither have certificates/],
   ] as const) {
     const { code, output, errors } = await cluster.run(...args)
     expect(code, args.join(' ')).toBe(ExitCode.failed)

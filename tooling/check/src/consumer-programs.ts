@@ -1,11 +1,13 @@
 /**
- * Uses what differs most between module systems: errors by class, and a replica whose server runs in a worker thread.
+ * Uses what differs most between module systems: errors by class, a replica whose server runs in a worker thread, and the
+ * library that a listener with a secret loads for its certificate.
  */
 export const everyFeature = `
 import { CopycatClient, CopycatError, CopycatReplica, DistributedMap, Storage, TcpTransport, TimeoutError } from '@copycat/all'
 import { defineResource, Query, type ResultOf, table } from '@copycat/all'
 
 const members = [{ id: 1, host: '127.0.0.1', port: 0 }]
+const secrets = { members: ['the secret of the members'] }
 const failures: unknown[] = []
 const ignore = (): void => {}
 const fail = (...line: unknown[]): void => { failures.push(line) }
@@ -27,7 +29,7 @@ async function usePlainReplica(): Promise<void> {
   const replica = await CopycatReplica.open({
     memberId: 1,
     members,
-    transport: new TcpTransport(),
+    transport: new TcpTransport({ secrets }),
     storage: new Storage({ level: 'MEMORY' }),
     resources: [DistributedMap, Names],
     logger,
@@ -53,15 +55,19 @@ async function useThreads(): Promise<void> {
     thread: 'worker',
     memberId: 1,
     members,
-    transport: new TcpTransport(),
+    transport: new TcpTransport({ secrets }),
     storage: new Storage({ level: 'MEMORY' }),
     resources: [DistributedMap],
     logger,
   })
   const { port } = replica.server.address
   const client = await CopycatClient.open({
-    members: ['127.0.0.1:' + port], transport: new TcpTransport(), logger,
+    members: ['127.0.0.1:' + port], transport: new TcpTransport({ secrets }), logger,
   })
+  const stranger = new TcpTransport({ secrets: { members: ['a guess at the secret'] }, logger })
+  const refusal: unknown = await stranger.connect(replica.server.address, { timeout: 10000 }).catch((reason: unknown) => reason)
+  await stranger.close()
+  if (!CopycatError.is(refusal, 'COPYCAT_TRANSPORT_AUTHENTICATION')) throw new Error('a wrong secret gave ' + refusal)
   const map = await client.create('/users', DistributedMap<string, string>)
   await map.set('ada', 'Ada Lovelace')
   await client.close()

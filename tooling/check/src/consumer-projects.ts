@@ -19,7 +19,7 @@ for (const id of [1, 2, 3]) members.push({ id, host: '127.0.0.1', port: await fr
 const replicas = await Promise.all(members.map(({ id }) => CopycatReplica.open({
   memberId: id,
   members,
-  transport: new TcpTransport(),
+  transport: new TcpTransport({ secrets: { members: ['the secret of the members'] } }),
   storage: new Storage({ directory: 'data/' + id }),
   resources: [DistributedMap],
 })))
@@ -37,7 +37,7 @@ import { CopycatClient } from '@copycat/core'
 import { DistributedMap } from '@copycat/resources-collections'
 import { TcpTransport } from '@copycat/transport-tcp'
 
-const transport = new TcpTransport()
+const transport = new TcpTransport({ secrets: { members: ['the secret of the members'] } })
 const copycat = await CopycatClient.open({ members: [process.argv[2]!], transport })
 const users = await copycat.create('/users', DistributedMap<string, string>)
 const key = 'ada on ' + process.version + ' from ' + process.argv[3]

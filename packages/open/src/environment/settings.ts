@@ -23,7 +23,7 @@ export interface GivenSettings {
    */
   readonly dataDir?: string
   /**
-   * `COPYCAT_SECRET`: at least 16 random bytes, the same for all members. It keeps strangers out, but encrypts nothing. To rotate
+   * `COPYCAT_SECRET`: at least 16 random bytes, the same for all members. It keeps strangers out and encrypts TCP. To rotate
    * it, list several with commas between them: all are accepted, and the first is used to connect. It cannot be combined with
    * `secrets.members`.
    */

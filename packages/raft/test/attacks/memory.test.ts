@@ -34,8 +34,8 @@ it('Frames that are announced and never come take little memory: the oldest are 
   const connections = await Promise.all(Array.from({ length: 20 }, () => attacked.dial(server!)))
   const closed = Promise.race(connections.map(hasClosed))
   const claim = new Uint8Array(mebibyte)
-  // After the proof of a secret, a batch begins with a tag of 16 bytes. Its length comes next.
-  new DataView(claim.buffer).setUint32(16, 15 * mebibyte, true)
+  // A batch begins with a checksum of 4 bytes. Its length comes next.
+  new DataView(claim.buffer).setUint32(4, 15 * mebibyte, true)
   for (const connection of connections) streamOf(connection).write([claim])
   await attacked.workDuring(closed)
   expect(connections.filter(({ isOpen }) => isOpen).length).toBeLessThan(20)
@@ -73,7 +73,8 @@ it('Handshakes that never end keep nobody else from connecting', async () => {
   onTestFinished(() => sockets.forEach((socket) => socket.destroy()))
   for (let count = 0; count < 200; count++) {
     const socket = connect(server!.address.port, '127.0.0.1')
-    socket.on('error', () => {}).write('COPYCAT')
+    // The beginning of a TLS hello.
+    socket.on('error', () => {}).write(Buffer.from('16030100c8010000c40303', 'hex'))
     sockets.push(socket)
     if (count % 20 === 0) await attacked.add()
   }

@@ -9,7 +9,7 @@ import { assert } from '@copycat/utils'
  *      8       complete frames, one after the other
  *
  * The checksum comes first, so that the covered bytes are contiguous and need only one call. With shared-secret authentication
- * and no TLS, a MAC of 16 bytes replaces it (`batch-tags.ts`).
+ * and no channel binding, a MAC of 16 bytes replaces it (`batch-tags.ts`).
  */
 export const batchHeaderBytes = 8
 

@@ -32,7 +32,7 @@ export interface Authentication {
   readonly withoutSecret?: PeerIdentity
   /** HMAC with SHA-256. Required unless `secrets` is empty. */
   readonly mac?: Mac
-  /** The TLS channel binding: a value that only the two ends know. It keeps a man in the middle from relaying proofs. */
+  /** The TLS channel binding. A man in the middle cannot make it equal at both ends, and so cannot relay proofs. */
   readonly channelBinding?: Uint8Array
 }
 

@@ -51,7 +51,7 @@ export class Handshake {
   /** The received bytes of the peer's nonce, then those of its proof. */
   private readonly collected = new Uint8Array(nonceBytes)
   private collectedLength = 0
-  /** The MAC tags for everything after the proofs. Undefined without secrets, and with TLS, which authenticates by itself. */
+  /** The MAC tags for everything after the proofs. Undefined without secrets, and with a channel binding: TLS has its own. */
   tags: { readonly outgoing: BatchTags; readonly incoming: BatchTags } | undefined
   /** The authenticated identity of the dialing side. Set on the accepting side when the handshake is complete. */
   identity: PeerIdentity | undefined

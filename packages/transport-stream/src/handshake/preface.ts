@@ -82,9 +82,7 @@ export class PrefaceReader {
     this.bytes.set(chunk.subarray(0, taken), this.length)
     this.length += taken
     for (let at = 0; at < Math.min(this.length, magic.length); at++) {
-      if (this.bytes[at] !== magic[at]) {
-        throw new TransportError('COPYCAT_TRANSPORT_HANDSHAKE', `the peer does not speak Copycat's protocol${guess(this.bytes)}`)
-      }
+      if (this.bytes[at] !== magic[at]) throw new TransportError('COPYCAT_TRANSPORT_HANDSHAKE', describeForeign(this.bytes))
     }
     return taken
   }
@@ -161,10 +159,12 @@ function demandOf(flags: number): string {
   return method === AuthenticationMethod.optionalSecret ? 'accepts secrets' : `requires authentication ${method}`
 }
 
-/** Guesses the peer's protocol, as a hint in the error. */
-function guess(bytes: Uint8Array): string {
-  if (bytes[0] === 0x16 && bytes[1] === 0x03) return ': these bytes look like TLS'
+/** The error message for bytes that are no preface, with a guess at the peer's protocol. */
+function describeForeign(bytes: Uint8Array): string {
+  // The first record of TLS is a handshake message or an alert.
+  if ((bytes[0] === 0x16 || bytes[0] === 0x15) && bytes[1] === 0x03)
+    return 'this side does not use TLS, but the peer requires a secret or the tls option: give both sides the same settings'
   const text = new TextDecoder('latin1').decode(bytes.subarray(0, 5))
-  if (/^(GET |POST|PUT |HEAD|OPTIO|CONNE|HTTP|DELET|PATCH)/.test(text)) return ': these bytes look like HTTP'
-  return ''
+  const isHttp = /^(GET |POST|PUT |HEAD|OPTIO|CONNE|HTTP|DELET|PATCH)/.test(text)
+  return `the peer does not speak Copycat's protocol${isHttp ? ': these bytes look like HTTP' : ''}`
 }
