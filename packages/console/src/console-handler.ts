@@ -1,10 +1,11 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
+import { extname } from 'node:path'
 import { checkBoolean, checkOptions, CopycatError, SystemContext } from '@copycat/utils'
 import { Access } from './access.ts'
 import { ClusterWatch, type Viewer } from './cluster-watch.ts'
 import { JobsApi } from './jobs-api.ts'
 import type { ConsoleOptions } from './options.ts'
-import { readPageFile } from './page-files.ts'
+import { readPageFolder } from './page-folder.ts'
 
 /** Answers an HTTP request of `node:http`. */
 export type ConsoleHandler = (request: IncomingMessage, response: ServerResponse) => void
@@ -12,14 +13,11 @@ export type ConsoleHandler = (request: IncomingMessage, response: ServerResponse
 /** Files that are served without authentication. They reveal nothing about the cluster. */
 const openFiles: ReadonlySet<string> = new Set(['login.html', 'login.js', 'style.css'])
 
-const files: ReadonlySet<string> = new Set([
-  ...openFiles,
-  'index.html',
-  'views.css',
-  ...['console', 'elements', 'format', 'job', 'job-actions', 'overview', 'plot', 'queue', 'requests', 'resources'].map(
-    (name) => `${name}.js`,
-  ),
-])
+const contentTypes: Readonly<Record<string, string>> = {
+  '.html': 'text/html; charset=utf-8',
+  '.css': 'text/css; charset=utf-8',
+  '.js': 'text/javascript; charset=utf-8',
+}
 
 /** The requests that need the option `manageJobs`. */
 const jobRequests: ReadonlySet<string> = new Set(['jobs', 'job', 'counts', 'schedules'])
@@ -83,6 +81,7 @@ class ConsoleServer {
   private readonly access: Access
   private readonly watch: ClusterWatch
   private readonly jobsApi: JobsApi | undefined
+  private readonly files = readPageFolder()
   private viewers = 0
 
   constructor(access: Access, watch: ClusterWatch, jobsApi: JobsApi | undefined) {
@@ -100,14 +99,18 @@ class ConsoleServer {
     const isChange = request.method === 'POST' && name === 'jobs' && this.jobsApi !== undefined
     if (request.method !== 'GET' && !isChange) return refuse(response, 405, 'read only')
     const mayLook = this.access.hasCookie(request.headers.cookie)
-    if (name === '') return sendFile(response, mayLook ? 'index.html' : 'login.html')
+    if (name === '') return this.sendFile(response, mayLook ? 'index.html' : 'login.html')
     if (!mayLook && !openFiles.has(name)) return refuse(response, 401, 'log in first')
-    if (files.has(name)) return sendFile(response, name)
+    if (Object.hasOwn(this.files, name)) return this.sendFile(response, name)
     if (name === 'events') return this.sendEvents(response)
     if (name === 'resources')
       return sendJson(response, this.watch.resources({ prefix: searchParams.get('prefix') ?? '', limit: maxResources }))
     if (jobRequests.has(name)) return this.serveJobs(name, request, searchParams, response)
     return refuse(response, 404, 'page not found')
+  }
+
+  private sendFile(response: ServerResponse, name: string): void {
+    response.setHeader('content-type', contentTypes[extname(name)]!).end(this.files[name])
   }
 
   /** The token comes in the body of a form: URLs appear in logs and in the history of browsers. */
@@ -172,11 +175,6 @@ async function sendJson(response: ServerResponse, answer: Promise<unknown>): Pro
     if (!CopycatError.is(error)) throw error
     refuse(response, statuses[error.code] ?? 503, error.message)
   }
-}
-
-async function sendFile(response: ServerResponse, name: string): Promise<void> {
-  const { type, body } = await readPageFile(name)
-  response.setHeader('content-type', type).end(body)
 }
 
 function refuse(response: ServerResponse, status: number, reason: string): void {

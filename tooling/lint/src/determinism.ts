@@ -9,7 +9,7 @@ const doors = [
   'packages/bullmq/src/create-backend.ts',
   'packages/cli/src/**/*.ts',
   'packages/console/src/console-handler.ts',
-  'packages/console/src/page-files.ts',
+  'packages/console/src/page-folder.ts',
   'packages/console/src/serve-console.ts',
   'packages/raft/src/base/development.ts',
   'packages/replica/src/drain-on-signals.ts',
