@@ -76,7 +76,7 @@ export function diagnose(asked: readonly MemberReportResult[]): ClusterStatus {
   return {
     ...leadership,
     ...(clusterId !== undefined && otherId === undefined && { clusterId }),
-    summary: summaryOf(leadership, votes, newest),
+    summary: summaryOf(leadership, votes, newest) + singleVoterNote(members),
     members: [
       ...asked
         .filter(({ report }) => report !== undefined && reports.get(report.memberId) === report)
@@ -162,6 +162,16 @@ function summaryOf(
   if (health?.isReady === true && codes.has('COPYCAT_QUOTA') && !codes.has('COPYCAT_OVERLOADED'))
     return 'The cluster is rejecting writes that need more space. Reads and deletes still work.'
   return `The cluster cannot accept writes right now, although member ${leader} is its leader.`
+}
+
+/** Several members look like redundancy, but a single voter acknowledges writes before any learner has them. */
+function singleVoterNote(members: readonly ClusterMember[]): string {
+  const [voter, other] = members.filter(({ type }) => type === 'voter')
+  if (voter === undefined || other !== undefined || members.length === 1) return ''
+  return (
+    ` Member ${voter.id} is the only voter, since a second member doesn't vote until a third has caught up. Until then, losing `
+    + 'its disk takes `copycat recover` on a learner, and can lose the last writes.'
+  )
 }
 
 function answered(report: MemberReport, address: Address, members: readonly ClusterMember[], commitIndex: number): MemberStatus {

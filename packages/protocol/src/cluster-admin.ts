@@ -96,8 +96,9 @@ export abstract class ClusterAdmin {
 
   /**
    * Adds a server to the cluster. The server must be running, opened with `join: true`. It also asks to join on its own, so this
-   * call only serves to wait for that. A new voter first gets the whole state, and then its vote. Works on any server, as all
-   * membership changes do. Each of them resolves when the change is committed, and does no harm if it is repeated.
+   * call only serves to wait for that. A new voter first gets the whole state, and then its vote. If the cluster has only one
+   * voter, the server stays a learner until a third member has caught up. Works on any server, as all membership changes do. Each
+   * of them resolves when the change is committed, and does no harm if it is repeated.
    * @param member where the others reach the server.
    * @throws (rejects) {ConfigurationError}; {TimeoutError} with what the change is waiting for: a majority, a member that does
    * not answer, or another change; {ClosedError}.
@@ -106,7 +107,7 @@ export abstract class ClusterAdmin {
     return this.call('join', [member, options], options)
   }
 
-  /** Gives a learner a vote. @throws as {@link join}. */
+  /** Gives a learner a vote, even if that makes two voters. @throws as {@link join}. */
   promote(id: MemberId, options?: MembershipOptions): Promise<void> {
     return this.call('promote', [id, options], options)
   }
@@ -125,10 +126,10 @@ export abstract class ClusterAdmin {
    * promise that the lost voter is gone permanently**, or at least that nobody makes the same call on it. Otherwise both accept
    * writes that the other never sees. If the lost voter merely comes back, no harm is done. It cannot lead without the remaining
    * voter's vote, for which a new member with the same id cannot stand in. As soon as it reaches the remaining voter, it stops
-   * with `COPYCAT_REMOVED`.
+   * with `COPYCAT_REMOVED`. The call also works while this server is still opening, and waits until it has been without a leader
+   * for an election timeout.
    * @throws as {@link join}. With `force`, {ConfigurationError} also when this server is not the other one of two voters, when it
-   * has lost entries that it acknowledged, while the member to remove is connected, and within an election timeout after the last
-   * message from a leader or after this server's start.
+   * has lost entries that it acknowledged, and while the member to remove is connected.
    */
   remove(id: MemberId, options?: RemovalOptions): Promise<void> {
     return this.call('remove', [id, options], options)

@@ -16,7 +16,10 @@ export interface Server {
   readonly role: 'voter' | 'learner'
   /** The role that the membership change in progress will give this server. Absent: unchanged. */
   readonly targetRole?: 'voter' | 'learner' | 'removed'
-  /** Only on a learner: its promotion was deferred because it did not respond. It is promoted when it responds again. */
+  /**
+   * Only on a learner that is meant to vote. Its promotion was deferred because it did not respond, or because it would have been
+   * the second of two voters. The leader promotes it once neither is the case.
+   */
   readonly isPromotionDeferred?: boolean
 }
 

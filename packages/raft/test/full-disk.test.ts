@@ -88,15 +88,18 @@ it('a leader hears of a full disk before it accepts what the disk cannot store (
   await hearsOf(last, full!, 500)
 })
 
-it('names the full disk of a joining member that cannot store the log', async () => {
-  cluster = new Cluster([new MemoryFileSystem()])
+it.each([
+  [1, /within 2500 ms; the disk of member 3 is nearly full \(.* free, .* needed\)/],
+  [2, /the change is in progress; the disk of member 3 is nearly full \(.* free, .* needed\)/],
+])('names the full disk of a member that joins %i voters and cannot store the log', async (voters, expected) => {
+  cluster = new Cluster(Array.from({ length: voters }, () => new MemoryFileSystem()))
   await cluster.openAll()
   const client = await cluster.client()
   await Promise.all(Array.from({ length: 10_000 }, () => client.submit(new Add(1))))
   const fileSystem = new MemoryFileSystem({ capacity: 60_000 })
   const storage = new Storage({ directory: 'data', fileSystem, maxSegmentSize: 16_384 })
-  const message = await cluster.join(2, 1, { storage, openTimeout: 2_500 }).then(() => 'opened', String)
-  expect(message).toMatch(/the change is in progress; the disk of member 2 is nearly full \(.* free, .* needed\)/)
+  const message = await cluster.join(3, 1, { storage, openTimeout: 2_500 }).then(() => 'opened', String)
+  expect(message).toMatch(expected)
   expect(message).not.toMatch(/has not responded|entries/)
 })
 

@@ -154,6 +154,7 @@ describe('members', () => {
     const warnings: string[] = []
     const logger = { warn: (message: string) => void (message.includes('type option') && warnings.push(message)) }
     const first = await cluster.join(2, 1, { type: joined, logger })
+    if (joined === 'voter') await first.cluster.promote(2)
     await cluster.time.sleep(3_000)
     await first.close()
     await cluster.join(2, 1, { ...(type === undefined ? {} : { type }), logger })
@@ -195,8 +196,8 @@ describe('the remaining one of two voters', () => {
       message: expect.stringContaining('is not allowed while member 2 is still responding') as unknown,
     })
     await cluster.servers.get(2)!.close()
-    // Until it has been without a leader for an election timeout.
-    await cluster.time.waitFor(() => survivor.cluster.remove(2, { force: true }), 5_000)
+    await cluster.time.waitFor(() => expect(survivor.health.problems.map(({ code }) => code)).toContain('COPYCAT_MEMBER_MISSING'))
+    await survivor.cluster.remove(2, { force: true })
     expect(idsAt(1)).toEqual([1])
     expect(await client.submit(new Add(1))).toBe(2)
     await expect(cluster.open(2)).rejects.toMatchObject({ code: 'COPYCAT_REMOVED' })

@@ -74,7 +74,7 @@ describe('AdminClient', () => {
     await expect(admin.setLimits({ maxSessions: -1 })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })
   })
 
-  it('adds, demotes and removes a member', async () => {
+  it('adds, promotes, demotes and removes a member', async () => {
     const cluster = await openCluster(1)
     const admin = adminOf(cluster)
     const members = [...cluster.members, { id: 2, host: 'member-2', port: 5001 }]
@@ -83,6 +83,8 @@ describe('AdminClient', () => {
     const joined = await joining
     onTestFinished(() => joined.close())
     const types = async (): Promise<unknown> => (await admin.reports())[0]!.report!.members.map(({ id, type }) => [id, type])
+    expect(await types()).toContainEqual([2, 'learner'])
+    await admin.promote(2)
     expect(await types()).toEqual([
       [1, 'voter'],
       [2, 'voter'],

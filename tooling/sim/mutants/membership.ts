@@ -350,4 +350,19 @@ export const membership: readonly Mutant[] = [
     test: { file: 'replica/test/join-or-bootstrap.test.ts', title: 'keeps all' },
     edits: [{ file: 'raft/src/peers/handshake.ts', replace: 'join || clusterId !== undefined', by: 'join' }],
   },
+  {
+    name: 'M19',
+    row: 'M19',
+    bug: 'A member that joins a single voter votes at once, so either of the two can stop the cluster.',
+    caughtBy: ['I110'],
+    profile: ['growth'],
+    edits: [
+      {
+        file: 'raft/src/membership/membership-goals.ts',
+        replace: 'votersOf(servers).length + ready.length === 2',
+        by: 'false',
+      },
+      { file: 'raft/src/membership/membership-goals.ts', replace: 'other !== undefined ||', by: 'true ||' },
+    ],
+  },
 ]

@@ -66,7 +66,7 @@ function addJoinCommands(members: Command, cli: Cli): void {
       const member = { id, ...parseAddress(address, 'address') }
       if (replace === undefined) {
         const type = learner === true ? 'learner' : 'voter'
-        return change(cli, `Member ${id} is now a ${type}.`, (admin) => admin.join(member, { type, timeout }))
+        return change(cli, `Member ${id} has joined.`, (admin) => admin.join(member, { type, timeout }))
       }
       return change(cli, `Member ${id} replaced member ${replace}.`, (admin) => admin.replace(replace, member, { timeout }))
     })

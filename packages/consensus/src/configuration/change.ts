@@ -34,7 +34,7 @@ export function markedFor(present: Configuration, goal: readonly Wanted[]): Conf
 
 /**
  * The configuration with which `remainingVoter` continues alone when the voter `lost` is gone permanently. All other servers
- * become learners. Those that were to be voters get `isPromotionDeferred`, so that they request their promotion again.
+ * become learners. Those that were to be voters get `isPromotionDeferred`, so that the leader promotes them later.
  */
 export function withoutVoter(present: Configuration, lost: MemberId, remainingVoter: Incarnation): Configuration {
   const servers = present.servers

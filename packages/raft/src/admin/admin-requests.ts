@@ -45,6 +45,8 @@ export interface AdminHost {
   target(): AdminTarget | undefined
   /** Undefined until the server has started to look for the other members. */
   members(): readonly ClusterMember[] | undefined
+  /** Whether the server has failed, or is being closed. */
+  isClosing(): boolean
 }
 
 /** Milliseconds between two requests to the leader for a membership change that is still pending. */
@@ -166,14 +168,18 @@ export class AdminRequests implements ClusterPorts {
   async changeMembers(request: MembershipRequest, timeout: number): Promise<void> {
     const { context } = this.options
     const end = context.monotonic() + timeout
-    if (request.type === 'role' && request.isForced === true) this.continueWithout(request.id)
+    let lost = request.type === 'role' && request.isForced === true ? request.id : undefined
     for (;;) {
       // A leader that removes itself steps down, and learns of its removal from the next leader.
       if (request.type === 'role' && request.id === this.memberId && this.server.target()?.isRemoved === true) return
-      const reason = await this.askForChange(encodeMembershipRequest(request))
+      const obstacle = lost === undefined ? undefined : this.continueWithout(lost)
+      if (obstacle === undefined) lost = undefined
+      const reason = obstacle ?? (await this.askForChange(encodeMembershipRequest(request)))
       if (reason === undefined) return
-      if (context.monotonic() >= end)
-        throw new TimeoutError(`the membership change did not complete within ${timeout} ms: ${reason}`, { outcome: 'unknown' })
+      if (context.monotonic() >= end) {
+        const outcome = obstacle === undefined ? 'unknown' : 'not-applied'
+        throw new TimeoutError(`the membership change did not complete within ${timeout} ms: ${reason}`, { outcome })
+      }
       await this.pause()
     }
   }
@@ -183,12 +189,17 @@ export class AdminRequests implements ClusterPorts {
     return new Promise((resolve) => void context.timer(context.monotonic() + askAgainMillis, resolve))
   }
 
-  /** Makes this server the only voter, because an operator has declared the other of two voters permanently lost. */
-  private continueWithout(id: MemberId): void {
+  /**
+   * Makes this server the only voter, because an operator has declared the other of two voters permanently lost.
+   * @returns why it cannot do so yet. That is normal for a moment after a start, or after the other voter has gone.
+   */
+  private continueWithout(id: MemberId): string | undefined {
+    if (this.server.isClosing()) throw new ClosedError('the server was closed', { outcome: 'not-applied' })
     const target = this.server.target()
-    const lost = target?.core.configuration.servers.find((server) => server.id === id && server.role === 'voter')
+    if (target === undefined) return 'this server has not read its log yet'
+    const lost = target.core.configuration.servers.find((server) => server.id === id && server.role === 'voter')
     // The member was removed already, or is a learner, which no quorum needs.
-    if (target === undefined || lost === undefined) return
+    if (lost === undefined) return undefined
     const refusal = target.core.singleVoterRefusalOf(id)
     if (refusal === 'not-of-two')
       throw new ConfigurationError('force', true, 'is allowed only on the remaining member of a cluster with two voters')
@@ -196,14 +207,10 @@ export class AdminRequests implements ClusterPorts {
       throw new ConfigurationError('force', true, 'is not allowed on a member that has lost entries it had acknowledged')
     if (target.peers.isReached(lost.incarnation))
       throw new ConfigurationError('force', true, `is not allowed while member ${id} is still responding`)
-    if (refusal === 'leader-heard')
-      throw new ConfigurationError(
-        'force',
-        true,
-        'is only allowed after a full election timeout without a leader; try again shortly',
-      )
+    if (refusal === 'leader-heard') return 'this server has not been without a leader for a full election timeout'
     this.options.logger.warn(`member ${id} was forcibly removed: member ${this.memberId} continues as the only voter`)
     target.forceSingleVoter(id)
+    return undefined
   }
 
   /** @returns why the change is still pending, or undefined if it is done. @throws (rejects) if the leader refuses it. */

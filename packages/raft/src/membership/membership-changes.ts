@@ -18,7 +18,7 @@ import {
   type MembershipAnswer,
   type MembershipRequest,
 } from '../wire/membership.ts'
-import { areSame, withPromotionDeferred, isCandidate, withRole } from './membership-goals.ts'
+import { areSame, isCandidate, withoutSecondVoter, withPromotionDeferred, withPromotions, withRole } from './membership-goals.ts'
 import type { Upgrades } from '../upgrades/upgrades.ts'
 
 /** Milliseconds after which the leader answers a pending membership request with the reason for the wait. The caller retries. */
@@ -29,7 +29,7 @@ const checkInterval = 25
 
 /**
  * The leader postpones the promotion of a learner that has been unreachable for this many milliseconds. Only one membership
- * change runs at a time, so the promotion would block all others. The learner asks again when it reconnects.
+ * change runs at a time, so the promotion would block all others. The promotion starts again when the learner reconnects.
  */
 const maxCandidateSilence = 10_000
 
@@ -115,7 +115,8 @@ export class MembershipChanges {
   }
 
   /**
-   * Called every second. Defers the promotion of an unreachable server, and logs the new addresses of members that have moved.
+   * Called every second. Defers the promotion of an unreachable server, starts the deferred promotions that are possible now, and
+   * logs the new addresses of members that have moved.
    */
   maintainMembers(): void {
     if (!this.isLeading) return
@@ -134,6 +135,8 @@ export class MembershipChanges {
       this.change(withPromotionDeferred(configuration))
       return
     }
+    const promoted = this.withPromotions(configuration.servers)
+    if (promoted !== configuration.servers) return void this.change(promoted)
     const moved = configuration.servers.map((server) => {
       const isKnown = server.id === this.view.core.id || peers.isReached(server.incarnation)
       const { host, port } = isKnown ? peers.addressOf(server) : server
@@ -171,7 +174,8 @@ export class MembershipChanges {
     const goal = request.type === 'join' ? this.withJoiningMember(servers, request) : withRole(servers, request)
     if (typeof goal === 'string') return { isDone: false, reason: goal }
     if (!areSame(goal, servers)) {
-      const refusal = this.change(goal)
+      const isPromotion = request.type === 'role' && request.role === 'voter'
+      const refusal = this.change(isPromotion ? goal : withoutSecondVoter(goal, configuration.servers))
       return { isDone: false, reason: refusal === undefined ? 'the change has started' : 'another change is in progress' }
     }
     const applied = this.view.state.configuration?.configuration
@@ -190,14 +194,15 @@ export class MembershipChanges {
 
   /** @returns the servers including the joining one, or why it cannot be added yet. @throws {RemovedError} */
   private withJoiningMember(servers: readonly Server[], request: JoinRequest): readonly Server[] | string {
-    const { peers } = this.view
+    const { core, peers } = this.view
     const { member, role, replaces, requester } = request
     const { id } = member
-    const incarnation = requester?.incarnation ?? peers.incarnationOf(id)
+    const incarnation = requester?.incarnation ?? (id === core.id ? core.incarnation : peers.incarnationOf(id))
     const present = servers.find((server) => server.incarnation === incarnation)
     if (present !== undefined) {
       const others = servers.filter((server) => server.id !== replaces)
-      return present.isPromotionDeferred === true ? withRole(others, { id, role: 'voter' }) : others
+      const takesVote = servers.some((server) => server.id === replaces && server.role === 'voter')
+      return takesVote && present.isPromotionDeferred === true ? withRole(others, { id, role: 'voter' }) : others
     }
     if (this.lists(incarnation)) return `member ${id} is being removed`
     const former = servers.find((server) => server.id === id)
@@ -220,8 +225,18 @@ export class MembershipChanges {
       return `member ${id} has lost its directory; call cluster.join(…) to let it rejoin`
     const replaced = former ?? servers.find((server) => server.id === replaces)
     const { host, port } = peers.addressOf(member)
-    const joining: Server = { incarnation, id, host, port, role: replaced?.role ?? role }
-    return [...servers.filter((server) => server !== former && server !== replaced), joining]
+    // A server that takes the place of another gets its role. A new voter starts as a learner whose promotion may have to wait.
+    const place = replaced ?? { role: 'learner', ...(role === 'voter' && { isPromotionDeferred: true }) }
+    const joining: Server = { ...place, incarnation, id, host, port }
+    return this.withPromotions([...servers.filter((server) => server !== replaced), joining])
+  }
+
+  private withPromotions(servers: readonly Server[]): readonly Server[] {
+    const promoted = withPromotions(servers, ({ incarnation }) => this.view.peers.isReached(incarnation))
+    const waiting = (some: readonly Server[]): number => some.filter((server) => server.isPromotionDeferred === true).length
+    if (waiting(promoted) > 0) cover('membership-changes.learner-waits')
+    if (waiting(servers) - waiting(promoted) > 1) cover('membership-changes.promoted-together')
+    return promoted
   }
 
   /**

@@ -19,6 +19,32 @@ export function withRole(servers: readonly Server[], { id, role }: Omit<RoleRequ
   return changed
 }
 
+/**
+ * Returns `servers` with the deferred promotions carried out for those learners that respond. None is promoted if that would make
+ * two voters: either of them could then stop the cluster, which is worse than one.
+ */
+export function withPromotions(servers: readonly Server[], responds: (server: Server) => boolean): readonly Server[] {
+  const ready = servers.filter((server) => server.isPromotionDeferred === true && responds(server))
+  if (votersOf(servers).length + ready.length === 2) return servers
+  return ready.reduce((all, { id }) => withRole(all, { id, role: 'voter' }), servers)
+}
+
+/**
+ * Returns `goal`, but defers a promotion that would add a second voter to the only one in `present`. That happens if one of two
+ * learners drops out while they are being promoted together.
+ */
+export function withoutSecondVoter(goal: readonly Server[], present: readonly Server[]): readonly Server[] {
+  const [only, other] = votersOf(present)
+  const voters = votersOf(goal)
+  const added = voters.filter(({ id }) => id !== only?.id)
+  if (other !== undefined || voters.length !== 2 || added.length !== 1) return goal
+  return goal.map((server) => (server === added[0] ? { ...server, role: 'learner', isPromotionDeferred: true } : server))
+}
+
+export function votersOf(servers: readonly Server[]): readonly Server[] {
+  return servers.filter(({ role }) => role === 'voter')
+}
+
 /** Whether the server is a learner that waits for its promotion to voter. This is not Raft's candidate role. */
 export function isCandidate({ role, targetRole }: Server): boolean {
   return role === 'learner' && targetRole === 'voter'

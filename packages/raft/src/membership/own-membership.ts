@@ -7,6 +7,7 @@ import { cover } from '@copycat/utils/instruments'
 import { decodeMembershipAnswer, encodeMembershipRequest } from '../wire/membership.ts'
 import { ServerMessageType } from '../wire/server-message-type.ts'
 import type { Peers } from '../peers/peers.ts'
+import { votersOf } from './membership-goals.ts'
 
 /** A member without a leader waits for more than this many election timeouts before it asks whether it is still a member. */
 const maxLeaderlessTimeouts = 1
@@ -64,10 +65,16 @@ export class OwnMembership {
     this.isInitialMember = this.listedBy(bootstrap) !== undefined
   }
 
-  /** Whether the configuration lists this server, and the server is not waiting to be promoted. */
+  /**
+   * Whether the configuration lists this server, and the server is not about to be promoted. Beside a single voter, a learner may
+   * wait for a third member indefinitely, so it counts as settled once its disk has the configuration.
+   */
   get isSettled(): boolean {
     const own = this.listed
-    return own !== undefined && own.targetRole !== 'voter' && own.isPromotionDeferred !== true
+    if (own === undefined || own.targetRole === 'voter') return false
+    if (own.isPromotionDeferred !== true) return true
+    const { configuration, configurationIndex, durableIndex } = this.core
+    return votersOf(configuration.servers).length === 1 && durableIndex >= configurationIndex
   }
 
   /** What this server waits for to become a member, as text. Empty if nothing. */
@@ -136,8 +143,7 @@ export class OwnMembership {
     const { context, electionTimeout } = this.options
     this.timer = context.timer(context.monotonic() + electionTimeout, () => {
       this.leaderless = this.hearsLeader ? 0 : this.leaderless + 1
-      const { listed } = this
-      if (listed === undefined || listed.isPromotionDeferred === true || this.leaderless > maxLeaderlessTimeouts) this.check()
+      if (this.listed === undefined || this.leaderless > maxLeaderlessTimeouts) this.check()
       this.compareType()
       this.arm()
     })

@@ -64,14 +64,27 @@ function application(incarnation: string): Uint8Array {
 const voter = server(1, {})
 
 describe('a joining member that falls silent before it has its vote', () => {
-  it('has its promotion deferred, and gets its vote when it asks again', () => {
-    const withPromotionDeferred = changesOf([voter, server(2, { role: 'learner', targetRole: 'voter' })], (changes) =>
+  it('has its promotion deferred, and gets its vote when it responds again', () => {
+    const voters = [voter, server(3, {})]
+    const withPromotionDeferred = changesOf([...voters, server(2, { role: 'learner', targetRole: 'voter' })], (changes) =>
       changes.maintainMembers(),
     )
-    expect(withPromotionDeferred).toEqual([voter, server(2, { role: 'learner', isPromotionDeferred: true })])
-    expect(changesOf(withPromotionDeferred!, (changes) => changes.receive(application('2'), () => undefined))).toEqual([
-      voter,
+    expect(withPromotionDeferred).toEqual([...voters, server(2, { role: 'learner', isPromotionDeferred: true })])
+    expect(changesOf(withPromotionDeferred!, (changes) => changes.maintainMembers())).toBeUndefined()
+    expect(changesOf(withPromotionDeferred!, (changes) => changes.maintainMembers(), { reached: '2' })).toEqual([
+      ...voters,
       server(2, {}),
+    ])
+  })
+})
+
+describe('two learners that are being promoted beside a single voter', () => {
+  it('leave no second voter if one of them is removed meanwhile', () => {
+    const candidates = [2, 3].map((id) => server(id, { role: 'learner', targetRole: 'voter' }))
+    const removal = encodeMembershipRequest({ type: 'role', id: 3, role: 'removed' })
+    expect(changesOf([voter, ...candidates], (changes) => changes.receive(removal, () => undefined))).toEqual([
+      voter,
+      server(2, { role: 'learner', isPromotionDeferred: true }),
     ])
   })
 })

@@ -1,6 +1,12 @@
 import type { Configuration, Server } from '@copycat/raft-types'
 import { describe, expect, it } from 'vitest'
-import { areSame, withPromotionDeferred, withRole } from '../../src/membership/membership-goals.ts'
+import {
+  areSame,
+  withoutSecondVoter,
+  withPromotionDeferred,
+  withPromotions,
+  withRole,
+} from '../../src/membership/membership-goals.ts'
 
 /**
  * `1` is a voter, `2l` a learner, `3l>voter` is to get a vote, `4v>removed` is to go, `5x` was given up; `'` marks a new
@@ -33,6 +39,27 @@ describe('a change of members that is aborted', () => {
   ])('$title', ({ present, after }) => {
     const configuration: Configuration = { servers: present, settings: { leases: false } }
     expect(withPromotionDeferred(configuration)).toEqual(after)
+  })
+})
+
+describe('deferred promotions', () => {
+  it.each([
+    { title: 'wait beside a single voter', present: servers('1', '2x'), after: servers('1', '2x') },
+    { title: 'happen in pairs beside a single voter', present: servers('1', '2x', '3x'), after: servers('1', '2', '3') },
+    { title: 'do not count a silent learner', present: servers('1', '2x', '9x'), after: servers('1', '2x', '9x') },
+    { title: 'do not count a permanent learner', present: servers('1', '2x', '3l'), after: servers('1', '2x', '3l') },
+    { title: 'leave a silent learner behind', present: servers('1', '9x', '2x', '3x'), after: servers('1', '9x', '2', '3') },
+    { title: 'happen singly beside two voters', present: servers('1', '2', '3x'), after: servers('1', '2', '3') },
+  ])('$title', ({ present, after }) => {
+    expect(withPromotions(present, ({ id }) => id !== 9)).toEqual(after)
+  })
+
+  it.each([
+    { title: 'a cluster shrinks to two voters', present: servers('1', '2', '3'), goal: servers('1', '2') },
+    { title: 'the single voter is replaced', present: servers('1', '2x'), goal: servers('2') },
+    { title: 'one of two voters is replaced', present: servers('1', '2'), goal: servers('1', '3') },
+  ])('are not added when $title', ({ present, goal }) => {
+    expect(withoutSecondVoter(goal, present)).toEqual(goal)
   })
 })
 

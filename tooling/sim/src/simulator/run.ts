@@ -138,6 +138,7 @@ export class Run {
       end: (server, how) => (how === 'kill' ? server.kill() : server.cutPower()),
       mayLoseWrites: (server) => this.mayLoseWrites(server),
       hasLostWrites: (server) => this.hasLostWrites(server),
+      promoting: (id) => this.checks.promoting(id),
       garbage: (server, random) => this.sendGarbage(server, random),
       isBootstrapped: () => this.isBootstrapped,
       fail: (invariant, text) => this.fail(invariant, text),

@@ -78,6 +78,11 @@ export class ClusterChecks {
     this.replication = new ReplicationChecks(ports, this.configurations)
   }
 
+  /** Called before an operator asks to promote a member. */
+  promoting(id: MemberId): void {
+    this.configurations.promoted.add(id)
+  }
+
   view(id: MemberId): ServerView {
     return this.views.get(id)!
   }

@@ -1,6 +1,7 @@
+import { finishedServers } from '@copycat/consensus'
 import { decodeConfiguration } from '@copycat/replicated-state'
-import type { Block, Configuration } from '@copycat/raft-types'
-import type { LogIndex, Term } from '@copycat/utils'
+import type { Block, Configuration, Server } from '@copycat/raft-types'
+import type { LogIndex, MemberId, Term } from '@copycat/utils'
 import type { CheckPorts } from './check-ports.ts'
 import type { ServerView } from './server-view.ts'
 
@@ -16,9 +17,11 @@ const bootstrap = textOf({ leases: false })
 
 /**
  * Checks invariant I18: a server uses the newest configuration of its log, committed or not. Entries in its snapshot count as
- * part of the log.
+ * part of the log. Also checks I110: a single voter never gets a second one, unless an operator has promoted that member.
  */
 export class ConfigurationChecks {
+  /** The members that an operator has tried to promote. */
+  readonly promoted: Set<MemberId> = new Set()
   private readonly ports: CheckPorts
   /** Every configuration that a server ever wrote to its log. */
   private readonly known: Known[] = []
@@ -34,7 +37,15 @@ export class ConfigurationChecks {
       if (kind !== 'configuration' || this.known.some((each) => each.index === index && each.term === term)) continue
       const configuration = decodeConfiguration(body)
       this.known.push({ index, term, settings: textOf(configuration.settings), configuration })
+      if (configuration.isJoint === true) this.checkSecondVoter(configuration)
     }
+  }
+
+  private checkSecondVoter(joint: Configuration): void {
+    const [before, after] = [voterIds(joint.servers), voterIds(finishedServers(joint))]
+    const added = after.filter((id) => !before.includes(id))
+    if (before.length === 1 && after.length === 2 && !added.some((id) => this.promoted.has(id)))
+      this.ports.fail('I110', `the voters change from ${before.join()} to ${after.join()}, although nobody has asked for two`)
   }
 
   /**
@@ -62,6 +73,10 @@ export class ConfigurationChecks {
     if (text !== (newest?.settings ?? bootstrap))
       this.ports.fail('I18', `member ${server.id} has the settings ${text}, but its log has ${newest?.settings ?? bootstrap}`)
   }
+}
+
+function voterIds(servers: readonly Server[]): MemberId[] {
+  return servers.filter(({ role }) => role === 'voter').map(({ id }) => id)
 }
 
 function textOf(settings: Configuration['settings']): string {

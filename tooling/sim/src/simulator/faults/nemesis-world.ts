@@ -1,3 +1,4 @@
+import type { MemberId } from '@copycat/utils'
 import type { Scheduler, SeededRandom, SimNetwork, FaultAtlas } from '../../env/index.ts'
 import type { SimClient } from '../cluster/sim-client.ts'
 import type { SimServer } from '../cluster/sim-server.ts'
@@ -24,6 +25,8 @@ export interface NemesisWorld {
   mayLoseWrites(server: SimServer): boolean
   /** Called when a fault has replaced a server's disk by an older copy. */
   hasLostWrites(server: SimServer): void
+  /** Called before an operator asks to promote a member. */
+  promoting(id: MemberId): void
   /** Sends random bytes to a server's port. @returns whether a client could send them. */
   garbage(server: SimServer, random: SeededRandom): boolean
   /** Reports a violated invariant, and ends the run. */

@@ -6,13 +6,15 @@ import type { FaultWindows } from './fault-windows.ts'
 import type { NemesisWorld } from './nemesis-world.ts'
 import { backupFile } from './restores.ts'
 
+type OperatedWorld = Pick<NemesisWorld, 'servers' | 'clients' | 'promoting'>
+
 /** An operator who uses the cluster's administrative operations at random times. Failures of these operations are ignored. */
 export class Operator {
-  private readonly world: Pick<NemesisWorld, 'servers' | 'clients'>
+  private readonly world: OperatedWorld
   private readonly windows: FaultWindows
   private readonly leader: () => SimServer | undefined
 
-  constructor(world: Pick<NemesisWorld, 'servers' | 'clients'>, windows: FaultWindows, leader: () => SimServer | undefined) {
+  constructor(world: OperatedWorld, windows: FaultWindows, leader: () => SimServer | undefined) {
     this.world = world
     this.windows = windows
     this.leader = leader
@@ -52,7 +54,10 @@ export class Operator {
       const timeout = { timeout: 5_000 }
       if (strength % 5 < 2) await cluster.remove(id, timeout)
       else if (strength % 5 === 2) await cluster.demote(id, timeout)
-      else await cluster.promote(id, timeout)
+      else {
+        this.world.promoting(id)
+        await cluster.promote(id, timeout)
+      }
       this.windows.count('memberChange')
     })
   }
