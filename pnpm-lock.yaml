@@ -942,6 +942,9 @@ importers:
       cross-env:
         specifier: 'catalog:'
         version: 10.1.0
+      esbuild:
+        specifier: 0.28.2
+        version: 0.28.2
       execa:
         specifier: 'catalog:'
         version: 9.6.1
@@ -1199,6 +1202,9 @@ importers:
       '@copycat/transport':
         specifier: workspace:^
         version: link:../transport
+      '@copycat/transport-stream':
+        specifier: workspace:*
+        version: link:../transport-stream
       '@copycat/transport-tcp':
         specifier: workspace:^
         version: link:../transport-tcp

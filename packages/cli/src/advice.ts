@@ -41,7 +41,7 @@ const advice: Readonly<Record<string, string>> = Object.freeze({
   COPYCAT_STORAGE_CORRUPTION: log,
   COPYCAT_STORAGE_FAILED: "Check this member's disk, then restart it.",
   COPYCAT_TIMEOUT: 'Run `copycat status` to see what is wrong.',
-  COPYCAT_UNSAFE_BOOTSTRAP: 'Set COPYCAT_CLUSTER_ID on all instances, then restart them one at a time.',
+  COPYCAT_UNSAFE_BOOTSTRAP: 'Change the setting, then restart the affected members one at a time.',
   COPYCAT_TRANSPORT_AUTHENTICATION: secret,
   COPYCAT_TRANSPORT_CONNECT_FAILED: start,
   COPYCAT_TRANSPORT_CONNECT_TIMEOUT: 'Check that its machine is up and that no firewall is blocking it.',

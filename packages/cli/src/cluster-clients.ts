@@ -13,6 +13,8 @@ const clientTimeout = 5_000
 /** The clients of one cluster, each made when it is first needed. */
 export class ClusterClients implements AsyncDisposable {
   readonly connection: Connection
+  /** The secrets with which the clients authenticate. */
+  readonly secrets: OpenedConnection['secrets']
   /** Which cluster this is, and why it was chosen. */
   readonly origin: string
   /** The directory of the local cluster, if this is that one. */
@@ -23,12 +25,18 @@ export class ClusterClients implements AsyncDisposable {
   private readonly admins = new Map<number | undefined, AdminClient>()
   private client: Promise<CopycatClient> | undefined
 
-  constructor({ connection, origin, directory }: OpenedConnection, env: Readonly<Record<string, string | undefined>>) {
+  constructor({ connection, secrets, origin, directory }: OpenedConnection, env: Readonly<Record<string, string | undefined>>) {
     this.directory = directory
     this.connection = connection
+    this.secrets = secrets
     this.origin = origin
     const user = env['SUDO_USER'] ?? env['USER'] ?? env['USERNAME']
     this.name = claimedName(`copycat ${user === undefined ? '' : `${user}@`}${hostname()}/${process.pid}`)
+  }
+
+  /** Whether this is a local development cluster. */
+  get isLocal(): boolean {
+    return this.directory !== undefined
   }
 
   /** Says why nobody will answer, if that is known without asking, as it is for a local cluster that is not running. */

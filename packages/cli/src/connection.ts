@@ -2,6 +2,7 @@ import { readFileSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import {
+  clientSettings,
   createTransport,
   type Environment,
   type GivenSettings,
@@ -25,6 +26,7 @@ import { CommandFailure } from './failure.ts'
 /** The cluster's addresses, and the credentials. */
 export interface ConnectionOptions {
   readonly members?: string
+  readonly dataDir?: string
   readonly clusterId?: string
   readonly secretFile?: string
   readonly client?: string
@@ -47,6 +49,7 @@ export function addConnectionOptions(command: Command): void {
       '--members <list>',
       `one or more members, as host:port,... (or COPYCAT_MEMBERS; default: the local cluster in .copycat, or ${defaultMember})`,
     )
+    .option('--data-dir <path>', 'data directory of the member on this machine (or COPYCAT_DATA_DIR)')
     .option('--cluster-id <id>', 'connect only to the cluster with this id (or COPYCAT_CLUSTER_ID)')
     .option('--secret-file <file>', 'file containing the secret (or the secret itself in COPYCAT_SECRET)')
     .option('--client <name>', 'client that the secret belongs to (or COPYCAT_CLIENT; default: the members)')
@@ -68,6 +71,7 @@ export interface Connection {
 /** A {@link Connection}, and what is known about its cluster. */
 export interface OpenedConnection {
   readonly connection: Connection
+  readonly secrets: TcpTransportOptions['secrets']
   /** A phrase that tells the user which cluster this is and why it was chosen. */
   readonly origin: string
   /** The directory of the local cluster, if it is that one. */
@@ -80,7 +84,7 @@ export interface OpenedConnection {
  * @throws {CommandFailure} if a file cannot be read.
  */
 export async function openConnection(options: ConnectionOptions, env: Environment): Promise<OpenedConnection> {
-  const given = readSettings(connectionSettings(options), env)
+  const given = clientSettings(readSettings(connectionSettings(options), env))
   const path = given.dataDir === undefined ? findLocalDirectory() : resolve(given.dataDir)
   const local = given.members === undefined ? readLocalCluster(path) : undefined
   const directory = local && new SharedDirectory(path)
@@ -94,7 +98,7 @@ export async function openConnection(options: ConnectionOptions, env: Environmen
   })
   const transport = directory === undefined ? inner : new LocalClusterTransport(directory, inner)
   const connection = { members, transport, ...(clusterId !== undefined && { clusterId }) }
-  return { connection, origin: originOf(given, path, local !== undefined), directory }
+  return { connection, secrets, origin: originOf(given, path, local !== undefined), directory }
 }
 
 /**
@@ -116,14 +120,15 @@ export async function transportModule({ transport }: ConnectionOptions): Promise
   }
 }
 
-function originOf({ members, sources, dataDir }: Settings, path: string, hasLocalCluster: boolean): string {
+function originOf({ members, sources, dataDir, stored }: Settings, path: string, hasLocalCluster: boolean): string {
+  if (stored?.hasMembers === true) return `the cluster of the member in ${path}`
   if (members !== undefined) {
     const source = sources.members === 'members' ? '--members' : sources.members
     return `the cluster at ${members.map(formatAddress).join(', ')}, as set by ${source}`
   }
   const unset = 'neither --members nor COPYCAT_MEMBERS is set'
   if (hasLocalCluster) return `the local cluster in ${path}, because ${unset}`
-  const searched = dataDir === undefined ? path : `${path} (${sources.dataDir})`
+  const searched = dataDir === undefined ? path : `${path} (${sources.dataDir === 'dataDir' ? '--data-dir' : sources.dataDir})`
   return `the default address ${defaultMember}, because ${unset} and there is no local cluster in ${searched}`
 }
 
@@ -131,9 +136,9 @@ function originOf({ members, sources, dataDir }: Settings, path: string, hasLoca
  * Converts the connection flags to the settings that `COPYCAT_*` variables also set.
  * @throws {CommandFailure} if the secret file cannot be read.
  */
-export function connectionSettings({ members, clusterId, client, secretFile }: ConnectionOptions): GivenSettings {
+export function connectionSettings({ members, dataDir, clusterId, client, secretFile }: ConnectionOptions): GivenSettings {
   const secret = secretFile === undefined ? undefined : textOf(secretFile).trimEnd()
-  return definedOptions({ members, clusterId, client, secret }) as GivenSettings
+  return definedOptions({ members, dataDir, clusterId, client, secret }) as GivenSettings
 }
 
 /** The certificates that the options name. */

@@ -277,7 +277,9 @@ function reportedProblems(reports: readonly MemberReport[], silent: readonly Sil
   return [...said.values()].map(({ problem, by }) => {
     const ids = new Intl.ListFormat('en-GB').format(by.sort((a, b) => a - b).map(String))
     const who = by.length === 1 ? `member ${ids} says` : `members ${ids} say`
-    return withAdvice({ ...problem, message: `${who}: ${problem.message}` })
+    const reported = { ...problem, message: `${who}: ${problem.message}` }
+    // The usual advice for this code is about the secret of this command, but here one member rejects another.
+    return problem.code === 'COPYCAT_TRANSPORT_AUTHENTICATION' ? reported : withAdvice(reported)
   })
 }
 

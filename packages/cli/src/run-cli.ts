@@ -17,6 +17,7 @@ import { addRestore } from './commands/restore.ts'
 import { addServer } from './commands/server.ts'
 import { addSessions } from './commands/sessions.ts'
 import { addStatus } from './commands/status.ts'
+import { addToken } from './commands/token.ts'
 import { addUpgrade } from './commands/upgrade.ts'
 import { addConnectionOptions } from './connection.ts'
 import { ExitCode } from './exit-code.ts'
@@ -26,7 +27,7 @@ import { escapingTerminal, type Terminal } from './terminal.ts'
 
 /** The functions that add the subcommands, grouped and ordered as in the help. */
 const commands = {
-  'The cluster:': [addStatus, addConsole, addMembers, addClients, addSessions, addResources, addLimits, addUpgrade],
+  'The cluster:': [addStatus, addConsole, addMembers, addToken, addClients, addSessions, addResources, addLimits, addUpgrade],
   'Stored data:': [addEntries, addJobs],
   'Servers and their files:': [addServer, addBackup, addRestore, addRecover, addLog],
   'More:': [addCompletion],

@@ -1,9 +1,11 @@
-import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 import { CopycatClient, TcpTransport } from '@copycat/all'
 import { BullMQQueues } from '@copycat/bullmq/resource'
 import { NodeFileSystem } from '@copycat/storage'
+import { silentLogger } from '@copycat/utils'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { ExitCode, runCli } from '../src/index.ts'
 import { serverAccess, serverSettings } from '../src/server/settings.ts'
@@ -28,7 +30,9 @@ describe('serverSettings', () => {
     }
     await writeFile(config, JSON.stringify(file))
     const env = { COPYCAT_ID: '2', COPYCAT_DATA_DIR: 'from-env', COPYCAT_SECRET: 'the secret of the members\n' }
-    expect(await serverSettings({ config, id: 3, listen: '0.0.0.0:5001' }, { members: '3=c:5001, 4=d' }, env)).toEqual({
+    expect(
+      await serverSettings({ config, id: 3, listen: '0.0.0.0:5001' }, { members: '3=c:5001, 4=d' }, env, silentLogger),
+    ).toEqual({
       directory: resolve('from-env'),
       settings: expect.anything() as unknown,
       placement: expect.anything() as unknown,
@@ -43,10 +47,11 @@ describe('serverSettings', () => {
           { id: 4, host: 'd', port: 5001 },
         ],
         electionTimeout: 900,
+        join: false,
         listen: { host: '0.0.0.0', port: 5001 },
       },
     })
-    expect(await serverSettings({ config }, {}, { COPYCAT_MEMBERS: 'for-clients:5001' })).toMatchObject({
+    expect(await serverSettings({ config }, {}, { COPYCAT_MEMBERS: 'for-clients:5001' }, silentLogger)).toMatchObject({
       directory: resolve('from-file'),
       replica: { memberId: 1 },
     })
@@ -68,7 +73,7 @@ describe('serverSettings', () => {
     [{ id: 4 }, { members: 'db-{0..2}' }, {}, /--id must be one of the ids in --members \(1, 2, 3\)/],
     [{}, {}, { COPYCAT_MEMBERS: 'db-{0..2}' }, /its host name .* is not in COPYCAT_MEMBERS.* Set --id or COPYCAT_ID/],
   ])('says what is missing, and where to set it: %j %j %j', async (flags, common, env, message) => {
-    await expect(serverSettings(flags, common, env)).rejects.toThrow(message)
+    await expect(serverSettings(flags, common, env, silentLogger)).rejects.toThrow(message)
   })
 })
 
@@ -120,6 +125,36 @@ describe('copycat server', () => {
     await expect.poll(() => first.errors).toMatch(/is open at/)
     expect(await runCli(['server', '--id', '2', '--data-dir', dataDir], second)).toBe(ExitCode.failed)
     expect(second.errors.replace(/\s+/g, ' ')).toContain('belongs to member 1, not to member 2. Check --id and --data-dir')
+  })
+})
+
+describe('copycat server with an address', () => {
+  it('starts a cluster that a second server joins by token, and other commands need only a data directory', async () => {
+    const [folder, ports] = [await newFolder(), await freePorts(2)]
+    const [config, secretFile] = [join(folder, 'copycat.json'), join(folder, 'secret')]
+    const serve = async (at: number, ...args: string[]): Promise<FakeTerminal> => {
+      const ending = new AbortController()
+      const terminal = Object.assign(new FakeTerminal({ COPYCAT_ADDRESS: `127.0.0.1:${ports[at]}` }), { signal: ending.signal })
+      const serving = runCli(['server', '--data-dir', join(folder, `${at}`), ...args], terminal)
+      onTestFinished(async () => void (ending.abort(), await serving))
+      await expect.poll(() => terminal.errors, { timeout: 20_000 }).toMatch(/is open at/)
+      return terminal
+    }
+    const run = async (at: number, ...args: string[]): Promise<string> => {
+      const terminal = new FakeTerminal()
+      await runCli([...args, '--data-dir', join(folder, `${at}`)], terminal)
+      return (terminal.output + terminal.errors).replace(/\s+/g, ' ').trim()
+    }
+    await writeFile(secretFile, 'the old secret of the members')
+    await serve(0, '--bootstrap', 'single', '--secret-file', secretFile)
+    const token = await run(0, 'token')
+    await writeFile(config, JSON.stringify({ join: token }))
+    expect((await serve(1, '--config', config)).errors).not.toContain(token)
+    expect(await run(1, 'status')).toMatch(/Member 1 is the only voter.* takes `copycat recover`.* 2 \S+ learner .* ready/)
+    expect(await run(1, 'token', '--client', 'web', '--secret-file', secretFile)).toContain('which this process does not have')
+
+    await writeFile(secretFile, 'the old secret of the members,the new secret of the members')
+    await expect.poll(() => readFile(join(folder, '0/member.json'), 'utf8'), { timeout: 20_000 }).toContain('the new secret')
   })
 })
 

@@ -180,7 +180,7 @@ export class AdminClient extends ClusterAdmin implements AsyncDisposable {
   }
 
   protected async call<Result>(
-    method: keyof ClusterAdmin,
+    method: keyof AdminMethods,
     args: readonly unknown[],
     { timeout }: MembershipOptions = {},
   ): Promise<Result> {

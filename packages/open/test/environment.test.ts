@@ -121,7 +121,7 @@ describe('a process', () => {
     [{ COPYCAT_CLIENT: 'web' }, /COPYCAT_CLIENT must not be set/],
     [{ COPYCAT_CLUSTER_ID: 'shop' }, /COPYCAT_CLUSTER_ID must be the 32 hexadecimal digits/],
     [{ COPYCAT_BOOTSTRAP: 'true' }, /COPYCAT_BOOTSTRAP must be 'all', 'majority' or 'single'/],
-    [{ COPYCAT_JOIN: 'yes' }, /COPYCAT_JOIN must be true or false/],
+    [{ COPYCAT_JOIN: 'yes' }, /COPYCAT_JOIN must be a join token/],
     [{ COPYCAT_LISTEN: 'a:b' }, /COPYCAT_LISTEN must be 'host:port'/],
   ])('gets an error that explains %j', (env, message) => {
     expect(() => place({ ...shop, ...env }, 'shop-0')).toThrow(message)

@@ -155,8 +155,8 @@ export abstract class ClusterAdmin {
 }
 
 /**
- * What an operator can ask of a server over the network, by name: the methods of {@link ClusterAdmin}, plus `report` and
- * `snapshot`.
+ * What an operator can ask of a server over the network, by name: the methods of {@link ClusterAdmin}, plus `report`,
+ * `snapshot` and `assignId`.
  */
 export type AdminMethods = {
   [Name in keyof ClusterAdmin]: (...args: Parameters<ClusterAdmin[Name]>) => Awaited<ReturnType<ClusterAdmin[Name]>>
@@ -165,4 +165,9 @@ export type AdminMethods = {
   report(): MemberReport
   /** Returns a snapshot that contains every write acknowledged before the call, and takes a new one if necessary. */
   snapshot(): ReadableSnapshot
+  /**
+   * Assigns a member id to an empty machine, which must be listening at `address`. Only the leader can do this.
+   * @returns the id, and the current members.
+   */
+  assignId(address: Omit<Member, 'id'>): { readonly id: MemberId; readonly members: readonly Member[] }
 }

@@ -66,6 +66,8 @@ export interface ClusterSettings {
   readonly limits?: ClusterLimits
   /** Absent until an operator has limited a client. */
   readonly limitedClients?: readonly LimitedClient[]
+  /** The ids that were last assigned to joining machines, oldest first. No other machine gets them. Absent: none. */
+  readonly assignedIds?: readonly Pick<Server, 'id' | 'host' | 'port'>[]
 }
 
 /**

@@ -6,5 +6,9 @@ export { checksDeterminismByDefault } from './base/development.ts'
 export { raftServerDefaults, serverOptionRules } from './base/options.ts'
 export { copycatVersion } from './base/version.ts'
 
+// `openCopycat` joins a cluster with a token.
+export { IdentityError } from './base/errors.ts'
+export { onDialingMember } from './peers/dialing-member.ts'
+
 // The `copycat` command reads snapshots in order to describe the entries around them.
 export { readSnapshotParts } from './recovery/read-snapshot-parts.ts'

@@ -52,9 +52,11 @@ interface Running {
 
 /**
  * Starts the server of a replica, in this thread or in a worker, until the signal aborts that.
- * @param begun called with the server before it has opened; only if the server runs in this thread.
+ * @param begun called with the server before it has opened.
  */
-type StartServer = (signal: AbortSignal, begun: (server: RaftServer) => void) => Promise<HostedServer>
+type StartServer = (signal: AbortSignal, begun: (opening: OpeningServer) => void) => Promise<HostedServer>
+
+type OpeningServer = Pick<HostedServer, 'server' | 'health'>
 
 /**
  * A member of a cluster, embedded in an application. It votes, stores the log and runs the resources. The application uses the
@@ -73,8 +75,8 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
   /** Aborts the opening. Closing a replica must not wait until an opening has found the other members. */
   private readonly opening = new ContextFreeAbortController()
   private running: Running | undefined
-  /** The server while it is opening, if it runs in this thread. */
-  private openingServer: RaftServer | undefined
+  /** The server while it is opening. */
+  private openingServer: OpeningServer | undefined
   /** When the replica was constructed, began to open or closed, by the wall clock. */
   private changedAt: number
   /** The replica's client, set from the start of a drain. The application's running handlers may still make calls with it. */
@@ -120,9 +122,12 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
     return new CopycatReplicaBuilder((options) => new CopycatReplica(options))
   }
 
-  /** Starts the replica, as {@link CopycatReplica.open} does. A closed replica cannot be opened again. */
-  async open(): Promise<this> {
-    await this.lifecycle.open(() => this.start())
+  /**
+   * Starts the replica, as {@link CopycatReplica.open} does. A closed replica cannot be opened again.
+   * @param begun called as soon as {@link server} is available, which may be long before the cluster is.
+   */
+  async open(begun?: () => void): Promise<this> {
+    await this.lifecycle.open(() => this.start(begun))
     return this
   }
 
@@ -136,10 +141,10 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
 
   /**
    * The Raft server of this replica, for its status and for operators. It is available even while the replica is opening,
-   * unless it runs in a worker thread. @throws {ClosedError} before that.
+   * in a worker thread once that has started. @throws {ClosedError} before that.
    */
   get server(): ReplicaServer {
-    const server = this.host?.server ?? this.openingServer
+    const server = (this.host ?? this.openingServer)?.server
     if (server === undefined) throw new ClosedError('the replica is not open', { outcome: 'not-applied' })
     return server
   }
@@ -149,7 +154,8 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
     const { running, host } = this
     if (host === undefined || (running === undefined && host.server.state !== 'failed')) {
       const isClosed = this.lifecycle.state === 'closed' || this.lifecycle.state === 'closing'
-      if (!isClosed && this.openingServer !== undefined) return { ...this.openingServer.health, isReady: false, canWrite: false }
+      if (!isClosed && this.openingServer !== undefined)
+        return { ...(await this.openingServer.health()), isReady: false, canWrite: false }
       const isDraining = this.draining !== undefined && this.lifecycle.state === 'closing'
       const problem = isClosed
         ? { code: 'COPYCAT_CLOSED', message: isDraining ? 'the replica is draining' : 'the replica was closed' }
@@ -259,13 +265,13 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
     return { code: `COPYCAT_SESSION_${session.state}`, message, since: Math.floor(this.context.wall() - session.age) }
   }
 
-  private async start(): Promise<void> {
+  private async start(begun: (() => void) | undefined): Promise<void> {
     const { signal: given } = this.options
     const abort = (): void => this.opening.abort(given?.reason)
     given?.addEventListener('abort', abort, { once: true })
     if (given?.aborted === true) abort()
     try {
-      await this.run(this.opening.signal)
+      await this.run(this.opening.signal, begun)
     } catch (error) {
       if (this.lifecycle.state === 'closing')
         throw new ClosedError('the replica was closed before it finished opening', { outcome: 'not-applied', cause: error })
@@ -275,10 +281,11 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
     }
   }
 
-  private async run(signal: AbortSignal): Promise<void> {
+  private async run(signal: AbortSignal, begun: (() => void) | undefined): Promise<void> {
     this.changedAt = Math.round(this.context.wall())
     const host = await this.startServer(signal, (server) => {
       this.openingServer = server
+      begun?.()
     })
     host.server.onStateChange((state) => {
       if (state === 'failed') this.failed()
@@ -368,7 +375,9 @@ function inThisThread(options: CopycatReplicaOptions): StartServer {
   // Construct it once here, so that invalid resource types make the replica's constructor throw.
   make()
   return async (signal, begun) => {
-    const server = await RaftServer.open({ ...serverOptionsOf(options), signal, stateMachine: make() }, begun)
+    const server = await RaftServer.open({ ...serverOptionsOf(options), signal, stateMachine: make() }, (opening) =>
+      begun({ server: opening, health: () => Promise.resolve(opening.health) }),
+    )
     return hostInThisThread(server, picked(options, 'context', 'logger'))
   }
 }
@@ -376,7 +385,7 @@ function inThisThread(options: CopycatReplicaOptions): StartServer {
 /** Runs the server in a worker thread. @throws {ConfigurationError} naming an option that cannot be sent to a thread. */
 function inWorker(options: WorkerReplicaOptions, context: Context, logger: Logger): StartServer {
   const start: Omit<ThreadStart, 'port'> = threadStart(options)
-  return (signal) => ServerThread.open(start, options.threadOptions ?? {}, context, logger, signal)
+  return (signal, begun) => ServerThread.open(start, options.threadOptions ?? {}, context, logger, { signal, begun })
 }
 
 /** The serializer of the replica's own client. */

@@ -9,15 +9,21 @@ Examples:
   copycat server --members 'db-{0..2}.db' --data-dir /var/lib/copycat
   copycat server --id 1 --data-dir data/1 \\
     --members 127.0.0.1:5001,127.0.0.1:5002,127.0.0.1:5003
+  copycat server --address box1 --data-dir data --bootstrap single
+  COPYCAT_JOIN=<token> copycat server --address box2 --data-dir data
   copycat server --config /etc/copycat.json
 
-A server with an empty directory joins the cluster if one responds. To add
-a member, append it to the list and start it.
+With --members, a server with an empty directory joins the cluster if one
+responds. To add a member, append it to the list and start it.
+
+With --address, the first start needs --bootstrap single or a token from
+\`copycat token\`. Prefer COPYCAT_JOIN to --join, because other users of the
+machine can see a command's arguments.
 
 The configuration file is JSON with any plain option of CopycatReplica, and
-\`dataDir\`, \`secrets\`, \`tls\`, \`probePort\` and \`metricsPort\`. Command-line
-options and environment variables override it. Secrets and certificates are
-reloaded when their files change, and on SIGHUP.`
+\`dataDir\`, \`address\`, \`secrets\`, \`tls\`, \`probePort\` and \`metricsPort\`.
+Command-line options and environment variables override it. Secrets and
+certificates are reloaded when their files change, and on SIGHUP.`
 
 /** Adds `copycat server`. */
 export function addServer(program: Command, cli: Cli): void {
@@ -26,9 +32,9 @@ export function addServer(program: Command, cli: Cli): void {
     .description("Runs a cluster member with all of Copycat's built-in resources. SIGTERM or Ctrl+C shuts it down cleanly.")
     .option('--config <file>', 'configuration file, see below')
     .option('--id <number>', 'which member this is (or COPYCAT_ID; default: based on the host name)', parseId)
-    .option('--data-dir <path>', 'where it stores its data (or COPYCAT_DATA_DIR)')
+    .option('--address <address>', 'where the others reach it, instead of --members (or COPYCAT_ADDRESS)')
     .option('--listen <address>', 'where it listens, if not at its own address (or COPYCAT_LISTEN)')
-    .option('--join', 'never bootstrap, and rejoin after being removed (or COPYCAT_JOIN=true)')
+    .option('--join [token]', 'join with this token; without one, never bootstrap, and rejoin if removed (or COPYCAT_JOIN)')
     .option(
       '--bootstrap <who>',
       'which members must be up to bootstrap: all (default), majority, or single (or COPYCAT_BOOTSTRAP)',

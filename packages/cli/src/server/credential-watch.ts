@@ -6,6 +6,16 @@ import type { ServerAccess } from './settings.ts'
 type Reloadable = Pick<TcpTransport, 'name'>
   & Partial<Pick<TcpTransport, 'reloadSecrets' | 'reloadCertificates' | 'certificateEnd'>>
 
+type Secrets = NonNullable<ServerAccess['transport']['secrets']>
+
+/** What a {@link CredentialWatch} needs of its server. */
+export interface CredentialPorts {
+  /** Reads the settings again. */
+  read(): ServerAccess
+  /** Calls `reload` with the secrets that the transport should have from now on, given those that were read. */
+  reloadSecrets(secrets: Secrets, reload: (secrets: Secrets) => void): void
+}
+
 /** Polling interval in milliseconds. File system events would miss the symlink swaps by which Kubernetes updates secrets. */
 const interval = 1_000
 
@@ -15,15 +25,14 @@ const settling = 200
 /** Reloads a transport's secrets and certificates when their files change. Invalid ones are logged, and the old ones stay. */
 export class CredentialWatch implements Disposable {
   private readonly transport: Reloadable
-  private readonly read: () => ServerAccess
+  private readonly ports: CredentialPorts
   private readonly logger: Logger
   private readonly files = new Set<string>()
   private timer: NodeJS.Timeout | undefined
 
-  /** @param read reads the settings again. */
-  constructor(transport: Reloadable, files: readonly string[], read: () => ServerAccess, logger: Logger) {
+  constructor(transport: Reloadable, files: readonly string[], logger: Logger, ports: CredentialPorts) {
     this.transport = transport
-    this.read = read
+    this.ports = ports
     this.logger = logger
     this.watch(files)
     this.warnOfExpiry()
@@ -44,12 +53,12 @@ export class CredentialWatch implements Disposable {
     const {
       files,
       transport: { secrets, tls },
-    } = this.read()
+    } = this.ports.read()
     this.watch(files)
     this.attempt('secrets', () => {
       if (secrets === undefined) return
       if (this.transport.reloadSecrets === undefined) throw new Error(`the transport ${this.transport.name} needs a restart`)
-      this.transport.reloadSecrets(secrets)
+      this.ports.reloadSecrets(secrets, (all) => this.transport.reloadSecrets!(all))
       this.logger.info('reloaded its secrets')
     })
     this.attempt('certificates', () => {

@@ -1,6 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { CopycatReplica, livenessHandler, type Logger, readinessHandler, Storage } from '@copycat/all'
-import { checkDirectoryMember, createTransport, SharedDirectory, withSource } from '@copycat/open/internal'
+import {
+  checkDirectoryMember,
+  createTransport,
+  MemberFileUpdater,
+  memberSecretsOf,
+  SharedDirectory,
+  withSource,
+} from '@copycat/open/internal'
 import type { Health } from '@copycat/protocol'
 import { CopycatError } from '@copycat/utils'
 import type { Cli } from '../cli.ts'
@@ -10,7 +17,7 @@ import type { Terminal } from '../terminal.ts'
 import { serverResources } from '../server-resources.ts'
 import { CredentialWatch } from './credential-watch.ts'
 import { Endpoints } from './endpoints.ts'
-import { type ServerAccess, serverAccess, type ServerFlags, serverSettings } from './settings.ts'
+import { serverAccess, type ServerFlags, serverSettings } from './settings.ts'
 
 /**
  * Runs a member until the terminal's signal fires, then drains it.
@@ -18,7 +25,7 @@ import { type ServerAccess, serverAccess, type ServerFlags, serverSettings } fro
  */
 export async function runServer(cli: Cli, flags: ServerFlags): Promise<void> {
   const { terminal } = cli
-  const read = (): ServerAccess => serverAccess(flags, cli.options, terminal.env)
+  const logger = loggerFor(terminal)
   const {
     directory,
     transport: access,
@@ -28,10 +35,21 @@ export async function runServer(cli: Cli, flags: ServerFlags): Promise<void> {
     settings,
     placement,
     replica: options,
-  } = await serverSettings(flags, cli.options, terminal.env)
-  const logger = loggerFor(terminal)
+  } = await serverSettings(flags, cli.options, terminal.env, logger)
   const transport = await createTransport(await transportModule(cli.options), { ...access, logger })
-  using credentials = new CredentialWatch(transport, files, read, logger)
+  let memberFile: MemberFileUpdater | undefined
+  let givenSecrets = settings.stored?.givenSecrets
+  using credentials = new CredentialWatch(transport, files, logger, {
+    read: () => serverAccess(flags, cli.options, terminal.env),
+    reloadSecrets(secrets, reload) {
+      if (settings.stored === undefined) return reload(secrets)
+      // A file that only lists clients must not take the members' secret away.
+      const members = memberSecretsOf(secrets) ?? givenSecrets ?? settings.stored.secrets
+      reload({ ...secrets, members })
+      givenSecrets = members
+      void memberFile?.update(members)
+    },
+  })
   terminal.onReload?.(credentials.changed)
   const shared = new SharedDirectory(directory)
   const replica = new CopycatReplica({
@@ -60,7 +78,12 @@ export async function runServer(cli: Cli, flags: ServerFlags): Promise<void> {
       await waitForDirectory(shared, owner, logger, terminal.signal)
     }
     if (terminal.signal.aborted) return
-    await Promise.race([serve(replica, shared, placement.kind === 'local', logger), ended]).catch(async (error: unknown) => {
+    const opened = async (): Promise<void> => {
+      if (placement.kind === 'local') await shared.recordPort(replica.server.address.port)
+      if (settings.stored !== undefined) memberFile = new MemberFileUpdater(directory, replica.server, logger)
+      await memberFile?.update(givenSecrets)
+    }
+    await Promise.race([serve(replica, shared, opened, logger), ended]).catch(async (error: unknown) => {
       isIdle = options.join === true && CopycatError.is(error instanceof CommandFailure ? error.cause : error, 'COPYCAT_REMOVED')
       if (!isIdle) throw withSource(error, settings)
       // The member was removed. Stay alive and idle: after an exit or a failed probe, a supervisor's restart would rejoin it.
@@ -73,6 +96,7 @@ export async function runServer(cli: Cli, flags: ServerFlags): Promise<void> {
     })
     if (isIdle) return
     if (terminal.signal.aborted) logger.info('draining')
+    await memberFile?.close()
     await replica.drain()
   } finally {
     await replica.close().finally(() => transport.close())
@@ -88,13 +112,18 @@ async function waitForDirectory(directory: SharedDirectory, owner: number, logge
 }
 
 /** Opens the replica and watches it. Rejects if it cannot open or fails later, and never resolves. */
-async function serve(replica: CopycatReplica, directory: SharedDirectory, isLocal: boolean, logger: Logger): Promise<void> {
+async function serve(
+  replica: CopycatReplica,
+  directory: SharedDirectory,
+  opened: () => Promise<void>,
+  logger: Logger,
+): Promise<void> {
   await replica.open()
   directory.recordStart()
   replica.onFailure((failure) => directory.recordFailure(failure))
   const { server } = replica
   const { id, host, port } = server.address
-  if (isLocal) await directory.recordPort(port)
+  await opened()
   logger.info(`member ${id} is open at ${host}:${port}`)
   await new Promise((_, reject) => {
     server.onStateChange((state) => {

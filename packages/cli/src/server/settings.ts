@@ -1,10 +1,12 @@
 import { dirname, resolve } from 'node:path'
 import type { CopycatReplicaOptions, TcpTransportOptions } from '@copycat/all'
 import {
+  createTransport,
   ensureLocalCluster,
   type Environment,
   type GivenSettings,
   localMember,
+  memberSettings,
   type Placement,
   placementOf,
   readSettings,
@@ -12,8 +14,8 @@ import {
   type Settings,
   withGeneratedSecret,
 } from '@copycat/open/internal'
-import { definedOptions } from '@copycat/utils'
-import { type ConnectionOptions, connectionSettings, textOf, tlsOptions } from '../connection.ts'
+import { definedOptions, type Logger } from '@copycat/utils'
+import { type ConnectionOptions, connectionSettings, textOf, tlsOptions, transportModule } from '../connection.ts'
 import { ExitCode } from '../exit-code.ts'
 import { CommandFailure } from '../failure.ts'
 
@@ -21,9 +23,9 @@ import { CommandFailure } from '../failure.ts'
 export interface ServerFlags {
   readonly config?: string
   readonly id?: number
-  readonly dataDir?: string
+  readonly address?: string
   readonly listen?: string
-  readonly join?: boolean
+  readonly join?: string | boolean
   readonly bootstrap?: CopycatReplicaOptions['bootstrap']
   readonly restore?: string
   readonly probePort?: number
@@ -36,6 +38,7 @@ type PlainOptions = Partial<Omit<CopycatReplicaOptions, 'transport' | 'storage' 
 /** The content of a configuration file. */
 interface Configuration extends PlainOptions, Pick<TcpTransportOptions, 'secrets' | 'insecure'> {
   readonly dataDir?: string
+  readonly address?: string
   readonly probePort?: number
   readonly metricsPort?: number
   /** Like the transport's `tls` option, but `key`, `cert` and `ca` are file names instead of PEM strings. */
@@ -65,6 +68,8 @@ const flagNames = {
   members: '--members',
   memberId: '--id',
   dataDir: '--data-dir',
+  address: '--address',
+  join: '--join',
   listen: '--listen',
   bootstrap: '--bootstrap',
   secret: '--secret-file',
@@ -72,21 +77,43 @@ const flagNames = {
 
 /**
  * Merges the configuration. The command line overrides the environment, which overrides the configuration file.
- * Without any members, the server runs the local cluster of `openCopycat`, whose directory is made here.
+ * Without any members, the server runs the local cluster of `openCopycat`, whose directory is made here. With an address,
+ * an empty directory is set up here.
  * @throws (rejects) {CommandFailure} if a file cannot be read. {ConfigurationError} if something is wrong or missing.
  */
-export async function serverSettings(flags: ServerFlags, common: ConnectionOptions, env: Environment): Promise<ServerSettings> {
-  const { file, settings, access } = readAll(flags, common, env)
-  const { probePort, metricsPort, secrets: _secrets, insecure: _insecure, tls: _tls, dataDir: _dataDir, ...options } = file
+export async function serverSettings(
+  flags: ServerFlags,
+  common: ConnectionOptions,
+  env: Environment,
+  logger: Logger,
+): Promise<ServerSettings> {
+  const { file, settings: given, access } = readAll(flags, common, env)
+  const {
+    probePort,
+    metricsPort,
+    secrets,
+    insecure: _insecure,
+    tls: _tls,
+    dataDir: _dataDir,
+    address: _address,
+    ...options
+  } = file
+  const settings = await memberSettings(given, {
+    secrets,
+    createTransport: async (joining) =>
+      createTransport(await transportModule(common), { ...access.transport, secrets: joining, logger }),
+  })
   const placement = placementOf(settings, { env })
   if (placement.kind === 'client') {
     const text = `A server must know which member it is, but ${placement.reason}. Set --id or COPYCAT_ID.`
     throw new CommandFailure(text, ExitCode.usage)
   }
-  const { clusterId, bootstrap, join, restore, ignoreHashesBefore, electionTimeout } = settings
+  const { clusterId, bootstrap, restore, ignoreHashesBefore, electionTimeout, stored } = settings
   const replica = {
     ...options,
-    ...(definedOptions({ clusterId, bootstrap, restore, join, ignoreHashesBefore, electionTimeout }) as PlainOptions),
+    ...(definedOptions({ clusterId, bootstrap, restore, ignoreHashesBefore, electionTimeout }) as PlainOptions),
+    // The file may hold a token here, which is not for the replica.
+    join: settings.join === true,
   }
   const rest = {
     placement,
@@ -106,7 +133,11 @@ export async function serverSettings(flags: ServerFlags, common: ConnectionOptio
     }
   }
   const { memberId, members, listen } = placement
-  return { ...rest, ...access, settings, replica: { ...replica, memberId, members, listen } }
+  const member = { ...replica, memberId, members, listen }
+  if (stored === undefined) return { ...rest, ...access, settings, replica: member }
+  const withStored = { ...member, hasStoredMembers: stored.hasMembers }
+  const transport = { ...access.transport, secrets: secretsOf(settings, secrets)! }
+  return { ...rest, ...access, transport, settings, replica: withStored }
 }
 
 /** Reads the secrets and certificates again. @throws as {@link serverSettings}. */
@@ -132,8 +163,8 @@ function readAll(
     ...(hasOwnList && { COPYCAT_MEMBERS: '' }),
     ...(isOfClient && { COPYCAT_CLIENT: '', COPYCAT_SECRET: '' }),
   }
-  const { id: memberId, dataDir, listen, bootstrap, join, restore } = flags
-  const flagged = definedOptions({ ...connectionSettings(common), memberId, dataDir, listen, bootstrap, join, restore })
+  const { id: memberId, address, listen, bootstrap, join, restore } = flags
+  const flagged = definedOptions({ ...connectionSettings(common), memberId, address, listen, bootstrap, join, restore })
   const given = readSettings(flagged as GivenSettings, ownEnv)
   const stored = readSettings(file as GivenSettings, {})
   const sources = { ...stored.sources }

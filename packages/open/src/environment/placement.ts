@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { hostname as systemHostname, networkInterfaces } from 'node:os'
 import { resolve } from 'node:path'
-import type { Member } from '@copycat/protocol'
+import { formatAddress, type Member } from '@copycat/protocol'
 import { ConfigurationError } from '@copycat/utils'
 import { findLocalDirectory, hasMemberData, localFile } from './local-cluster.ts'
 import { isLoopback, membersNamed } from './member-list.ts'
@@ -84,7 +84,7 @@ function testRunnerOf(env: Environment): string | undefined {
  * @throws {ConfigurationError} naming the variable or option to set.
  */
 export function placementOf(settings: Settings, { env, role, hostname = systemHostname() }: ProcessFacts): Placement {
-  const { members, memberId, dataDir, client, sources } = settings
+  const { members, dataDir, client, sources } = settings
   if (members === undefined) return localPlacement(settings, env)
   if (role === 'client') return { kind: 'client', members, reason: "its role option is 'client'" }
   const own = ownEntry(settings, members, hostname)
@@ -97,15 +97,20 @@ export function placementOf(settings: Settings, { env, role, hostname = systemHo
       + `name ${hostname} is not in ${sources.members}`
     throw new ConfigurationError(sources.memberId, undefined, rule)
   }
-  const reason = memberId === undefined ? `its host name ${hostname} is in ${sources.members}` : `${sources.memberId} is set`
+  const reason = reasonForMember(settings, hostname)
   const because = `because this process is member ${own.id} (${reason})`
   if (dataDir === undefined) {
     const rule = `must name a directory that outlives the process, such as /var/lib/copycat, ${because}`
     throw new ConfigurationError(sources.dataDir, undefined, rule)
   }
   if (client !== undefined) throw new ConfigurationError(sources.client, client, `must not be set, ${because}`)
-  const listen = { ...defaultListen(own), ...settings.listen }
-  return { kind: 'member', members, memberId: own.id, dataDir: resolve(dataDir), listen, reason }
+  return { kind: 'member', members, memberId: own.id, dataDir: resolve(dataDir), listen: listenOf(own, settings), reason }
+}
+
+function reasonForMember({ address, memberId, stored, sources }: Settings, hostname: string): string {
+  if (address !== undefined) return `its address is ${formatAddress(address)}`
+  if (stored !== undefined) return 'its data directory says so'
+  return memberId === undefined ? `its host name ${hostname} is in ${sources.members}` : `${sources.memberId} is set`
 }
 
 /**
@@ -118,7 +123,7 @@ function localPlacement(settings: Settings, env: Environment): Placement {
   if (sign === undefined) return { kind: 'local', dataDir }
   const advice =
     'Set COPYCAT_MEMBERS (such as shop-{0..2}.shop), COPYCAT_SECRET and COPYCAT_DATA_DIR. For a single instance, set '
-    + 'COPYCAT_MEMBERS=127.0.0.1:5001, COPYCAT_ID=1, COPYCAT_SECRET and COPYCAT_DATA_DIR. For development, set '
+    + 'COPYCAT_ADDRESS=127.0.0.1, COPYCAT_DATA_DIR and, for the first start, COPYCAT_BOOTSTRAP=single. For development, set '
     + 'NODE_ENV=development and none of the others'
   const rule = `must list the voters because ${sign}`
   throw new ConfigurationError(variables.members, undefined, rule, `variable ${variables.members} ${rule}. ${advice}`)
@@ -156,12 +161,13 @@ function ownEntry({ memberId, sources }: Settings, members: readonly Member[], h
 }
 
 /**
- * Listens on all addresses if the member is listed by name: that name may not resolve yet at startup, or resolve to 127.0.1.1.
+ * Where a member listens, as far as that differs from its address. By default, a member that is listed by name listens on all
+ * addresses: that name may not resolve yet at startup, or resolve to 127.0.1.1.
  */
-function defaultListen({ host }: Member): { readonly host?: string } {
-  if (isIP(host) !== 0 || isLoopback(host)) return {}
+export function listenOf({ host }: Pick<Member, 'host'>, { listen }: Settings): MemberPlacement['listen'] {
+  if (isIP(host) !== 0 || isLoopback(host)) return { ...listen }
   const hasIPv6 = Object.values(networkInterfaces()).some((addresses) => addresses?.some(({ family }) => family === 'IPv6'))
-  return { host: hasIPv6 ? '::' : '0.0.0.0' }
+  return { host: hasIPv6 ? '::' : '0.0.0.0', ...listen }
 }
 
 function idsOf(members: readonly Member[]): string {

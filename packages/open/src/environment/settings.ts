@@ -1,7 +1,11 @@
+import { isUtf8 } from 'node:buffer'
 import { type Member, parseAddress } from '@copycat/protocol'
 import { checkClusterId } from '@copycat/protocol/internal'
+import type { Address } from '@copycat/transport'
+import { resolveSecrets } from '@copycat/transport-stream/internal'
 import type { TcpTransportOptions } from '@copycat/transport-tcp'
 import { checkInteger, ConfigurationError, definedOptions } from '@copycat/utils'
+import { decodeJoinToken, type JoinToken, looksLikeJoinToken } from './join-token.ts'
 import { parseMembers } from './member-list.ts'
 
 /** Environment variables, as in `process.env`. */
@@ -15,6 +19,12 @@ export interface GivenSettings {
    * end. The default port is 5001. @default a cluster of one on this machine, for development
    */
   readonly members?: string | readonly Member[]
+  /**
+   * `COPYCAT_ADDRESS`: the `host` or `host:port` at which the others reach this member. It takes the place of `members`: the data
+   * directory then remembers the members, the ids and the secret. The first start needs `bootstrap: 'single'` or a token in
+   * `join`. Only a cluster's sole member may change its address. @default none
+   */
+  readonly address?: string
   /** `COPYCAT_ID`: which member this process is. @default the member with the host name of this machine; without one, a client */
   readonly memberId?: number
   /**
@@ -35,6 +45,7 @@ export interface GivenSettings {
   readonly clusterId?: string
   /**
    * `COPYCAT_BOOTSTRAP`: the same as the `bootstrap` option of `CopycatReplica.open`. A list of one member needs `single`.
+   * With `address`, `single` starts a new cluster if the data directory is empty, so pass it only for the first start.
    * @default 'all'
    */
   readonly bootstrap?: 'all' | 'majority' | 'single'
@@ -50,8 +61,12 @@ export interface GivenSettings {
   readonly electionTimeout?: number
   /** `COPYCAT_CLIENT`: the client name to authenticate as, with `secret`. @default none: `secret` is the members' secret */
   readonly client?: string
-  /** `COPYCAT_JOIN`, `true` or `false`: a member never bootstraps, and may take an id that was removed. @default false */
-  readonly join?: boolean
+  /**
+   * `COPYCAT_JOIN`. With `address`: a token from `joinToken()`, with which an empty member joins its cluster. Later starts only
+   * check that the token is for that cluster. With `members`: if `true`, a member never bootstraps, and may take an id that was
+   * removed. @default false
+   */
+  readonly join?: string | boolean
   /** `COPYCAT_RESTORE`: a backup with which a new cluster begins, as `restore` of `CopycatReplica.open`. @default none */
   readonly restore?: string
   /**
@@ -64,6 +79,7 @@ export interface GivenSettings {
 /** The variable of each setting. */
 export const variables: Readonly<Record<keyof GivenSettings, string>> = Object.freeze({
   members: 'COPYCAT_MEMBERS',
+  address: 'COPYCAT_ADDRESS',
   memberId: 'COPYCAT_ID',
   dataDir: 'COPYCAT_DATA_DIR',
   secret: 'COPYCAT_SECRET',
@@ -78,7 +94,17 @@ export const variables: Readonly<Record<keyof GivenSettings, string>> = Object.f
 })
 
 /** The options and variables, parsed and checked one by one. */
-export interface Settings extends Omit<GivenSettings, 'members' | 'listen' | 'ignoreHashesBefore'> {
+export interface Settings extends Omit<GivenSettings, 'members' | 'address' | 'join' | 'listen' | 'ignoreHashesBefore'> {
+  readonly address?: Address
+  readonly join?: JoinToken | boolean
+  /** Set if the data directory has supplied settings from its `member.json`. */
+  readonly stored?: {
+    readonly secrets: readonly string[]
+    /** The members' secrets from the other settings, which are to replace the stored ones. */
+    readonly givenSecrets?: readonly string[] | undefined
+    /** Whether `members` comes from the directory too. */
+    readonly hasMembers: boolean
+  }
   readonly ignoreHashesBefore?: Date
   readonly members?: readonly Member[]
   readonly listen?: { readonly host?: string; readonly port?: number }
@@ -88,7 +114,7 @@ export interface Settings extends Omit<GivenSettings, 'members' | 'listen' | 'ig
 
 /**
  * Reads the settings. An empty variable counts as absent, so that a manifest can have a place for it.
- * @throws {ConfigurationError} naming the variable or option.
+ * @throws {ConfigurationError} naming the variable or option; `COPYCAT_INVALID_TOKEN`.
  */
 export function readSettings(options: GivenSettings, env: Environment): Settings {
   const names = Object.keys(variables) as (keyof GivenSettings)[]
@@ -97,18 +123,22 @@ export function readSettings(options: GivenSettings, env: Environment): Settings
   const read = <T>(name: keyof GivenSettings, parse: (value: unknown, source: string) => T): T | undefined => {
     const text = env[variables[name]]?.trimEnd()
     const value = options[name] ?? (text === '' ? undefined : text)
+    // Any other setting would repeat the token in an error message or a log line.
+    if (name !== 'join' && looksLikeJoinToken(value))
+      throw new ConfigurationError(sources[name], '(hidden)', `must not be a join token, which belongs in ${sources.join}`)
     return value === undefined ? refuseMisspelling(name, env) : parse(value, sources[name])
   }
   return definedOptions({
     sources,
     members: read('members', membersOf),
+    address: read('address', addressOf),
     memberId: read('memberId', positiveIntegerOf),
     dataDir: read('dataDir', textOf),
     secret: read('secret', secretOf),
     client: read('client', textOf),
     clusterId: read('clusterId', clusterIdOf),
     bootstrap: read('bootstrap', bootstrapOf),
-    join: read('join', booleanOf),
+    join: read('join', joinOf),
     listen: read('listen', listenOf),
     electionTimeout: read('electionTimeout', positiveIntegerOf),
     restore: read('restore', textOf),
@@ -116,16 +146,18 @@ export function readSettings(options: GivenSettings, env: Environment): Settings
   }) as Settings
 }
 
-type Secrets = NonNullable<TcpTransportOptions['secrets']>
+export type Secrets = NonNullable<TcpTransportOptions['secrets']>
 
 /**
- * The transport's option `secrets`, with which it authenticates as a member or as the named client.
+ * The transport's option `secrets`, with which it authenticates as a member or as the named client. The secrets
+ * in the data directory apply unless others are given.
  * @param given the `secrets` from the application's options or the configuration file.
  * @throws {ConfigurationError} if one setting would override the other, or a client's name comes without its secret.
  */
-export function secretsOf({ secret, client, sources }: Settings, given?: Secrets): Secrets | undefined {
+export function secretsOf({ secret, client, sources, stored }: Settings, given?: Secrets): Secrets | undefined {
   const hasOwn = client !== undefined && given?.clients?.[client] !== undefined
   if (secret === undefined) {
+    if (client === undefined && stored !== undefined) return { ...given, members: given?.members ?? stored.secrets }
     if (client === undefined || hasOwn) return given
     throw new ConfigurationError(sources.secret, undefined, `must hold the client's secret, because ${sources.client} is set`)
   }
@@ -135,6 +167,19 @@ export function secretsOf({ secret, client, sources }: Settings, given?: Secrets
     throw new ConfigurationError(sources.secret, '(hidden)', rule, `${sources.secret} ${rule}. ${advice}`)
   }
   return client === undefined ? { ...given, members: splitSecrets(secret) } : { clients: { [client]: splitSecrets(secret) } }
+}
+
+/**
+ * The members' secrets as text, read from their files or variables where necessary. Undefined if there are none.
+ * @throws {ConfigurationError}
+ */
+export function memberSecretsOf(secrets: Secrets | undefined): string[] | undefined {
+  if (secrets?.members === undefined) return undefined
+  return resolveSecrets({ members: secrets.members }).map(({ bytes }) => {
+    if (isUtf8(bytes)) return Buffer.from(bytes).toString()
+    const rule = 'must be text in order to be stored or put into a join token, such as the output of `openssl rand -hex 32`'
+    throw new ConfigurationError('secrets.members', '(hidden)', rule)
+  })
 }
 
 /** Adds the secret that a local or temporary cluster has generated. Its own processes connect with that one. */
@@ -207,10 +252,22 @@ function bootstrapOf(value: unknown, source: string): NonNullable<Settings['boot
   throw new ConfigurationError(source, value, "must be 'all', 'majority' or 'single'")
 }
 
-function booleanOf(value: unknown, source: string): boolean {
+function addressOf(value: unknown, source: string): Address {
+  const isValid = typeof value === 'string' && /^([\w.-]+|\[[\w:.%]+\])(:\d{1,5})?$/.test(value)
+  const address = isValid ? parseAddress(value, source) : undefined
+  if (address !== undefined && address.port !== 0 && !['0.0.0.0', '::'].includes(address.host)) return address
+  throw new ConfigurationError(
+    source,
+    value,
+    'must be the host or host:port at which others reach this member, such as box1:5001',
+  )
+}
+
+function joinOf(value: unknown, source: string): JoinToken | boolean {
   if (value === true || value === 'true') return true
   if (value === false || value === 'false') return false
-  throw new ConfigurationError(source, value, 'must be true or false')
+  if (typeof value === 'string') return decodeJoinToken(value, source)
+  throw new ConfigurationError(source, '(hidden)', 'must be a join token, true or false')
 }
 
 function dateOf(value: unknown, source: string): Date {

@@ -7,12 +7,22 @@ import type { ReplicaServer } from '@copycat/replica'
 export interface CopycatInstance extends Copycat, Pick<CopycatClient, 'onStateChange' | 'onRecover' | 'onStall'> {
   /** The current role of this process. A client that shares a member's directory becomes a `member` when it takes over. */
   readonly role: 'member' | 'client'
-  /** The server that this process runs, for its status and for operators; undefined in a client, and until it has opened. */
+  /**
+   * The server that this process runs, for its status and for operators; undefined in a client. With `waitForCluster: false`, it
+   * is available while the member is still opening, so that a lost voter can be removed by force.
+   */
   readonly server: ReplicaServer | undefined
   /** How to reach the cluster, for `serveConsole` and `AdminClient`. The transport is closed with this object. */
   readonly connection: Pick<RaftClientOptions, 'members' | 'transport'>
   /** Resolves when the cluster is found, and rejects if opening fails. Only needed with `waitForCluster: false`. */
   waitUntilOpen(): Promise<void>
+  /**
+   * Returns a token with which another machine joins this cluster, as the `join` option of `openCopycat`. It holds the members'
+   * addresses, the cluster id and the secret, so it is as sensitive as the secret, and valid until that changes.
+   * @throws (rejects) `COPYCAT_FORBIDDEN` in a client that lacks the members' secret; {ConfigurationError} for a development
+   * cluster; {TimeoutError} in a client that no member answers.
+   */
+  joinToken(): Promise<string>
   /** Drains and closes for all callers of `openCopycat`, as described under {@link Copycat.drain}. */
   drain(options?: ClientDrainOptions): Promise<void>
   /**

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto'
+import { resolve } from 'node:path'
 import type { ResourceType } from '@copycat/core'
 import type { Request } from './plan.ts'
 
@@ -19,11 +20,13 @@ const defaults = { role: 'auto', thread: 'main', handleSignals: true }
 const importPrefix = /\(0,\s*|[\w$]*(?:__TURBOPACK_|__WEBPACK_|__vite_ssr_|__vi_)[\w$]*|\bimport_\w+/g
 
 /**
- * Identifies the cluster that a call of `openCopycat` asks for: by its directory if it is local, else by its member addresses.
+ * Identifies the cluster that a call of `openCopycat` asks for: by its directory if that is all there is to go by,
+ * else by its member addresses.
  */
-export function clusterKey({ placement }: Request): string {
+export function clusterKey({ placement, given }: Request): string {
   if (placement.kind === 'temporary') return placement.kind
   if (placement.kind === 'local') return placement.dataDir
+  if (given.members === undefined) return resolve(given.dataDir!)
   return placement.members
     .map(({ host, port }) => `${host}:${port}`)
     .toSorted()
@@ -33,7 +36,7 @@ export function clusterKey({ placement }: Request): string {
 /** A fingerprint of each option and variable, by the name of the option. */
 export function optionFingerprints({
   options,
-  settings: { sources: _, ...settings },
+  given: { sources: _, ...settings },
   placement,
   defaultResources,
 }: Request): Map<string, string> {
@@ -42,6 +45,8 @@ export function optionFingerprints({
     ...defaults,
     ...Object.fromEntries(given),
     ...settings,
+    // These only set up an empty directory, and a token's cluster has been checked already.
+    ...(settings.address !== undefined && { bootstrap: undefined, join: undefined }),
     dataDir: 'dataDir' in placement ? placement.dataDir : undefined,
     resources: [...defaultResources, ...(options.resources ?? [])].map(resourceKey).toSorted(),
   }

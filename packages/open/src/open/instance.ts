@@ -33,12 +33,13 @@ type Opened = CopycatReplica | CopycatClient
  */
 export class Instance extends ForwardingCopycat implements CopycatInstance {
   readonly logger: Logger
-  /** Resolves when the settings have passed all checks. */
+  /** Resolves when the settings have passed all checks, and a member's {@link server} is available. */
   readonly checked: Promise<unknown>
   /** Set when calls are no longer accepted. It resolves when the directory and the port are free, and never rejects. */
   closed: Promise<void> | undefined
   private readonly request: Request
   private readonly context = new SystemContext()
+  private readonly prepared: Promise<RoleRunner>
   private readonly opening: Promise<Opened>
   private readonly failures: Listeners<Error>
   private readonly states: Listeners<SessionState>
@@ -64,9 +65,11 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
     this.recoveries = new Listeners(logger)
     this.stalls = new Listeners(logger)
     const runner = this.prepare()
-    this.checked = runner
+    this.prepared = runner
     this.opening = runner.then((prepared) => this.open(prepared))
     this.opening.catch((error: unknown) => this.notOpened(error))
+    this.checked = runner.then(({ begun }) => Promise.race([begun, this.opening.catch(() => undefined)]))
+    this.checked.catch(() => undefined)
     if (request.options.handleSignals === false) return
     this.removeSignalListeners = handleStopSignals({
       isRequested: false,
@@ -76,11 +79,11 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
   }
 
   get role(): 'member' | 'client' {
-    return this.runner?.replica === undefined ? 'client' : 'member'
+    return this.server === undefined ? 'client' : 'member'
   }
 
   get server(): ReplicaServer | undefined {
-    return this.runner?.replica?.server
+    return this.runner?.server
   }
 
   get connection(): CopycatInstance['connection'] {
@@ -98,6 +101,11 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
 
   async waitUntilOpen(): Promise<void> {
     await this.opening
+  }
+
+  async joinToken(): Promise<string> {
+    await this.openedWithin({ timeout: this.request.options.callTimeout ?? 30_000 })
+    return this.runner!.joinToken()
   }
 
   /** Counts one more caller of `openCopycat`. */
@@ -166,7 +174,7 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
   private end(): Promise<void> {
     this.changedAt = this.closed === undefined ? Math.round(this.context.wall()) : this.changedAt
     this.closed ??= withoutAsyncContext(async () => {
-      await this.checked.catch(() => undefined)
+      await this.prepared.catch(() => undefined)
       await this.runner?.close().catch((error: unknown) => this.logger.error('failed to close cleanly', error))
       this.removeSignalListeners?.()
     })

@@ -3,11 +3,12 @@ import { copycatVersion } from '@copycat/raft/internal'
 import { ConfigurationError, withoutAsyncContext } from '@copycat/utils'
 import { placementOf, temporaryPlacementOf } from '../environment/placement.ts'
 import { readSettings } from '../environment/settings.ts'
+import { clientSettings, memberSettings } from '../environment/stored-settings.ts'
 import type { CopycatInstance } from './copycat-instance.ts'
 import { clusterKey, codeFingerprints, optionFingerprints } from './fingerprints.ts'
 import { Instance } from './instance.ts'
 import { checkOpenOptions, type OpenCopycatOptions } from './options.ts'
-import type { Request } from './plan.ts'
+import { type Request, transportOf } from './plan.ts'
 
 /** An open cluster of this process. Other versions of Copycat read only `version`. */
 interface Registered {
@@ -30,6 +31,8 @@ const registryKey = Symbol.for('copycat.instances')
  * - Under vitest, Jest or `node --test`, each test file gets a cluster in memory instead, which lasts until it is closed.
  * - With `COPYCAT_MEMBERS`, `COPYCAT_SECRET` and `COPYCAT_DATA_DIR`, it is a voter if its host name is in the list or
  *   `COPYCAT_ID` is set. Otherwise it is a client.
+ * - With `COPYCAT_ADDRESS` and `COPYCAT_DATA_DIR`, it is the member in that directory. At its first start, it needs
+ *   `bootstrap: 'single'` to start a cluster, or a token in `join` to join one.
  * - Of the processes that share a directory, one runs the member. The others are clients, and one of them takes over when it
  *   exits.
  *
@@ -40,7 +43,9 @@ const registryKey = Symbol.for('copycat.instances')
  * const mails = await copycat.create('/mails', DistributedJobQueue)
  *
  * @throws (rejects) {ConfigurationError} naming the variable or option, or when an earlier call had different options; and as
- * `CopycatReplica.open` and `CopycatClient.open` do.
+ * `CopycatReplica.open` and `CopycatClient.open` do. Joining with a token fails with `COPYCAT_INVALID_TOKEN`,
+ * `COPYCAT_TRANSPORT_AUTHENTICATION` (a wrong secret), `COPYCAT_TRANSPORT_CONNECT_FAILED` (no member answers), `COPYCAT_TIMEOUT`
+ * (no majority), `COPYCAT_UNREACHABLE_ADDRESS` or `COPYCAT_IDENTITY` (the directory belongs to another cluster).
  */
 export function openCopycat(options: OpenCopycatOptions = {}): Promise<CopycatInstance> {
   return openWithResources([], options)
@@ -51,7 +56,7 @@ export async function openWithResources(
   defaultResources: readonly ResourceType[],
   options: OpenCopycatOptions,
 ): Promise<CopycatInstance> {
-  const request = requestOf(options, defaultResources)
+  const request = await requestOf(options, defaultResources)
   const registry = ((globalThis as { [registryKey]?: Map<string, Registered> })[registryKey] ??= new Map<string, Registered>())
   const key = clusterKey(request)
   let known = registry.get(key)
@@ -75,7 +80,7 @@ export async function openWithResources(
   return instance
 }
 
-function requestOf(options: OpenCopycatOptions, defaultResources: readonly ResourceType[]): Request {
+async function requestOf(options: OpenCopycatOptions, defaultResources: readonly ResourceType[]): Promise<Request> {
   const { env } = process
   checkOpenOptions(options)
   // The build would bootstrap a cluster on the build machine, or run jobs there, and would bake their data into static pages.
@@ -85,9 +90,13 @@ function requestOf(options: OpenCopycatOptions, defaultResources: readonly Resou
       + "In a page, call it only after `await connection()` from 'next/server'"
     throw new ConfigurationError('NEXT_PHASE', env['NEXT_PHASE'], 'must not be the `next build` phase', message)
   }
-  const settings = readSettings(options, env)
+  const given = readSettings(options, env)
+  const settings =
+    options.role === 'client'
+      ? clientSettings(given)
+      : await memberSettings(given, { secrets: options.secrets, createTransport: (secrets) => transportOf(options, secrets) })
   const placement = temporaryPlacementOf(settings, env) ?? placementOf(settings, { env, role: options.role })
-  return { options, settings, placement, defaultResources }
+  return { options, given, settings, placement, defaultResources }
 }
 
 function register(request: Request, registry: Map<string, Registered>, key: string): Instance {

@@ -68,6 +68,7 @@ export interface OpenCopycatOptions
 /** `true`: checked with its variable, or by the transport, client or member that gets it. */
 const rules: OptionRules<OpenCopycatOptions> = {
   members: true,
+  address: true,
   memberId: true,
   dataDir: true,
   secret: true,

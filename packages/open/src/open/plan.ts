@@ -11,13 +11,16 @@ import { createIgnoredDirectory, ensureLocalCluster, localMember, readLocalClust
 import { LocalClusterTransport } from '../environment/local-cluster-transport.ts'
 import { isLoopback } from '../environment/member-list.ts'
 import type { Placement, TemporaryPlacement } from '../environment/placement.ts'
-import { secretsOf, type Settings, variables, withGeneratedSecret } from '../environment/settings.ts'
+import { type Secrets, secretsOf, type Settings, variables, withGeneratedSecret } from '../environment/settings.ts'
 import { SharedDirectory } from '../environment/shared-directory.ts'
 import type { OpenCopycatOptions } from './options.ts'
 
 /** One call of `openCopycat`, with what the environment has added. */
 export interface Request {
   readonly options: OpenCopycatOptions
+  /** The options and variables. */
+  readonly given: Settings
+  /** The same, completed from the data directory. */
   readonly settings: Settings
   readonly placement: Placement | TemporaryPlacement
   /** The types that a member runs in addition to those in `options`. */
@@ -27,6 +30,7 @@ export interface Request {
 /** The transport and the options from which this process opens its client or member. */
 export interface Plan {
   readonly transport: Transport
+  readonly secrets: Secrets | undefined
   readonly client: RaftClientOptions
   /** Absent: the process never runs a member. */
   readonly member?: AnyReplicaOptions
@@ -46,14 +50,14 @@ export async function planOf(request: Request): Promise<Plan> {
   const secrets = isConfigured ? given : withGeneratedSecret(await generatedSecretOf(request), given)
   const directory = 'dataDir' in placement ? new SharedDirectory(placement.dataDir) : undefined
   const logger = options.logger ?? warningLogger()
-  const access = accessOf(secrets, options, members)
+  checkIsProtected(secrets, options, members)
   // Nobody else could run a temporary cluster, so there even a script with the role `client` runs the member.
   const isClient = placement.kind === 'client' || (options.role === 'client' && placement.kind !== 'temporary')
   const resources = isClient ? [] : await resourcesOf(request)
   if (!isClient && directory !== undefined) await createIgnoredDirectory(directory.path)
-  const transport = await createTransport(options.transport, { ...access, logger: loggerOf(logger, 'transport') })
+  const transport = await transportOf(options, secrets)
   const { sessionTimeout, callTimeout, serializer, thread, permissions, maxMemoryBytes, upgradeAfter, checkDeterminism } = options
-  const { clusterId, bootstrap, join, restore, ignoreHashesBefore, electionTimeout } = settings
+  const { clusterId, bootstrap, restore, ignoreHashesBefore, electionTimeout } = settings
   // In development, compilers often block the event loop, so warn only about stalls long enough to end the session.
   const stallThreshold = isConfigured ? undefined : (sessionTimeout ?? 5_000)
   const shared = {
@@ -68,11 +72,12 @@ export async function planOf(request: Request): Promise<Plan> {
   }
   const clientTransport = placement.kind === 'local' ? new LocalClusterTransport(directory!, transport) : transport
   const client = definedOptions({ ...shared, transport: clientTransport }) as RaftClientOptions
-  const plan = { transport, client, ...(directory !== undefined && { directory }) }
+  const plan = { transport, secrets, client, ...(directory !== undefined && { directory }) }
   if (isClient) return plan
+  const hasStoredMembers = settings.stored?.hasMembers
   const place =
     placement.kind === 'member'
-      ? { memberId: placement.memberId, listen: placement.listen, upgradeAfter, bootstrap }
+      ? { memberId: placement.memberId, listen: placement.listen, upgradeAfter, bootstrap, hasStoredMembers }
       : { memberId: 1, upgradeAfter: upgradeAfter ?? 0, bootstrap: 'local' }
   const replica = definedOptions({
     ...shared,
@@ -81,14 +86,14 @@ export async function planOf(request: Request): Promise<Plan> {
     permissions,
     maxMemoryBytes,
     checkDeterminism,
-    join,
+    join: settings.join === true,
     restore,
     ignoreHashesBefore,
     electionTimeout,
     snapshotThresholdBytes: options.snapshotThresholdBytes,
     transport:
       thread === 'worker' && options.transport instanceof URL
-        ? { module: options.transport, export: 'default', options: access }
+        ? { module: options.transport, export: 'default', options: accessOf(secrets, options) }
         : transport,
     storage: new Storage(directory === undefined ? { level: 'MEMORY' } : { directory: directory.path }),
     resources,
@@ -106,17 +111,21 @@ async function generatedSecretOf({ options, placement }: Request): Promise<strin
   throw new ConfigurationError(variables.members, undefined, rule)
 }
 
-function accessOf(
-  secrets: OpenCopycatOptions['secrets'],
-  options: OpenCopycatOptions,
-  members: readonly Member[],
-): TransportSettings {
-  const { tls, insecure } = options
+/** Creates the transport that the options ask for. @throws (rejects) {ConfigurationError} */
+export function transportOf(options: OpenCopycatOptions, secrets: Secrets | undefined): Promise<Transport> {
+  const logger = loggerOf(options.logger ?? warningLogger(), 'transport')
+  return createTransport(options.transport, { ...accessOf(secrets, options), logger })
+}
+
+function checkIsProtected(given: Secrets | undefined, options: OpenCopycatOptions, members: readonly Member[]): void {
+  const { secrets, tls, insecure } = accessOf(given, options)
+  if (secrets !== undefined || tls !== undefined || insecure === true || members.every(({ host }) => isLoopback(host))) return
+  const rule = 'must be the same random string on all instances, such as the output of `openssl rand -hex 32`'
+  throw new ConfigurationError(variables.secret, undefined, rule)
+}
+
+function accessOf(secrets: Secrets | undefined, { tls, insecure }: OpenCopycatOptions): TransportSettings {
   const hasSecrets = secrets !== undefined && Object.keys(secrets).length > 0
-  if (!hasSecrets && tls === undefined && insecure !== true && !members.every(({ host }) => isLoopback(host))) {
-    const rule = 'must be the same random string on all instances, such as the output of `openssl rand -hex 32`'
-    throw new ConfigurationError(variables.secret, undefined, rule)
-  }
   return {
     ...(hasSecrets && { secrets }),
     ...(tls !== undefined && { tls }),

@@ -1,14 +1,17 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { AdminClient } from '@copycat/client'
 import { CopycatClient } from '@copycat/core'
 import type { Health } from '@copycat/protocol'
-import { CopycatReplica } from '@copycat/replica'
+import { CopycatReplica, type ReplicaServer } from '@copycat/replica'
 import type { AnyReplicaOptions } from '@copycat/replica/internal'
 import { StorageLockedError } from '@copycat/storage'
 import type { LockOwner } from '@copycat/storage/internal'
 import { TransportError } from '@copycat/transport'
 import { ClosedError, ConfigurationError, CopycatError, type Logger, TimeoutError } from '@copycat/utils'
 import { checkDirectoryMember } from '../environment/directory-member.ts'
+import { issueJoinToken, noTokenWithoutAddress } from '../environment/issue-token.ts'
 import { localMember, unreachableReason } from '../environment/local-cluster.ts'
+import { MemberFileUpdater } from '../environment/member-file.ts'
 import { withSource } from '../environment/settings.ts'
 import type { SharedDirectory } from '../environment/shared-directory.ts'
 import type { CopycatInstance } from './copycat-instance.ts'
@@ -41,8 +44,12 @@ export interface RoleEvents {
  * survives.
  */
 export class RoleRunner {
+  /** Resolves when this process has started to open its member or its client. */
+  readonly begun: Promise<void>
+  /** The server of the member that this process runs, or is opening. */
+  server: ReplicaServer | undefined
   /** The member that this process runs, once it is open. */
-  replica: CopycatReplica | undefined
+  private replica: CopycatReplica | undefined
   private readonly plan: Plan
   private readonly request: Request
   private readonly logger: Logger
@@ -50,6 +57,8 @@ export class RoleRunner {
   /** The replica or client that handles the application's calls. */
   private current: CopycatReplica | CopycatClient | undefined
   private standby: Standby | undefined
+  private memberFile: MemberFileUpdater | undefined
+  private begin!: () => void
   private openingFailure: unknown
   private hasOpened = false
   private isClosing = false
@@ -60,6 +69,7 @@ export class RoleRunner {
     this.plan = plan
     this.logger = logger
     this.events = events
+    this.begun = new Promise((resolve) => (this.begin = resolve))
     this.current = plan.member === undefined ? new CopycatClient(plan.client) : new CopycatReplica(plan.member)
   }
 
@@ -75,6 +85,7 @@ export class RoleRunner {
   async open(): Promise<CopycatReplica | CopycatClient> {
     try {
       const owner = await this.openMember()
+      this.begin()
       if (owner !== undefined) await checkDirectoryMember(this.request, owner)
       if (this.replica === undefined) await this.openClient(await this.findOwner(owner))
     } catch (error) {
@@ -91,6 +102,20 @@ export class RoleRunner {
     return replica === undefined || replica === current || !health.isReady ? health : replica.health()
   }
 
+  /** @throws (rejects) as `CopycatInstance.joinToken`. */
+  async joinToken(): Promise<string> {
+    const { server, request, plan } = this
+    if (request.placement.kind === 'local' || request.placement.kind === 'temporary') throw noTokenWithoutAddress()
+    return issueJoinToken(plan.secrets, async () => {
+      if (server !== undefined) return { ...server.status, members: server.cluster.members }
+      const { members, transport, clusterId } = plan.client
+      await using admin = new AdminClient({ members, transport, ...(clusterId !== undefined && { clusterId }) })
+      const reports = (await admin.reports()).flatMap(({ report }) => report ?? [])
+      if (reports.length === 0) throw new TimeoutError('no member is responding', { outcome: 'not-applied' })
+      return reports.reduce((newest, report) => (report.lastApplied > newest.lastApplied ? report : newest))
+    })
+  }
+
   /**
    * Stops workers from taking new work. Calls keep working, and a standby still takes over: Ctrl+C reaches all processes at once,
    * and it needs a member to record its last jobs.
@@ -105,6 +130,7 @@ export class RoleRunner {
     const end = performance.now() + timeout
     const left = (): number => Math.max(0, end - performance.now())
     this.quiesce()
+    if (this.memberFile !== undefined) await this.memberFile.close()
     await this.current!.drain({ timeout: left() })
     await this.standby?.stop()
     await this.replica?.drain({ timeout: Math.max(left(), 1_000) })
@@ -115,6 +141,7 @@ export class RoleRunner {
     this.isClosing = true
     const stopped = this.standby?.stop()
     try {
+      if (this.memberFile !== undefined) await this.memberFile.close()
       await this.current?.close()
       await stopped
       await this.replica?.close()
@@ -139,8 +166,12 @@ export class RoleRunner {
     const announced = new Set<string>()
     const waiting = setInterval(() => void this.announceWaiting(replica, announced), waitingDelay)
     try {
-      await replica.open()
+      await replica.open(() => {
+        this.server = replica.server
+        this.begin()
+      })
     } catch (error) {
+      this.server = undefined
       if (CopycatError.is(error, 'COPYCAT_STORAGE_MISMATCH')) await checkDirectoryMember(request)
       if (!CopycatError.is(error, 'COPYCAT_STORAGE_LOCKED')) throw error
       return error instanceof StorageLockedError ? error.pid : ((await directory?.owner())?.pid ?? 0)
@@ -211,6 +242,7 @@ export class RoleRunner {
     const { placement, settings } = this.request
     if (placement.kind === 'local' || placement.kind === 'temporary')
       return 'Check that the application hosting the local cluster is running and is not paused in a debugger'
+    if (settings.stored?.hasMembers === true) return 'Check that a majority of the members are running'
     const { members, secret, clusterId } = settings.sources
     const names = settings.clusterId === undefined ? `${members} and ${secret}` : `${members}, ${secret} and ${clusterId}`
     const advice = `Check that a majority of the members are running, and that ${names} match their settings`
@@ -236,18 +268,24 @@ export class RoleRunner {
   private async run(replica: CopycatReplica): Promise<void> {
     const { directory } = this.plan
     this.replica = replica
+    this.server = replica.server
     directory?.recordStart()
     replica.onFailure((failure) => {
       directory?.recordFailure(failure)
       // `onFailure` also fires if only the replica's own session has ended, which a standby does not use.
       if (replica === this.current || replica.server.state === 'failed') this.events.failed(failure)
     })
-    if (this.request.placement.kind === 'local') await directory?.recordPort(replica.server.address.port)
+    const { placement, settings } = this.request
+    if (placement.kind === 'local') await directory?.recordPort(replica.server.address.port)
+    if (settings.stored === undefined) return
+    this.memberFile = new MemberFileUpdater(directory!.path, replica.server, this.logger)
+    await this.memberFile.update(settings.stored.givenSecrets)
   }
 
   private explained(error: unknown): unknown {
     const { placement, settings } = this.request
-    if (placement.kind === 'member' && CopycatError.is(error, 'COPYCAT_TRANSPORT_ADDRESS_IN_USE')) {
+    const isListed = placement.kind === 'member' && settings.stored?.hasMembers !== true
+    if (isListed && CopycatError.is(error, 'COPYCAT_TRANSPORT_ADDRESS_IN_USE')) {
       const { memberId, members } = settings.sources
       const message =
         `the port of member ${placement.memberId} is in use. Is another process running with `

@@ -2,6 +2,8 @@ import { LeaderCalls, type SessionListRequest } from '@copycat/client-service'
 import {
   type ClientOrigin,
   type ClusterMember,
+  ForbiddenError,
+  formatAddress,
   type Member,
   NotLeaderError,
   type ResourceStatus,
@@ -10,6 +12,7 @@ import {
 } from '@copycat/protocol'
 import { AuditLog, defaultLimits } from '@copycat/replicated-state'
 import type { Storage, StoredSnapshot } from '@copycat/storage'
+import type { Address, Transport } from '@copycat/transport'
 import {
   ClosedError,
   ConfigurationError,
@@ -24,6 +27,7 @@ import {
   TimeoutError,
 } from '@copycat/utils'
 import type { ClusterLimits } from '@copycat/raft-types'
+import { UnreachableAddressError } from '../base/errors.ts'
 import type { MemberChange, MemberListeners } from '../membership/member-listeners.ts'
 import type { BackupStatus } from '../recovery/backup-status.ts'
 import { decodeMembershipAnswer, encodeMembershipRequest, type MembershipRequest } from '../wire/membership.ts'
@@ -35,6 +39,7 @@ export interface AdminCallOptions {
   readonly memberId: MemberId
   readonly members: readonly Member[]
   readonly storage: Storage
+  readonly transport: Pick<Transport, 'connect'>
   readonly context: Pick<Context, 'monotonic' | 'wall' | 'timer' | 'channel'>
   readonly logger: Logger
 }
@@ -51,6 +56,9 @@ export interface AdminHost {
 
 /** Milliseconds between two requests to the leader for a membership change that is still pending. */
 const askAgainMillis = 50
+
+/** Milliseconds in which the leader must reach a machine that asks for an id. */
+const dialBackTimeout = 3_000
 
 /** The most sessions that are listed as users of one resource. A list of 1000 resources must fit into one message. */
 const maxUsers = 30
@@ -159,6 +167,22 @@ export class AdminRequests implements ClusterPorts {
   /** This server's snapshot at `index`, or undefined if a newer one has replaced it. */
   snapshotAt(index: LogIndex): StoredSnapshot | undefined {
     return this.server.target()?.snapshotAt(index)
+  }
+
+  /**
+   * Assigns an id to a machine that wants to join, once this leader has reached it. So a wrong address is reported to whoever
+   * typed it, and leaves nothing behind.
+   * @throws (rejects) {UnreachableAddressError}; {ForbiddenError} if the machine lacks the secret that this member dials with.
+   */
+  async assignId(address: Address): Promise<MemberId> {
+    await this.established()
+    const connection = await this.options.transport.connect(address, { timeout: dialBackTimeout }).catch((cause: unknown) => {
+      const message = `member ${this.memberId} cannot connect to ${formatAddress(address)}: ${(cause as Error).message}`
+      if (CopycatError.is(cause, 'COPYCAT_TRANSPORT_AUTHENTICATION')) throw new ForbiddenError(message)
+      throw new UnreachableAddressError(message, { cause })
+    })
+    connection.close()
+    return (await this.established()).settings.assignId(address)
   }
 
   /**

@@ -3,6 +3,7 @@ import { type AdminCall, decodeAdminCall, decodeSnapshotRead, encodeJson } from 
 import { type AdminMethods, claimedName, originText, shortText } from '@copycat/protocol/internal'
 import { clientLimitRules, clusterLimitRules } from '@copycat/replicated-state'
 import type { StateMachineRuntime } from '@copycat/state-machine/runtime'
+import type { Address } from '@copycat/transport'
 import { checkDuration, checkInteger, checkOptions, ConfigurationError, CopycatError, definedOptions } from '@copycat/utils'
 import type { MembershipRequest } from '../wire/membership.ts'
 import type { Cluster } from './cluster.ts'
@@ -26,6 +27,7 @@ const isAudited: Readonly<Record<keyof AdminMethods | 'setLeaseReads' | 'backup'
   setClientLimits: true,
   upgrade: true,
   endSession: true,
+  assignId: true,
   join: true,
   promote: true,
   demote: true,
@@ -98,6 +100,10 @@ export class AdminService {
       return found.map((resource) => this.requests.withOrigins(resource))
     },
     confirmLeader: async () => void (await this.requests.confirmedIndex()),
+    assignId: async (address) => {
+      const id = await this.requests.assignId(checkAddress(address))
+      return { id, members: this.requests.members() }
+    },
     join: (member, { type = 'voter', ...options } = {}) => {
       if (type !== 'voter' && type !== 'learner') throw new ConfigurationError('type', type, "must be 'voter' or 'learner'")
       return this.changeMembers({ type: 'join', member: checkMember(member), role: type, replaces: 0 }, options)
@@ -210,9 +216,13 @@ function argumentsText(args: readonly unknown[]): string {
   }
 }
 
-function checkMember({ id, host, port }: Member): Member {
+function checkMember({ id, ...address }: Member): Member {
   checkInteger('member.id', id, 1, 0xffff_ffff)
+  return { id, ...checkAddress(address) }
+}
+
+function checkAddress({ host, port }: Address): Address {
   checkInteger('member.port', port, 1, 65_535)
   if (typeof host !== 'string' || host === '') throw new ConfigurationError('member.host', host, 'must name a host')
-  return { id, host, port }
+  return { host, port }
 }

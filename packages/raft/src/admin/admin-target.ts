@@ -17,7 +17,7 @@ export interface AdminTarget {
   readonly state: Pick<ReplicatedState, 'limits' | 'sessions' | 'isInstalling'>
   readonly peers: Pick<Peers, 'isReached'>
   readonly leadership: { readonly isEstablished: boolean; whenServing(): Promise<void> }
-  readonly settings: Pick<SettingsChanges, 'setLimits' | 'setClientLimits' | 'setLeaseReads'>
+  readonly settings: Pick<SettingsChanges, 'setLimits' | 'setClientLimits' | 'setLeaseReads' | 'assignId'>
   /** The member is closed, or about to be. */
   readonly isStopped: boolean
   /** This server was a member, and has been removed from the cluster. */

@@ -179,11 +179,20 @@ export interface ListenOptions {
   readonly port?: number
 }
 
+/** An option that only `openCopycat` and `copycat server` set. */
+interface HostOptions {
+  /**
+   * Whether `members` and `clusterId` come from the data directory, where they follow the cluster, instead of from an operator.
+   * Then nobody is asked to update them, and the list only serves to find the cluster.
+   */
+  readonly hasStoredMembers?: boolean
+}
+
 /** The options whose absence has a meaning of its own. */
 type OptionalAfterResolving = 'signal' | 'restore' | 'clusterId' | 'ignoreHashesBefore'
 
 /** Options with every default filled in, and the constants of a server. */
-export type ResolvedRaftServerOptions = Required<Omit<RaftServerOptions, OptionalAfterResolving | 'logger'>>
+export type ResolvedRaftServerOptions = Required<Omit<RaftServerOptions & HostOptions, OptionalAfterResolving | 'logger'>>
   & Pick<RaftServerOptions, OptionalAfterResolving>
   & typeof constants & {
     readonly logger: Logger
@@ -201,10 +210,11 @@ const constants: { readonly maxPendingCommands: number; readonly leaseTimeout: n
 }
 
 /** Every option, with its rule and its default. Rules that involve several options are in {@link resolveRaftServerOptions}. */
-const table: OptionTable<Omit<RaftServerOptions, keyof ClusterLimits>> = {
+const table: OptionTable<Omit<RaftServerOptions & HostOptions, keyof ClusterLimits>> = {
   memberId: {},
   members: {},
   clusterId: { check: checkClusterId },
+  hasStoredMembers: { check: checkBoolean, default: false },
   join: { check: checkBoolean, default: false },
   type: { check: oneOf('voter', 'learner'), default: 'voter' },
   rejoin: { check: oneOf('automatic', 'manual'), default: 'automatic' },
@@ -308,11 +318,12 @@ function checkJoin({ join, type, members, memberId, restore }: ResolvedRaftServe
     )
 }
 
-function checkBootstrap({ bootstrap, restore, members }: ResolvedRaftServerOptions): void {
+function checkBootstrap({ bootstrap, restore, members, clusterId }: ResolvedRaftServerOptions): void {
   if (bootstrap === 'local' && members.length === 1) return
   if (!['all', 'majority', 'single'].includes(bootstrap))
     throw new ConfigurationError('bootstrap', bootstrap, "must be 'all', 'majority' or 'single'")
-  const needsAll = bootstrap === 'all' || (bootstrap === 'single' && members.length === 1)
+  // With a cluster id, the server never bootstraps, so both options are only left over from its first start.
+  const needsAll = bootstrap === 'all' || (bootstrap === 'single' && (members.length === 1 || clusterId !== undefined))
   if (restore !== undefined && !needsAll)
     throw new ConfigurationError(
       'bootstrap',

@@ -56,37 +56,53 @@ export class SplitBrainWarnings {
 
   /** Logs a warning at bootstrap. A second such warning means that a data directory was lost. */
   bootstrapped(bootstrap: BootstrapRecord): void {
-    const { logger, bootstrap: option } = this.options
+    const { logger, bootstrap: option, hasStoredMembers } = this.options
     const id = uniqueIdOf(bootstrap)
     const initialMembers = membersText(bootstrap.members.map((member) => member.id))
     const what = `bootstrapped the new cluster ${id ?? bootstrap.clusterId} with ${initialMembers}`
-    if (option === 'local') return logger.info(what)
+    if (option === 'local' || hasStoredMembers) return logger.info(what)
     const advice = id === undefined ? '' : `. To prevent a second bootstrap, set COPYCAT_CLUSTER_ID=${id} (option clusterId)`
     const caution = 'If this is not the first start of this cluster, stop it now, because its data may have been lost'
     logger.warn(`${what}. ${caution}${advice}`)
   }
 
-  /**
-   * Called for each committed configuration. Warns if the cluster has grown so much that it would go on without the servers in
-   * `members`, while these would bootstrap a second one after losing their disks.
-   */
+  /** Called for each committed configuration. Warns if the options could lead to a second cluster beside this one. */
   configured({ servers }: Configuration): void {
+    const risk = this.options.hasStoredMembers ? this.riskOfBootstrap(servers) : this.riskOfList(servers)
+    if (risk === undefined) this.warnings.delete('COPYCAT_UNSAFE_BOOTSTRAP')
+    else this.warn('COPYCAT_UNSAFE_BOOTSTRAP', risk, Infinity)
+  }
+
+  /** A stored cluster id is lost with the disk, so it cannot keep a member with the option `bootstrap` from starting afresh. */
+  private riskOfBootstrap(servers: readonly Server[]): string | undefined {
+    const { memberId, bootstrap } = this.options
+    if (bootstrap !== 'single' || servers.every(({ id }) => id === memberId)) return undefined
+    const remedy = 'restart it without the bootstrap option (COPYCAT_BOOTSTRAP)'
+    return `if member ${memberId} loses its disk, it will start a second cluster: ${remedy}`
+  }
+
+  /**
+   * The cluster may have grown so much that it would go on without the servers in `members`, while these would bootstrap a second
+   * one after losing their disks.
+   */
+  private riskOfList(servers: readonly Server[]): string | undefined {
     const { memberId, members } = this.options
     const idsOf = (some: readonly Server[]): MemberId[] => [...new Set(some.map(({ id }) => id))]
     const others = idsOf(servers).filter((id) => !members.some((member) => member.id === id))
     const voters = idsOf(servers.filter(({ role }) => role === 'voter'))
     const isMinority = members.length === 1 || 2 * voters.filter((id) => !others.includes(id)).length <= voters.length
-    if (!this.mayBootstrap || others.length === 0 || !isMinority) return void this.warnings.delete('COPYCAT_UNSAFE_BOOTSTRAP')
+    if (!this.mayBootstrap || others.length === 0 || !isMinority) return undefined
     const risk =
       members.length === 1
         ? `member ${memberId} loses its disk, it will start`
         : `${membersText(members.map(({ id }) => id))} lose their disks, they will start`
     const remedy = `add ${membersText(others)} to its options, or set COPYCAT_CLUSTER_ID (option clusterId)`
-    this.warn('COPYCAT_UNSAFE_BOOTSTRAP', `if ${risk} a second cluster: ${remedy}`, Infinity)
+    return `if ${risk} a second cluster: ${remedy}`
   }
 
   private get mayBootstrap(): boolean {
-    return this.options.clusterId === undefined && !this.options.join
+    const { clusterId, join, hasStoredMembers } = this.options
+    return clusterId === undefined && !join && !hasStoredMembers
   }
 
   /** Warns that the option `clusterId` is not set. The id is known only after the first start, so the warning waits a day. */

@@ -1,13 +1,15 @@
 import { IndeterminateError, NotLeaderError } from '@copycat/protocol'
 import { limitsOf } from '@copycat/replicated-state'
-import { type ClientLimits, ConfigurationError, type CopycatError, type LogIndex } from '@copycat/utils'
+import type { Address } from '@copycat/transport'
+import { type ClientLimits, ConfigurationError, type CopycatError, type LogIndex, type MemberId } from '@copycat/utils'
 import type { ClusterLimits, ClusterSettings } from '@copycat/raft-types'
 import type { Driver } from '../replication/driver.ts'
+import { assignId } from './assigned-ids.ts'
 
 /** The most clients that can have individual limits. The list is repeated in every configuration entry. */
 const maxLimitedClients = 250
 
-/** Changes cluster-wide settings (limits and lease reads) on the leader. Each change is a configuration entry in the log. */
+/** Changes cluster-wide settings (limits, lease reads, assigned ids) on the leader. Each change is a configuration entry. */
 export class SettingsChanges {
   private readonly driver: Driver
   /** The limits in this server's options. They are used only if no earlier leader has logged any. */
@@ -72,6 +74,16 @@ export class SettingsChanges {
         `cannot be given limits: ${maxLimitedClients} clients already have their own, which is the maximum`,
       )
     return this.change({ limitedClients: [...clients] })
+  }
+
+  /**
+   * Assigns an id to an empty machine. It is logged even if nothing changes, because only a commit shows that this leader's
+   * configuration is current. Resolves like {@link setLimits}.
+   */
+  async assignId(address: Address): Promise<MemberId> {
+    const { id, assignedIds } = assignId(this.driver.core.configuration, address)
+    await this.change({ assignedIds })
+    return id
   }
 
   private change(settings: Partial<ClusterSettings>): Promise<void> {

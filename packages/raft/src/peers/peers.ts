@@ -55,8 +55,8 @@ export class Peers {
   private readonly failures = new Map<MemberId, string>()
   /** For each member, the monotonic time at which the connection to it was last lost. */
   private readonly lostAt = new Map<MemberId, number>()
-  /** A warning for each member whose address has last answered for another cluster. */
-  private readonly foreign = new Map<MemberId, string>()
+  /** A warning for each member whose address has last answered for another cluster, or with another secret. */
+  private readonly foreign = new Map<MemberId, Alarm>()
   private readonly rejections = new Set<string>()
   private isRunning = false
   private readonly bootstrapSteps: BootstrapSteps
@@ -264,11 +264,9 @@ export class Peers {
     }
   }
 
-  /** The listed addresses that answer for another cluster. */
+  /** The listed addresses that answer for another cluster, or with another secret. */
   get otherClusters(): readonly Alarm[] {
-    return [...this.foreign].flatMap(([id, message]) =>
-      this.links.has(id) ? [{ code: 'COPYCAT_SPLIT_BRAIN', message, key: `cluster of ${id}` }] : [],
-    )
+    return [...this.foreign].flatMap(([id, alarm]) => (this.links.has(id) ? [alarm] : []))
   }
 
   /** The server that opened this inbound connection. Undefined if no server has sent a hello on it, as for a client. */
@@ -302,13 +300,19 @@ export class Peers {
    * on a cloned machine that address leads to the original's cluster.
    */
   private get wanted(): readonly Member[] {
-    const { listed, options, hellos } = this
-    const members = [...options.members, ...listed.filter(({ id }) => this.optionFor(id) === undefined)]
+    const { listed, hellos } = this
+    const members = [...this.given, ...listed.filter(({ id }) => this.optionFor(id) === undefined)]
     return members.filter((member) => member.id !== hellos.own.id && isReachable(member))
   }
 
+  /** The members in this server's options. A stored list is outdated as soon as the configuration lists this server. */
+  private get given(): readonly Member[] {
+    const { options, hellos } = this
+    return options.hasStoredMembers && hellos.isListed(hellos.identity.incarnation) ? [] : options.members
+  }
+
   private optionFor(id: MemberId): Member | undefined {
-    return this.options.members.find((member) => member.id === id && isReachable(member))
+    return this.given.find((member) => member.id === id && isReachable(member))
   }
 
   /** Creates a stream that dials the member until {@link unlink}. If there is one already, it only learns the address. */
@@ -319,7 +323,7 @@ export class Peers {
       return
     }
     let incarnation: Incarnation = ''
-    const configured = this.options.members.find((member) => member.id === id) ?? { host, port }
+    const configured = this.given.find((member) => member.id === id) ?? { host, port }
     const link = new PeerLink(id, { host: configured.host, port: configured.port }, this.options, {
       hello: () => this.hellos.hello(id),
       helloReceived: (bytes) => {
@@ -490,14 +494,11 @@ export class Peers {
   }
 
   private noteOtherCluster(id: MemberId, error: unknown): void {
-    const isOther = CopycatError.is(error, 'COPYCAT_IDENTITY') || CopycatError.is(error, 'COPYCAT_SPLIT_BRAIN')
     const member = this.wanted.find((each) => each.id === id)
-    if (!isOther || member === undefined || !this.hellos.isBootstrapped) return void this.foreign.delete(id)
-    const message =
-      `${member.host}:${member.port} is listed as a member, but answers for another cluster (${this.failures.get(id)}). `
-      + 'The two share no data or locks. Correct the member list, or decide which cluster to keep and stop the other'
-    if (!this.foreign.has(id)) this.options.logger.warn(message)
-    this.foreign.set(id, message)
+    const alarm = member === undefined || !this.hellos.isBootstrapped ? undefined : otherClusterAlarm(member, error)
+    if (alarm === undefined) return void this.foreign.delete(id)
+    if (this.foreign.get(id)?.code !== alarm.code) this.options.logger.warn(alarm.message)
+    this.foreign.set(id, alarm)
   }
 
   private refused(id: MemberId, error: CopycatError): void {
@@ -521,6 +522,22 @@ export class Peers {
     const member = this.all.find((candidate) => candidate.id === id)
     return member === undefined ? 'an unknown address' : `${member.host}:${member.port}`
   }
+}
+
+/** What to report if the error of a dial suggests that the member's address belongs to another cluster. */
+function otherClusterAlarm({ id, host, port }: Member, error: unknown): Alarm | undefined {
+  const key = `cluster of ${id}`
+  if (CopycatError.is(error, 'COPYCAT_TRANSPORT_AUTHENTICATION')) {
+    const message =
+      `member ${id} at ${host}:${port} rejects this member's secret. Unless their secrets are configured differently, `
+      + 'it has lost its data and started a second cluster. If so, stop it, move its data directory aside and let it join again'
+    return { code: error.code, message, key }
+  }
+  if (!CopycatError.is(error, 'COPYCAT_IDENTITY') && !CopycatError.is(error, 'COPYCAT_SPLIT_BRAIN')) return undefined
+  const message =
+    `${host}:${port} is listed as a member, but answers for another cluster (${error.message}). `
+    + 'The two share no data or locks. Correct the member list, or decide which cluster to keep and stop the other'
+  return { code: 'COPYCAT_SPLIT_BRAIN', message, key }
 }
 
 /** Whether others can dial the address. An initial member that has never connected may have none. */

@@ -64,17 +64,28 @@ class ReplicaThread {
     parent.on('message', (call: ThreadCall) => void this.serve(call))
     try {
       const server = await this.openServer()
-      this.server = server
       await this.local.listen(ownAddress, (connection) => server.accept(connection))
-      server.onStateChange((changedTo) => this.send({ type: 'update', update: this.update(server), changedTo }))
-      server.cluster.onMemberChange((change) => this.send({ type: 'member', change }))
       this.send({ type: 'opened', address: server.address, update: this.update(server) })
-      this.checkStatus(server)
     } catch (error) {
       logger.debug('the replica did not open', error)
       this.send({ type: 'failed', error: thrownError(error) })
       await this.stop()
+      endThread(parent)
     }
+  }
+
+  /** Makes the server available to the application's thread before it has opened, since it may need an operator to get there. */
+  private begun(server: RaftServer): void {
+    const { members, memberId } = this.start.options
+    this.server = server
+    server.onStateChange((changedTo) => this.send({ type: 'update', update: this.update(server), changedTo }))
+    server.cluster.onMemberChange((change) => {
+      // A listener expects `cluster.members` to include the change.
+      this.send({ type: 'update', update: this.update(server), changedTo: undefined })
+      this.send({ type: 'member', change })
+    })
+    this.send({ type: 'begun', address: members.find(({ id }) => id === memberId)!, update: this.update(server) })
+    this.checkStatus(server)
   }
 
   private async openServer(): Promise<RaftServer> {
@@ -91,7 +102,7 @@ class ReplicaThread {
         ? {}
         : { serializer: (await load(serializer, 'serializer')) as NonNullable<ResourceManagerOptions['serializer']> }),
     })
-    return RaftServer.open({
+    const serverOptions = {
       ...options,
       context,
       logger,
@@ -99,7 +110,8 @@ class ReplicaThread {
       transport: this.transport,
       storage: (await load(storage, 'storage', {}, importer)) as Storage,
       stateMachine: manager,
-    })
+    }
+    return RaftServer.open(serverOptions, (server) => this.begun(server))
   }
 
   private async serve({ call, method, argument }: ThreadCall): Promise<void> {
@@ -141,7 +153,6 @@ class ReplicaThread {
     await this.server?.close()
     this.sendMetrics()
     await this.transport?.close()
-    if (this.server === undefined) endThread(this.parent)
   }
 
   /** Sends the status of the server once per heartbeat interval, if it has changed. */

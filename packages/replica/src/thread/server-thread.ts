@@ -68,6 +68,7 @@ export class ServerThread implements ReplicaServer, HostedServer {
   private hasEnded = false
   private isClosing = false
   private settleOpen: Call | undefined
+  private begun: ((thread: ServerThread) => void) | undefined
 
   private constructor(start: Omit<ThreadStart, 'port'>, settings: ThreadOptions, context: Context, logger: Logger) {
     this.context = context
@@ -110,6 +111,7 @@ export class ServerThread implements ReplicaServer, HostedServer {
   /**
    * Starts the thread. Resolves when its server is open.
    * @param signal aborts the start.
+   * @param begun called as soon as the server exists, before it has opened.
    * @throws (rejects) the error that kept the server from opening.
    */
   static async open(
@@ -117,9 +119,10 @@ export class ServerThread implements ReplicaServer, HostedServer {
     settings: ThreadOptions,
     context: Context,
     logger: Logger,
-    signal: AbortSignal,
+    { signal, begun }: { readonly signal: AbortSignal; readonly begun: (thread: ServerThread) => void },
   ): Promise<ServerThread> {
     const thread = new ServerThread(start, settings, context, logger)
+    thread.begun = begun
     const abandon = (): void => thread.abandon(signal)
     try {
       await new Promise((resolve, reject) => {
@@ -241,10 +244,12 @@ export class ServerThread implements ReplicaServer, HostedServer {
 
   private receive(message: FromThread): void {
     switch (message.type) {
+      case 'begun':
       case 'opened':
         this.own = message.address
         this.update = message.update
-        this.settleOpen?.resolve(undefined)
+        if (message.type === 'begun') this.begun?.(this)
+        else this.settleOpen?.resolve(undefined)
         break
       case 'failed':
         this.settleOpen?.reject(errorOf(message.error))

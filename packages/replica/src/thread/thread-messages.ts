@@ -53,7 +53,7 @@ export type PassedLevel = 'debug' | 'info' | 'warn' | 'error'
 
 /** The messages from the worker thread. */
 export type FromThread =
-  | { readonly type: 'opened'; readonly address: Member; readonly update: ServerUpdate }
+  | { readonly type: 'begun' | 'opened'; readonly address: Member; readonly update: ServerUpdate }
   | { readonly type: 'failed'; readonly error: ThrownError }
   | { readonly type: 'answer'; readonly call: number; readonly value: unknown }
   | { readonly type: 'refusal'; readonly call: number; readonly error: ThrownError }

@@ -1,5 +1,5 @@
 import { HeapBuffer } from '@copycat/buffer'
-import { ProtocolError } from '@copycat/protocol'
+import { type Member, ProtocolError } from '@copycat/protocol'
 import type { ClientLimits } from '@copycat/utils'
 import type { ClusterLimits, Configuration, LimitedClient, Server } from '@copycat/raft-types'
 import { clientLimitRules, clusterLimitNames } from './cluster-limits.ts'
@@ -20,6 +20,7 @@ const limitsFlag = 2
 const jointFlag = 4
 const clientsFlag = 8
 const removedFlag = 16
+const assignedFlag = 32
 
 const clientLimitNames = Object.keys(clientLimitRules) as (keyof ClientLimits)[]
 
@@ -29,11 +30,15 @@ const clientLimitNames = Object.keys(clientLimitRules) as (keyof ClientLimits)[]
  * (empty: has never connected), u32 id, string host, u16 port, u8 role (low half: 0 voter, 1 learner, 2 learner whose promotion
  * is deferred; high half, target role: 0 none, 1 voter, 2 learner, 3 removed). A string is a varint of its length in bytes and
  * UTF-8.
- * With bit 4 of the settings, a u16 count of removed ids follows, and a u32 for each.
+ * With bit 4 of the settings, a u16 count of removed ids follows, and a u32 for each. With bit 5, a u16 count of assigned ids
+ * follows, and for each the u32 id, string host and u16 port.
  */
 export function encodeConfiguration({ servers, isJoint = false, removedIds, settings }: Configuration): Uint8Array {
-  const { leases, limits, limitedClients } = settings
-  const parts = (limits === undefined ? 0 : limitsFlag) | (limitedClients === undefined ? 0 : clientsFlag)
+  const { leases, limits, limitedClients, assignedIds } = settings
+  const parts =
+    (limits === undefined ? 0 : limitsFlag)
+    | (limitedClients === undefined ? 0 : clientsFlag)
+    | (assignedIds === undefined ? 0 : assignedFlag)
   const out = HeapBuffer.allocate(256, maxConfigurationBytes)
   out.writeUint8((leases ? leasesFlag : 0) | parts | (isJoint ? jointFlag : 0) | (removedIds === undefined ? 0 : removedFlag))
   if (limits !== undefined) for (const name of clusterLimitNames) out.writeSafeInteger(limits[name])
@@ -51,6 +56,8 @@ export function encodeConfiguration({ servers, isJoint = false, removedIds, sett
   }
   if (removedIds !== undefined) out.writeUint16(removedIds.length)
   for (const id of removedIds ?? []) out.writeUint32(id)
+  if (assignedIds !== undefined) out.writeUint16(assignedIds.length)
+  for (const { id, host, port } of assignedIds ?? []) out.writeUint32(id).writeString(host).writeUint16(port)
   return out.flip().readBytes(out.remaining)
 }
 
@@ -70,9 +77,16 @@ export function decodeConfiguration(bytes: Uint8Array): Configuration {
     for (let count = input.readUint16(); count > 0; count--) servers.push(readServer(input))
     const removed =
       (flags & removedFlag) === 0 ? {} : { removedIds: Array.from({ length: input.readUint16() }, () => input.readUint32()) }
-    if (flags > (leasesFlag | limitsFlag | jointFlag | clientsFlag | removedFlag) || input.remaining > 0)
+    const assigned =
+      (flags & assignedFlag) === 0 ? {} : { assignedIds: Array.from({ length: input.readUint16() }, () => readMember(input)) }
+    if (flags > (leasesFlag | limitsFlag | jointFlag | clientsFlag | removedFlag | assignedFlag) || input.remaining > 0)
       throw new RangeError('it contains fields that this version does not know')
-    return { servers, settings, ...removed, ...((flags & jointFlag) === 0 ? {} : { isJoint: true }) }
+    return {
+      servers,
+      settings: { ...settings, ...assigned },
+      ...removed,
+      ...((flags & jointFlag) === 0 ? {} : { isJoint: true }),
+    }
   } catch (error) {
     throw new ProtocolError('a configuration is malformed', { cause: error })
   }
@@ -104,13 +118,12 @@ function readLimitedClients(input: HeapBuffer): LimitedClient[] {
   return clients
 }
 
+function readMember(input: HeapBuffer): Member {
+  return { id: input.readUint32(), host: input.readString(), port: input.readUint16() }
+}
+
 function readServer(input: HeapBuffer): Server {
-  const server = {
-    incarnation: input.readString(),
-    id: input.readUint32(),
-    host: input.readString(),
-    port: input.readUint16(),
-  }
+  const server = { incarnation: input.readString(), ...readMember(input) }
   const bits = input.readUint8()
   const role = roles[bits & 15]
   const mark = bits >> 4

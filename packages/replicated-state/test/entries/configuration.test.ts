@@ -19,11 +19,12 @@ describe('a configuration in the log', () => {
     expect(decodeConfiguration(bytes)).toEqual(configuration)
   })
 
-  it('includes the limits', () => {
+  it('includes the limits and the assigned ids', () => {
     const settings = {
       leases: false,
       limits: { ...defaultLimits, maxSessions: 7 },
       limitedClients: [['web', { maxSessions: 0, maxOperationsPerSecond: 9 }]] as const,
+      assignedIds: [{ id: 3, host: 'j', port: 5_003 }],
     }
     expect(decodeConfiguration(encodeConfiguration({ ...configuration, settings }))).toEqual({ ...configuration, settings })
   })

@@ -28,6 +28,7 @@ describeGolden(new URL('../golden/formats.json', import.meta.url), {
     removedIds: [5, 6],
     settings: {
       leases: true,
+      assignedIds: [{ id: 7, host: 'box7', port: 5_001 }],
       limits: { maxEntrySize: 1, maxSessions: 2, maxEventsPerSession: 3, maxUnacknowledgedBytes: 4, maxStateBytes: 5 },
       limitedClients: [
         ['web', { maxSessions: 6, maxUnacknowledgedBytes: 7, maxOperationsPerSecond: 8 }],

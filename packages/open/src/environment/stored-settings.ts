@@ -1,0 +1,219 @@
+import { randomBytes } from 'node:crypto'
+import { join, resolve } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import { formatAddress, type Member } from '@copycat/protocol'
+import { IdentityError } from '@copycat/raft/internal'
+import { NodeFileSystem } from '@copycat/storage'
+import { readIdentity, ReadOnlyFileSystem } from '@copycat/storage/internal'
+import type { Address, Transport } from '@copycat/transport'
+import { checksumTable, ConfigurationError, CopycatError } from '@copycat/utils'
+import type { JoinToken } from './join-token.ts'
+import { createIgnoredDirectory, hasMemberData } from './local-cluster.ts'
+import { type MemberFile, readMemberFile, writeMemberFile } from './member-file.ts'
+import { isSameAddress } from './member-list.ts'
+import { listenOf } from './placement.ts'
+import { requestId } from './request-id.ts'
+import { memberSecretsOf, type Secrets, secretsOf, type Settings } from './settings.ts'
+
+/** What a process brings to {@link memberSettings} besides its settings. */
+export interface SetUpPorts {
+  /** The `secrets` from the application's options or the configuration file. */
+  readonly secrets: Secrets | undefined
+  /** Creates the transport with which an empty machine asks for its id. It is closed afterwards. */
+  createTransport(secrets: Secrets): Promise<Transport>
+}
+
+/**
+ * Completes the settings of a client from the data directory of a member on its machine, if there is one.
+ * @throws {ConfigurationError}
+ */
+export function clientSettings(given: Settings): Settings {
+  const { members, secret, dataDir, sources } = given
+  const file = dataDir === undefined || (members !== undefined && secret !== undefined) ? undefined : readMemberFile(dataDir)
+  if (file !== undefined) {
+    const stored = { secrets: file.secrets, hasMembers: members === undefined }
+    if (members !== undefined) return { ...given, stored }
+    return { ...(file.clusterId !== undefined && { clusterId: file.clusterId }), ...given, members: file.members, stored }
+  }
+  if (members !== undefined || (given.address === undefined && tokenOf(given) === undefined)) return given
+  const rule = `must be the data directory of a member that has been set up, unless ${sources.members} is set`
+  throw new ConfigurationError(sources.dataDir, dataDir, rule)
+}
+
+/**
+ * Completes the settings of a process that may run a member. With an `address`, the member list, the ids and the secret come from
+ * the data directory, and an empty directory is first set up by `bootstrap` or a join token. Other settings pass unchanged.
+ * @throws (rejects) {ConfigurationError}; {IdentityError} if the directory and the token belong to different clusters; and as
+ * {@link requestId}.
+ */
+export async function memberSettings(given: Settings, ports: SetUpPorts): Promise<Settings> {
+  const { address, members, sources } = given
+  const directory = given.dataDir === undefined ? undefined : resolve(given.dataDir)
+  const file = directory === undefined ? undefined : await readCompleteFile(directory)
+  if (members !== undefined) return file === undefined ? withOwnEntry(given, members) : withFile(given, file, directory!, ports)
+  if (address === undefined) {
+    if (file === undefined && tokenOf(given) === undefined) return given
+    const known = file === undefined ? '' : `, which was ${formatAddress(ownEntryOf(file))} at its last start`
+    throw new ConfigurationError(sources.address, undefined, `must be the host:port at which others reach this member${known}`)
+  }
+  if (directory === undefined) {
+    const rule = `must name a directory that outlives the process, such as /var/lib/copycat, because ${sources.address} is set`
+    throw new ConfigurationError(sources.dataDir, undefined, rule)
+  }
+  checkWithoutList(given, file)
+  return withFile(given, file ?? (await setUp({ ...given, address }, directory, ports)), directory, ports)
+}
+
+function tokenOf({ join: token }: Settings): JoinToken | undefined {
+  return typeof token === 'object' ? token : undefined
+}
+
+function ownEntryOf({ members, memberId }: MemberFile): Member {
+  return members.find(({ id }) => id === memberId)!
+}
+
+/** The id of the cluster that the directory's member has bootstrapped or joined. */
+async function clusterIdIn(directory: string): Promise<string | undefined> {
+  if (!hasMemberData(directory)) return undefined
+  return (await readIdentity(new ReadOnlyFileSystem(), directory, { checksum: checksumTable }))?.bootstrap?.clusterId
+}
+
+/** The member's file, unless its first start ended before it had bootstrapped. Such a directory still counts as empty. */
+async function readCompleteFile(directory: string): Promise<MemberFile | undefined> {
+  const file = readMemberFile(directory)
+  const clusterId = file && (file.clusterId ?? (await clusterIdIn(directory)))
+  return clusterId === undefined ? undefined : { ...file!, clusterId }
+}
+
+/** Rejects the settings that only make sense with a member list, because ignoring them would hide a misunderstanding. */
+function checkWithoutList(given: Settings, file: MemberFile | undefined): void {
+  const { bootstrap = 'single', clusterId, sources } = given
+  const because = `because ${sources.address} is set and ${sources.members} is not`
+  if (bootstrap !== 'single') throw new ConfigurationError(sources.bootstrap, bootstrap, `must be 'single', ${because}`)
+  if (given.join === true) throw new ConfigurationError(sources.join, true, `must be a join token, ${because}`)
+  if (given.client !== undefined) throw new ConfigurationError(sources.client, given.client, `must not be set, ${because}`)
+  if (file !== undefined) return
+  if (given.memberId !== undefined)
+    throw new ConfigurationError(sources.memberId, given.memberId, `must be left to the cluster to assign, ${because}`)
+  if (clusterId !== undefined && clusterId !== tokenOf(given)?.clusterId)
+    throw new ConfigurationError(sources.clusterId, clusterId, `must be left to the data directory to remember, ${because}`)
+}
+
+/** In a member list, the `address` selects this member's entry. */
+function withOwnEntry(given: Settings, members: readonly Member[]): Settings {
+  const { address, sources } = given
+  if (tokenOf(given) !== undefined)
+    throw new ConfigurationError(sources.members, undefined, `must not be set when joining with a token (${sources.join})`)
+  if (address === undefined) return given
+  const own = members.find((member) => isSameAddress(member, address))
+  if (own !== undefined && own.id === (given.memberId ?? own.id)) return { ...given, memberId: own.id }
+  throw new ConfigurationError(sources.address, formatAddress(address), `must be this member's entry in ${sources.members}`)
+}
+
+function withFile(given: Settings, file: MemberFile, directory: string, ports: SetUpPorts): Settings {
+  const { memberId, clusterId, secrets } = file
+  const { join: _, ...withoutToken } = given
+  const token = tokenOf(given)
+  if (token !== undefined && token.clusterId !== clusterId) throw otherCluster(directory, clusterId, token)
+  if ((given.memberId ?? memberId) !== memberId)
+    throw new ConfigurationError(given.sources.memberId, given.memberId, `must be ${memberId}, the member in ${directory}`)
+  const settings = {
+    ...(clusterId !== undefined && { clusterId }),
+    ...(token === undefined ? given : withoutToken),
+    memberId,
+    stored: { secrets, givenSecrets: memberSecretsOf(secretsOf(given, ports.secrets)), hasMembers: given.members === undefined },
+  }
+  if (given.members !== undefined) return withOwnEntry(settings, given.members)
+  const members = file.members.map((member) => (member.id === memberId ? { ...member, ...given.address } : member))
+  if (members.length === 1 || isSameAddress(ownEntryOf(file), given.address!)) return { ...settings, members }
+  throw movedMember(given, file, members)
+}
+
+/** A copy of a member's machine knows the secret and the peers, and would take that member's place while it is down. */
+function movedMember({ address, sources }: Settings, file: MemberFile, members: readonly Member[]): ConfigurationError {
+  const [before, now] = [formatAddress(ownEntryOf(file)), formatAddress(address!)]
+  const list = members.map((member) => `${member.id}=${formatAddress(member)}`).join()
+  const message =
+    `the data directory belongs to member ${file.memberId} at ${before}, but ${sources.address} is ${now}. If this machine is a `
+    + 'clone, give it an empty data directory. To move the member on purpose, start it once with an explicit member list: '
+    + `COPYCAT_MEMBERS=${list} (option members)`
+  return new ConfigurationError(sources.address, now, `must be ${before}`, message)
+}
+
+function otherCluster(directory: string, clusterId: string | undefined, token: JoinToken): IdentityError {
+  return new IdentityError(
+    `${directory} holds the data of cluster ${clusterId}, but the join token is for cluster ${token.clusterId}. `
+      + 'Clusters cannot be merged. To join anyway, move the directory aside',
+  )
+}
+
+type WithAddress = Settings & { readonly address: Address }
+
+/** Creates the member's file in an empty directory. Processes that share the directory take turns, and get the same result. */
+async function setUp(given: WithAddress, directory: string, ports: SetUpPorts): Promise<MemberFile> {
+  await checkIsEmpty(given, directory)
+  await createIgnoredDirectory(directory)
+  const lock = await lockForSetUp(directory)
+  try {
+    const done = await readCompleteFile(directory)
+    if (done !== undefined) return done
+    const token = tokenOf(given)
+    const secrets = memberSecretsOf(secretsOf(given, ports.secrets))
+    // A token wins over `bootstrap`, which may be left over from the time when this machine was the first member.
+    const file =
+      token === undefined
+        ? firstMember(given.address, secrets ?? readMemberFile(directory)?.secrets)
+        : await joiningMember(given, { ...token, secrets: secrets ?? token.secrets }, ports)
+    await writeMemberFile(directory, file)
+    return file
+  } finally {
+    await lock.release()
+  }
+}
+
+async function checkIsEmpty(given: Settings, directory: string): Promise<void> {
+  const { bootstrap, sources } = given
+  const token = tokenOf(given)
+  // Read the id first: a process that is setting up the directory right now writes the member's file before it bootstraps.
+  const clusterId = await clusterIdIn(directory)
+  if (clusterId !== undefined) {
+    if (readMemberFile(directory) !== undefined) return
+    if (token !== undefined && token.clusterId !== clusterId) throw otherCluster(directory, clusterId, token)
+    const rule = `must list the members, because the member in ${directory} was not set up with ${sources.address}`
+    throw new ConfigurationError(sources.members, undefined, rule)
+  }
+  if (token !== undefined || bootstrap !== undefined) return
+  const message =
+    `${directory} holds no member. If it should, check that its volume is mounted. Otherwise, set join (COPYCAT_JOIN) to a join `
+    + "token, or start a new cluster by setting bootstrap (COPYCAT_BOOTSTRAP) to 'single' for one start"
+  throw new ConfigurationError('bootstrap', undefined, 'or join must be set for an empty data directory', message)
+}
+
+async function lockForSetUp(directory: string): Promise<{ release(): Promise<void> }> {
+  for (;;) {
+    try {
+      return await new NodeFileSystem().lock(join(directory, 'member.lock'))
+    } catch (error) {
+      if (!CopycatError.is(error, 'COPYCAT_STORAGE_LOCKED'))
+        throw new ConfigurationError('dataDir', directory, `must be a writable directory (${String(error)})`)
+      await delay(50)
+    }
+  }
+}
+
+function firstMember(address: Address, secrets: readonly string[] = [randomBytes(32).toString('hex')]): MemberFile {
+  return { memberId: 1, secrets, members: [{ id: 1, ...address }] }
+}
+
+async function joiningMember(given: WithAddress, token: JoinToken, ports: SetUpPorts): Promise<MemberFile> {
+  const { address } = given
+  const { clusterId, secrets } = token
+  const transport = await ports.createTransport({ members: secrets })
+  try {
+    const { id, members } = await requestId(transport, token, { address, listen: { ...address, ...listenOf(address, given) } })
+    const peers = members.filter((member) => member.id !== id).map((peer) => ({ id: peer.id, host: peer.host, port: peer.port }))
+    return { memberId: id, clusterId, secrets, members: [...peers, { id, ...address }] }
+  } finally {
+    await transport.close()
+  }
+}

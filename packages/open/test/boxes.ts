@@ -1,0 +1,57 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { inspect } from 'node:util'
+import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
+import { DistributedMap } from '@copycat/resources-collections'
+import { onTestFinished } from 'vitest'
+import type { MemberFile } from '../src/environment/member-file.ts'
+import { type CopycatInstance, openCopycat, type OpenCopycatOptions } from '../src/index.ts'
+
+/** A machine with its own address and data directory. */
+export class Box {
+  readonly dataDir: string = mkdtempSync(join(tmpdir(), 'copycat-box-'))
+  readonly address: string
+  /** Each line of the log, behind its level. */
+  readonly lines: string[] = []
+  private readonly opened: CopycatInstance[] = []
+
+  constructor(address: string) {
+    this.address = address
+    onTestFinished(async () => {
+      for (const copycat of this.opened) await copycat.drain({ timeout: 0 })
+      rmSync(this.dataDir, { recursive: true, force: true })
+    })
+  }
+
+  get file(): MemberFile {
+    return JSON.parse(readFileSync(join(this.dataDir, 'member.json'), 'utf8')) as MemberFile
+  }
+
+  get warnings(): string[] {
+    return this.lines.filter((line) => /^(warn|error)/.test(line) && !line.includes('event loop'))
+  }
+
+  async open(
+    options: { readonly [Name in keyof OpenCopycatOptions]?: OpenCopycatOptions[Name] | undefined } = {},
+  ): Promise<CopycatInstance> {
+    const { dataDir, address, lines } = this
+    const write = (level: string) => (line: string, details?: unknown) => void lines.push(`${level} ${line} ${inspect(details)}`)
+    const logger = Object.fromEntries(['debug', 'info', 'warn', 'error'].map((level) => [level, write(level)]))
+    const all = { dataDir, address, resources: [DistributedMap], logger, handleSignals: false, ...options }
+    this.opened.push(await openCopycat(all as OpenCopycatOptions))
+    return this.opened.at(-1)!
+  }
+}
+
+export async function boxes(count: number): Promise<Box[]> {
+  return (await freePorts(count)).map((port) => new Box(`127.0.0.1:${port}`))
+}
+
+/** The members as this instance knows them, such as `1 voter, 2 learner`. */
+export function membersOf({ server }: CopycatInstance): string {
+  return server!.cluster.members
+    .map(({ id, type }) => `${id} ${type}`)
+    .sort()
+    .join(', ')
+}

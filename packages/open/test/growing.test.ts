@@ -1,0 +1,280 @@
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { parseAddress } from '@copycat/protocol'
+import { DistributedMap } from '@copycat/resources-collections'
+import { describe, expect, it } from 'vitest'
+import { encodeJoinToken } from '../src/environment/join-token.ts'
+import type { CopycatInstance } from '../src/index.ts'
+import { Box, boxes, membersOf } from './boxes.ts'
+
+const [oldSecret, newSecret] = ['the old secret of the members', 'the new secret of the members']
+const eventually = { timeout: 20_000 }
+
+async function write(copycat: CopycatInstance, value: string): Promise<void> {
+  await (await copycat.create('/data', DistributedMap)).set('key', value)
+}
+
+async function read(copycat: CopycatInstance): Promise<unknown> {
+  return (await copycat.create('/data', DistributedMap)).get('key')
+}
+
+async function problemsOf(copycat: CopycatInstance): Promise<string[]> {
+  return (await copycat.health()).problems.map(({ code }) => code)
+}
+
+/** Starts a cluster on the first box and stores a value. The others join at the same time. */
+async function grow([first, ...others]: readonly Box[]): Promise<{ all: CopycatInstance[]; token: string }> {
+  const founder = await first!.open({ bootstrap: 'single' })
+  await write(founder, 'stored')
+  const token = await founder.joinToken()
+  return { all: [founder, ...(await Promise.all(others.map((box) => box.open({ join: token }))))], token }
+}
+
+describe('a member with an address', () => {
+  it('starts a cluster without a warning, and later needs only its address and directory', async () => {
+    const [box] = await boxes(1)
+    const { all } = await grow([box!])
+    await all[0]!.close()
+    const again = await box!.open()
+    expect([await read(again), await problemsOf(again), box!.warnings]).toEqual(['stored', [], []])
+    expect(box!.file.clusterId).toBe(again.server!.status.clusterId)
+  })
+
+  it('keeps its secret in one private file, and out of the log, a backup and its log lines', { tags: 'posix' }, async () => {
+    const both = await boxes(2)
+    const { all, token } = await grow(both)
+    await all[0]!.server!.cluster.backup(join(both[0]!.dataDir, 'backup'))
+    for (const { dataDir, file, lines } of both) {
+      const paths = readdirSync(dataDir, { recursive: true, encoding: 'utf8' }).map((name) => join(dataDir, name))
+      const holders = paths.filter((path) => statSync(path).isFile() && readFileSync(path).includes(file.secrets[0]!))
+      expect(holders.map((path) => [path, statSync(path).mode & 0o777])).toEqual([[join(dataDir, 'member.json'), 0o600]])
+      expect(lines.filter((line) => line.includes(file.secrets[0]!) || line.includes(token))).toEqual([])
+    }
+  })
+
+  it.each([
+    ['bootstrap', {}],
+    ['bootstrap', { bootstrap: 'majority' }],
+    ['join', { join: true }],
+    ['memberId', { bootstrap: 'single', memberId: 1 }],
+    ['clusterId', { bootstrap: 'single', clusterId: 'a'.repeat(32) }],
+    ['address', { bootstrap: 'single', address: '0.0.0.0:5001' }],
+    ['COPYCAT_DATA_DIR', { bootstrap: 'single', dataDir: undefined }],
+    ['dataDir', { role: 'client' }],
+  ] as const)('names %s and leaves an empty directory alone, given %j', async (option, options) => {
+    const [box] = await boxes(1)
+    await expect(box!.open(options)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option })
+    expect(readdirSync(box!.dataDir)).toEqual([])
+  })
+
+  it('still counts as empty if its first start ended before the bootstrap, and not if it ended just after', async () => {
+    const [box, other] = await boxes(2)
+    const { all } = await grow([box!])
+    await all[0]!.close()
+    for (const { dataDir } of [box!, other!])
+      writeFileSync(join(dataDir, 'member.json'), JSON.stringify({ ...box!.file, clusterId: undefined }))
+    await expect(other!.open()).rejects.toMatchObject({ option: 'bootstrap' })
+    expect(await read(await box!.open())).toBe('stored')
+  })
+
+  it('does not quote a damaged file', async () => {
+    const [box] = await boxes(1)
+    writeFileSync(join(box!.dataDir, 'member.json'), `{ "secrets": [${oldSecret}] }`)
+    await expect(box!.open({ bootstrap: 'single' })).rejects.toThrow(/^\S+member\.json is damaged\. Check/)
+  })
+
+  it('is returned again by a second call, which need not repeat how it was set up', async () => {
+    const [box] = await boxes(1)
+    const [first, second] = await Promise.all([box!.open({ bootstrap: 'single' }), box!.open({ bootstrap: 'single' })])
+    expect([second === first, (await box!.open()) === first]).toEqual([true, true])
+  })
+
+  it('may change its address while it is the only member', async () => {
+    const [box, other] = await boxes(2)
+    await (await grow([box!])).all[0]!.close()
+    expect(await read(await box!.open({ address: other!.address }))).toBe('stored')
+    expect(box!.file.members).toEqual([{ id: 1, ...parseAddress(other!.address) }])
+  })
+
+  it('refuses to start as a clone, and moves with the member list from its error', async () => {
+    const [first, second, clone] = await boxes(3)
+    const { all } = await grow([first!, second!])
+    await all[1]!.close()
+    cpSync(second!.dataDir, clone!.dataDir, { recursive: true })
+    const error = (await clone!.open().catch((thrown: unknown) => thrown)) as Error
+    expect(error).toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'address' })
+    await expect(clone!.open({ address: undefined })).rejects.toMatchObject({ option: 'COPYCAT_ADDRESS' })
+    await (await clone!.open({ members: /COPYCAT_MEMBERS=(\S+)/.exec(error.message)![1]! })).close()
+    expect(await read(await clone!.open())).toBe('stored')
+    await expect.poll(() => first!.file.members, eventually).toContainEqual({ id: 2, ...parseAddress(clone!.address) })
+  })
+
+  it('reports bootstrap as unsafe once there are other members, until it is restarted without', async () => {
+    const [first, second] = await boxes(2)
+    const { all } = await grow([first!, second!])
+    await expect.poll(() => problemsOf(all[0]!), eventually).toEqual(['COPYCAT_UNSAFE_BOOTSTRAP'])
+    await all[0]!.close()
+    const again = await first!.open({ bootstrap: 'single' })
+    await expect.poll(() => problemsOf(again), eventually).toEqual(['COPYCAT_UNSAFE_BOOTSTRAP'])
+    await again.close()
+    const safe = await first!.open()
+    await expect.poll(() => problemsOf(safe), eventually).toEqual([])
+  })
+
+  it('reports a peer that has started a second cluster with another secret', async () => {
+    const [first, second] = await boxes(2)
+    const { all } = await grow([first!, second!])
+    await all[0]!.close()
+    await new Box(first!.address).open({ bootstrap: 'single' })
+    await expect.poll(() => problemsOf(all[1]!), eventually).toContain('COPYCAT_TRANSPORT_AUTHENTICATION')
+    expect(second!.warnings.filter((line) => line.includes("rejects this member's secret"))).toHaveLength(1)
+  })
+
+  it('stores an explicit list of secrets, but only once it has opened with them', async () => {
+    const [first, second] = await boxes(2)
+    const founder = await first!.open({ bootstrap: 'single', secret: `${oldSecret},${newSecret}` })
+    await (await second!.open({ join: await founder.joinToken() })).close()
+    await expect(second!.open({ secret: 'a mistyped secret of the members', openTimeout: 500 })).rejects.toThrow(/secret/)
+    expect(second!.file.secrets).toEqual([oldSecret, newSecret])
+    await (await second!.open({ secrets: { members: [newSecret, oldSecret] } })).close()
+    await second!.open()
+    expect(second!.file.secrets).toEqual([newSecret, oldSecret])
+  })
+
+  it('founds a new cluster from a backup, for which the old tokens are worthless', { tags: 'heavy' }, async () => {
+    const [first, second] = await boxes(2)
+    const { all, token } = await grow([first!])
+    const restore = join(first!.dataDir, 'backup')
+    await all[0]!.server!.cluster.backup(restore)
+    await all[0]!.close()
+    const restored = await new Box(first!.address).open({ bootstrap: 'single', restore })
+    await expect(second!.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_AUTHENTICATION' })
+    expect(await read(await second!.open({ join: await restored.joinToken() }))).toBe('stored')
+  })
+})
+
+describe('joining with a token', () => {
+  it('gives small ids to machines that join at once, and all three vote', async () => {
+    const three = await boxes(3)
+    const { all } = await grow(three)
+    await expect.poll(() => membersOf(all[0]!), eventually).toBe('1 voter, 2 voter, 3 voter')
+    expect(await Promise.all(all.map(read))).toEqual(['stored', 'stored', 'stored'])
+    await expect.poll(() => three.map(({ file }) => file.members.length), eventually).toEqual([3, 3, 3])
+    expect([...three[1]!.warnings, ...three[2]!.warnings]).toEqual([])
+  })
+
+  it('replaces a dead member at its address, even with a token that names no other', { tags: 'heavy' }, async () => {
+    const three = await boxes(3)
+    const { all, token } = await grow(three)
+    await expect.poll(() => membersOf(all[1]!), eventually).toBe('1 voter, 2 voter, 3 voter')
+    await all[0]!.drain()
+    const replacement = await new Box(three[0]!.address).open({ join: token, bootstrap: 'single' })
+    expect([replacement.server!.memberId, await read(replacement)]).toEqual([1, 'stored'])
+    await expect.poll(() => membersOf(replacement), eventually).toBe('1 voter, 2 voter, 3 voter')
+  })
+
+  it('only checks the cluster of a token that is left in the settings, and does not undo a removal', async () => {
+    const [first, second] = await boxes(2)
+    const { all } = await grow([first!, second!])
+    const outdated = encodeJoinToken(first!.file.clusterId!, [{ id: 7, host: '127.0.0.1', port: 1 }], [oldSecret])
+    await all[1]!.close()
+    await (await second!.open({ join: outdated })).close()
+    await all[0]!.server!.cluster.remove(2)
+    await expect(second!.open({ join: await all[0]!.joinToken() })).rejects.toMatchObject({ code: 'COPYCAT_REMOVED' })
+  })
+
+  it('forgets a removed member, whose machine can join again under a new id', async () => {
+    const [first, second] = await boxes(2)
+    const { all, token } = await grow([first!, second!])
+    await Promise.all(all.map((copycat) => copycat.close()))
+    const founder = await first!.open()
+    await founder.server!.cluster.remove(2)
+    const again = new Box(second!.address)
+    await again.open({ join: token })
+    await expect.poll(() => problemsOf(founder), eventually).toEqual([])
+    expect([membersOf(founder), again.warnings]).toEqual(['1 voter, 3 learner', []])
+  })
+
+  it('fails with a code for each mistake, leaves no trace, and then succeeds', { tags: 'heavy' }, async () => {
+    const [first, second, nobody] = await boxes(3)
+    const { all, token } = await grow([first!])
+    const { clusterId, members, secrets } = first!.file
+    const elsewhere = [{ id: 1, ...parseAddress(nobody!.address) }]
+    const mistakes = [
+      ['COPYCAT_INVALID_TOKEN', { join: token.slice(0, -1) }],
+      ['COPYCAT_INVALID_TOKEN', { join: encodeJoinToken('a'.repeat(32), members, secrets) }],
+      ['COPYCAT_TRANSPORT_AUTHENTICATION', { join: encodeJoinToken(clusterId!, members, [oldSecret]) }],
+      ['COPYCAT_TRANSPORT_CONNECT_FAILED', { join: encodeJoinToken(clusterId!, elsewhere, secrets) }],
+      ['COPYCAT_UNREACHABLE_ADDRESS', { join: encodeJoinToken(clusterId!, [{ id: 1, host: 'box1', port: 5001 }], secrets) }],
+      ['COPYCAT_UNREACHABLE_ADDRESS', { join: token, address: 'box2:5001' }],
+      ['COPYCAT_UNREACHABLE_ADDRESS', { join: token, address: first!.address, listen: second!.address }],
+      ['COPYCAT_UNREACHABLE_ADDRESS', { join: token, address: nobody!.address, listen: second!.address }],
+    ] as const
+    for (const [code, options] of mistakes) {
+      await expect(second!.open(options)).rejects.toMatchObject({ code })
+      expect([existsSync(join(second!.dataDir, 'member.json')), membersOf(all[0]!)]).toEqual([false, '1 voter'])
+    }
+    expect((await second!.open({ join: token })).server!.memberId).toBe(2)
+  })
+
+  it("refuses an address that leads to a running member, and leaves that member's place alone", async () => {
+    const [first, second, third] = await boxes(3)
+    const { all, token } = await grow([first!, second!])
+    await expect(third!.open({ join: token, address: second!.address, listen: third!.address })).rejects.toMatchObject({
+      code: 'COPYCAT_UNREACHABLE_ADDRESS',
+    })
+    expect(await read(all[1]!)).toBe('stored')
+  })
+
+  it('says that a majority is missing', { tags: 'heavy' }, async () => {
+    const [first, second, third] = await boxes(3)
+    const { all } = await grow([first!, second!])
+    const token = await all[1]!.joinToken()
+    await all[0]!.close()
+    await expect(third!.open({ join: token })).rejects.toMatchObject({
+      code: 'COPYCAT_TIMEOUT',
+      message: expect.stringContaining('without a majority') as unknown,
+    })
+  })
+
+  it('refuses a directory of another cluster, whether it is running or not, and keeps its data', async () => {
+    const [first, second] = await boxes(2)
+    const [{ token }, { all }] = await Promise.all([grow([first!]), grow([second!])])
+    await expect(second!.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
+    await all[0]!.close()
+    expect(await read(await second!.open())).toBe('stored')
+    rmSync(join(second!.dataDir, 'member.json'))
+    await expect(second!.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
+    await expect(second!.open({ bootstrap: 'single' })).rejects.toMatchObject({ option: 'COPYCAT_MEMBERS' })
+  })
+})
+
+describe('joinToken', () => {
+  it("works in a client that has the members' secret, and in no other", async () => {
+    const [first, second] = await boxes(2)
+    const secrets = { members: [oldSecret], clients: { web: [newSecret] } }
+    const founder = await first!.open({ bootstrap: 'single', secrets, permissions: [{ client: 'web', access: ['admin'] }] })
+    const asClient = { members: first!.address, address: undefined, dataDir: undefined }
+    const web = await second!.open({ ...asClient, client: 'web', secret: newSecret })
+    await expect(web.joinToken()).rejects.toMatchObject({ code: 'COPYCAT_FORBIDDEN' })
+    await web.close()
+    expect(await (await second!.open({ ...asClient, secret: oldSecret })).joinToken()).toBe(await founder.joinToken())
+  })
+
+  it('is refused by a development cluster', async () => {
+    const [box] = await boxes(1)
+    await expect((await box!.open({ address: undefined })).joinToken()).rejects.toMatchObject({ option: 'COPYCAT_ADDRESS' })
+  })
+})
+
+describe('a member that is still opening', () => {
+  it('has a server, which can remove a lost voter by force', async () => {
+    const [first, second] = await boxes(2)
+    const { all } = await grow([first!, second!])
+    await all[0]!.server!.cluster.promote(2)
+    for (const copycat of all.toReversed()) await copycat.close()
+    const survivor = await first!.open({ waitForCluster: false })
+    await survivor.server!.cluster.remove(2, { force: true })
+    expect([await read(survivor), first!.file.members.length]).toEqual(['stored', 1])
+  })
+})

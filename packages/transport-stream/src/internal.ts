@@ -1,0 +1,4 @@
+// For Copycat's own packages. Anything here may change in any release.
+
+// `openCopycat` stores the members' secrets in the data directory, and puts them into join tokens.
+export { resolveSecrets } from './handshake/secrets.ts'
