@@ -9,7 +9,7 @@ import { type AcceptingTls, type DialingTls, minVersion, type TlsSession } from 
 /** Tells a throwaway certificate from a configured one, for a better error message. It proves nothing. */
 export const throwawayName = 'Copycat throwaway certificate'
 
-/** By default, a stranger could choose a key exchange such as ffdhe8192, which takes the listener a hundred times as long. */
+/** By default, a stranger could choose a key exchange such as P-521, which takes the listener several times as long. */
 const ecdhCurve = 'P-256'
 
 const oids = { commonName: '2.5.4.3', ecdsaWithSha256: '1.2.840.10045.4.3.2' }
@@ -32,8 +32,8 @@ export class ThrowawayDialing implements DialingTls {
     if (raw === undefined || raw.length === 0) throw new Error('the peer presented no certificate')
     if (subject?.CN !== throwawayName) {
       throw new Error(
-        'the peer, or a proxy in front of it, has a configured certificate, but this side has only a secret: set tls on both sides '
-          + 'or on neither',
+        'the peer, or a proxy in front of it, has a configured certificate, but this side has only a secret: set tls on both '
+          + 'sides or on neither',
       )
     }
     return { channelBinding: bindingOf(raw) }

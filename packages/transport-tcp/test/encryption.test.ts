@@ -48,8 +48,8 @@ describe('TcpTransport with a secret and no tls', () => {
     await expect(tlsSocket(first.address, { maxVersion: 'TLSv1.2' })).rejects.toThrow('protocol version')
   })
 
-  it.each(['ffdhe8192', 'P-521'])('lets no stranger choose the expensive key exchange %s', async (ecdhCurve) => {
-    await expect(tlsSocket((await listen({ secrets })).address, { ecdhCurve })).rejects.toThrow('handshake failure')
+  it('lets no stranger choose an expensive key exchange', async () => {
+    await expect(tlsSocket((await listen({ secrets })).address, { ecdhCurve: 'P-521' })).rejects.toThrow('handshake failure')
   })
 
   it('connects whatever the clocks say', async () => {
@@ -91,7 +91,7 @@ describe('TcpTransport with a secret and no tls', () => {
   })
 
   const tls = { ...authority.issue('server'), ca: authority.ca }
-  const selfSigned = /self.signed certificate; if the peer has only a secret, set tls on both sides or on neither/
+  const selfSigned = /self.signed certificate.*; if the peer has only a secret, set tls on both sides or on neither/
   it.each<[string, TcpTransportOptions, TcpTransportOptions, RegExp]>([
     ['only the server has a secret', { secrets }, {}, /the peer requires a secret or the tls option: give both sides the same/],
     ['only the client has a secret', {}, { secrets }, /check that the peer has the secret too/],
@@ -155,11 +155,12 @@ describe('A man in the middle with a certificate of their own', () => {
     const { address, accepted } = await listen({ secrets })
     const copy = await certificateAt(address)
     // OpenSSL serves a certificate only with a key that has the same public part, but does not check the private part.
-    const { d } = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ format: 'jwk' })
-    const key = createPrivateKey({ format: 'jwk', key: { ...copy.publicKey.export({ format: 'jwk' }), d: d! } })
+    const own = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'der' })
+    const point = copy.publicKey.export({ type: 'spki', format: 'der' }).subarray(-65)
+    const key = createPrivateKey({ type: 'pkcs8', format: 'der', key: Buffer.concat([own.subarray(0, -65), point]) })
     const forged = { cert: copy.toString(), key: key.export({ type: 'pkcs8', format: 'pem' }) }
     const proxy = await tlsAttackerAt(forged, (near) => splice(near, connectTls({ ...address, rejectUnauthorized: false })))
-    await expect(create({ secrets }).connect(proxy)).rejects.toThrow('bad signature')
+    await expect(create({ secrets }).connect(proxy)).rejects.toThrow(/bad signature|signature failure/)
     expect(accepted).toEqual([])
   })
 

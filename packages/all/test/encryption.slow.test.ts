@@ -1,11 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs'
 import { connect, createServer } from 'node:net'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 import { silentLogger } from '@copycat/utils'
 import { expect, it, onTestFinished } from 'vitest'
-import { CopycatClient, DistributedMap, openCopycat, TcpTransport } from '../../src/index.ts'
+import { CopycatClient, CopycatReplica, DistributedMap, Storage, TcpTransport } from '../src/index.ts'
 
 const host = '127.0.0.1'
 const [path, key, value] = ['/balances', 'the account of Ada', 'eighteen hundred and fifteen']
@@ -31,20 +28,28 @@ it.each([
   ['nothing that is stored if there is a secret', 'the secret of the members', []],
   ['everything without one', undefined, [path, key, value]],
 ])('proxies in front of three members record %s', { timeout: 60_000 }, async (_, secret, visible) => {
-  const folder = mkdtempSync(join(tmpdir(), 'copycat-encryption-'))
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
   const ports = await freePorts(6)
   const members = [1, 2, 3].map((id) => ({ id, host, port: ports[id - 1]! }))
   const recordings: Buffer[][] = []
   for (const { id, port } of members) recordingProxy(port, ports[id + 2]!, recordings)
   const logger = silentLogger
-  const common = { ...(secret !== undefined && { secret }), members, logger, handleSignals: false }
-  const transport = new TcpTransport({ ...(secret !== undefined && { secrets: { members: [secret] } }), logger })
-  onTestFinished(() => transport.close())
+  const newTransport = (): TcpTransport => {
+    const transport = new TcpTransport({ ...(secret !== undefined && { secrets: { members: [secret] } }), logger })
+    onTestFinished(() => transport.close())
+    return transport
+  }
   const instances = await Promise.all([
-    CopycatClient.open({ members, transport, logger }),
+    CopycatClient.open({ members, transport: newTransport(), logger }),
     ...members.map(({ id }) =>
-      openCopycat({ ...common, memberId: id, dataDir: join(folder, `${id}`), listen: { host, port: ports[id + 2]! } }),
+      CopycatReplica.open({
+        memberId: id,
+        members,
+        listen: { host, port: ports[id + 2]! },
+        transport: newTransport(),
+        storage: new Storage({ level: 'MEMORY' }),
+        resources: [DistributedMap],
+        logger,
+      }),
     ),
   ])
   onTestFinished(async () => void (await Promise.all(instances.map((instance) => instance.close()))))
