@@ -11,7 +11,6 @@ import { ResourceEvents } from './events/resource-events.ts'
 import { checkPathPrefix, checkResourcePath, type ResourceId } from './resource-path.ts'
 import { checkResourceType, type ResourceType } from './resource-type.ts'
 import type { Resource } from './resource.ts'
-import { KeyMutex } from './transaction/key-mutex.ts'
 import { TransactionCall } from './transaction/transaction-call.ts'
 import type { TransactionBody } from './transaction/transaction.ts'
 
@@ -26,7 +25,6 @@ export class ResourceClient {
   private readonly serializer: Serializer
   private readonly events: ResourceEvents
   private readonly creator: ResourceCreator
-  private readonly turns = new KeyMutex()
 
   /**
    * @param serializer must know the classes of your keys and values.
@@ -114,7 +112,7 @@ export class ResourceClient {
   async transaction<T>(body: TransactionBody<T>, options?: CallOptions): Promise<T> {
     checkCallback('body', body)
     checkOptions(options, callRules)
-    return new TransactionCall(this.client, this.events, this.turns, body, options ?? {}).run()
+    return new TransactionCall(this.client, this.events, body, options ?? {}).run()
   }
 
   private async creationAt(path: string, options: ReadOptions | undefined): Promise<Creation | undefined> {

@@ -14,6 +14,7 @@ import {
 } from '@copycat/utils'
 import { errorForCaller } from '@copycat/client/internal'
 import { type AwaitWithinLimit, withinLimit } from './waiting/call-limit.ts'
+import { retryInTurns } from './waiting/conflict-retries.ts'
 import type { EventType } from './events/event-type.ts'
 import { type EventRequest, EventWait, type WaitOptions } from './waiting/event-wait.ts'
 import type {
@@ -294,6 +295,22 @@ export abstract class Resource {
       // Other errors may come from the application's function, and keep their stack.
       throw error instanceof TimeoutError ? errorForCaller(error, `${operation} on ${this.path}`) : error
     })
+  }
+
+  /**
+   * Repeats an optimistic write until it succeeds, under one `timeout` and `signal`, like {@link withinLimit}. Once calls of this
+   * client have conflicted on a key, they take turns. An attempt that takes more than a second stops holding up the others.
+   * @param key identifies what is written within this resource.
+   * @param attempt reads, and writes unless the value has changed. It resolves with the result, or `undefined` after a conflict.
+   */
+  protected retryOnConflict<R>(
+    key: string,
+    options: (CallOptions & { readonly operation?: string }) | undefined,
+    attempt: (limits: CallOptions, meanwhile: AwaitWithinLimit) => Promise<{ readonly value: R } | undefined>,
+  ): Promise<R> {
+    return this.withinLimit(options, (limits, meanwhile) =>
+      retryInTurns(this.#context, key, meanwhile, () => attempt(limits, meanwhile)),
+    )
   }
 
   /** Sends an operation to the resource's state machine. Resolves with the return value of its handler. */

@@ -156,7 +156,7 @@ export class DistributedAtomicValue<T> extends Resource {
 
   /**
    * Replaces the value with the result of `change`, and returns it. If another client writes the value in the meantime, the
-   * update starts again with the new value. This way, no write is lost.
+   * update starts again with the new value. This way, no write is lost. After a conflict, this client's updates take turns.
    *
    * The value keeps its time to live, its persistence and its owner, except where the options or `withOptions` set them.
    * @param change called once for each attempt. If it throws, the update rejects with this error.
@@ -164,15 +164,11 @@ export class DistributedAtomicValue<T> extends Resource {
   async update(change: (value: T | undefined) => T | Promise<T>, options?: WriteOptions): Promise<T> {
     checkOptions(options, writeRules)
     const retention = updateRetentionOf(this.callDefaults, options)
-    return this.withinLimit({ ...options, operation: 'update' }, async (limits, meanwhile) => {
-      for (;;) {
-        const present = await this.getVersioned({ ...limits, consistency: 'LINEARIZABLE' })
-        const value = await meanwhile(change(present?.value))
-        if (
-          await this.submit(new SetIfVersion({ version: present?.version ?? 0, value: this.bytesOf(value), retention }), limits)
-        )
-          return value
-      }
+    return this.retryOnConflict('', { ...options, operation: 'update' }, async (limits, meanwhile) => {
+      const present = await this.getVersioned({ ...limits, consistency: 'LINEARIZABLE' })
+      const value = await meanwhile(change(present?.value))
+      const write = new SetIfVersion({ version: present?.version ?? 0, value: this.bytesOf(value), retention })
+      return (await this.submit(write, limits)) ? { value } : undefined
     })
   }
 

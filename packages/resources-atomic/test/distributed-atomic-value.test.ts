@@ -57,3 +57,12 @@ describe('an update of a value', () => {
     expect(await value.get()).toBeUndefined()
   })
 })
+
+it('updates of one client that conflict take turns', async () => {
+  const { cluster, parties } = await createFixture(DistributedAtomicValue<number>)
+  const { resource } = parties[0]!
+  const { index } = cluster
+  await Promise.all(Array.from({ length: 200 }, () => resource.update((value = 0) => value + 1)))
+  expect(cluster.index - index).toBeLessThan(400)
+  expect(await resource.get()).toBe(200)
+})

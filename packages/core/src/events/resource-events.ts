@@ -13,6 +13,7 @@ import {
 import { AbortListeners } from '@copycat/utils/internal'
 import { deletion } from './deletion.ts'
 import { CopyGroup } from './copy-group.ts'
+import { KeyMutex } from '../key-mutex.ts'
 import type { OperationClient } from '../operation-client.ts'
 import { type Interest, ResourceListeners } from './resource-listeners.ts'
 import type { ResourceId } from '../resource-path.ts'
@@ -28,6 +29,8 @@ export class ResourceEvents {
   readonly logger: Logger
   /** The client's local copies of resources. They receive each event before any listener does. */
   readonly copies: CopyGroup
+  /** The queues in which the client's optimistic writes wait after a conflict. All instances of a resource share them. */
+  readonly turns: KeyMutex = new KeyMutex()
   private readonly byResource = new Map<ResourceId, ResourceListeners>()
   private readonly waiting = new Map<ResourceId, { readonly requests: WaitingRequests; readonly events: Listener }>()
   /** Listens to signals of callers and of session leases. */

@@ -8,7 +8,7 @@ import { ManagerTag } from '../manager-operations.ts'
 import type { CallOptions, OperationClient } from '../operation-client.ts'
 import { unavailableReasonOf } from '../resource-context.ts'
 import type { ResourceEvents } from '../events/resource-events.ts'
-import type { KeyMutex, KeyTicket } from './key-mutex.ts'
+import type { KeyTicket } from '../key-mutex.ts'
 import { TransactionAttempt } from './transaction-attempt.ts'
 import { type Condition, decodeAnswers, type ReadSnapshot, writeTransaction } from './transaction-format.ts'
 import type { Guard, TransactionBody } from './transaction.ts'
@@ -23,7 +23,6 @@ const maxBackoff = 256
 export class TransactionCall<T> {
   private readonly client: OperationClient
   private readonly events: ResourceEvents
-  private readonly turns: KeyMutex
   private readonly body: TransactionBody<T>
   private readonly options: CallOptions
   private conflicts = 0
@@ -39,10 +38,9 @@ export class TransactionCall<T> {
   private stop: CopycatError | undefined
   private interrupt: ((error: CopycatError) => void) | undefined
 
-  constructor(client: OperationClient, events: ResourceEvents, turns: KeyMutex, body: TransactionBody<T>, options: CallOptions) {
+  constructor(client: OperationClient, events: ResourceEvents, body: TransactionBody<T>, options: CallOptions) {
     this.client = client
     this.events = events
-    this.turns = turns
     this.body = body
     this.options = options
   }
@@ -133,7 +131,7 @@ export class TransactionCall<T> {
    */
   private pause(lost: Condition | undefined): Promise<void> {
     if (lost !== undefined && this.turn === undefined) {
-      this.turn = this.turns.take(lost.query)
+      this.turn = this.events.turns.take(lost.query)
       if (this.turn.begins !== undefined) return this.turn.begins
     }
     return this.client.backoff(backoffDelay(this.conflicts, 1, maxBackoff))

@@ -3,8 +3,11 @@ import type { CallOptions, OperationClient } from '../operation-client.ts'
 import { unavailableReasonOf, type ResourceContext } from '../resource-context.ts'
 import type { ResourceEvents } from '../events/resource-events.ts'
 
-/** Awaits user code that runs between two calls. Rejects early when the operation's timeout expires or its signal fires. */
-export type AwaitWithinLimit = <T>(work: T | Promise<T>) => Promise<T>
+/**
+ * Awaits user code that runs between two calls. Rejects early when the operation's timeout expires or its signal fires.
+ * @param reason what a timeout during `work` reports. @default 'the callback has not returned'
+ */
+export type AwaitWithinLimit = <T>(work: T | Promise<T>, reason?: string) => Promise<T>
 
 /**
  * Applies one timeout and one signal to an operation that consists of several calls and of work of the application between them.
@@ -28,7 +31,7 @@ export async function withinLimit<O extends CallOptions, R>(
   })
   over.catch(() => undefined)
   let isLate = false
-  let isWorking = false
+  let waitingFor: string | undefined
   const end = (): void => {
     isLate = true
     limit.abort()
@@ -39,17 +42,17 @@ export async function withinLimit<O extends CallOptions, R>(
   try {
     return await run(
       { ...options, signal: limit.signal, ...(timeout === undefined ? {} : { timeout: Infinity }) },
-      async (work) => {
-        isWorking = true
+      async (work, reason = 'the callback has not returned') => {
+        waitingFor = reason
         const result = await Promise.race([work, over])
-        isWorking = false
+        waitingFor = undefined
         return result
       },
     )
   } catch (error) {
     // The inner call only sees an abort. Report it as the timeout that it was, with the same outcome.
     if (!isLate || !CopycatError.is(error, 'COPYCAT_ABORTED')) throw error
-    const reason = isWorking ? 'the callback has not returned' : context.unavailableReason
+    const reason = waitingFor ?? context.unavailableReason
     throw new TimeoutError(`${reason} (no result within ${timeout} ms)`, { outcome: error.outcome, cause: error })
   } finally {
     timer?.cancel()

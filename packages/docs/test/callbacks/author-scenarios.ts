@@ -90,6 +90,9 @@ export const authorScenarios: Record<string, Scenario | readonly Scenario[]> = {
   'Resource.withinLimit(run)': on(OwnResource, (resource, t) =>
     resource['withinLimit']({ timeout: 10 }, async () => t.callback()),
   ),
+  'Resource.retryOnConflict(attempt)': on(OwnResource, (resource, t) =>
+    resource['retryOnConflict']('key', { timeout: 10 }, async () => ({ value: t.callback() })),
+  ),
   'Resource.submitDecoded(decode)': on(OwnResource, (resource, t) => resource['submitDecoded'](new Ping(), t.callback)),
   'Resource.submitWithRetry(isWanted)': on(OwnResource, (resource, t) => {
     overload(resource['~context'])

@@ -6,10 +6,15 @@ export interface KeyTicket {
   end(): void
 }
 
-/** A FIFO mutex per key. It serializes the transactions of one client that conflict on the same key. */
+/** A FIFO mutex per key. It serializes the optimistic writes of one client that conflict on the same key. */
 export class KeyMutex {
   /** For each contended key, a promise that resolves when its last waiter has released it. */
   private readonly queues = new Map<string, Promise<void>>()
+
+  /** Whether anybody holds the key or waits for it. */
+  has(key: string): boolean {
+    return this.queues.has(key)
+  }
 
   take(key: string): KeyTicket {
     const begins = this.queues.get(key)
