@@ -24,6 +24,9 @@ type Stored = readonly [value: unknown, deadline?: number]
 /** Calls for many keys are sent in batches of this size. Each batch is one message. */
 const batchSize = 1_000
 
+/** A batch of long keys is cut short at this many characters, so that it fits into one log entry. */
+const maxBatchCharacters = 128 * 1024
+
 /**
  * A storage adapter for Keyv 5 and 6 on a replicated map.
  *
@@ -94,14 +97,23 @@ export class KeyvCopycat {
   }
 
   /**
-   * Removes all values of the namespace. Without a namespace, it empties the map in one step.
+   * Removes all values of the namespace, up to 1,000 in each step. Without a namespace, it empties the map in one step.
    * @throws (rejects) {ConfigurationError} without a namespace, if the map has keys of one: see {@link KeyvCopycatOptions}.
    */
   async clear(): Promise<void> {
     if (this.namespace === undefined || this.namespace === '') return this.clearAll()
-    const keys: string[] = []
-    for await (const key of this.map.keys()) if (isOf(this.namespace, key)) keys.push(key)
-    await inBatches(keys, (key) => this.map.delete(key))
+    let batch: string[] = []
+    let characters = 0
+    for await (const key of this.map.keys()) {
+      if (!isOf(this.namespace, key)) continue
+      batch.push(key)
+      characters += key.length
+      if (batch.length < batchSize && characters < maxBatchCharacters) continue
+      await this.map.deleteAll(batch)
+      batch = []
+      characters = 0
+    }
+    if (batch.length > 0) await this.map.deleteAll(batch)
   }
 
   async *iterator(namespace?: string): AsyncGenerator<[string, unknown], void> {

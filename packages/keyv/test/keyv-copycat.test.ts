@@ -106,6 +106,21 @@ describe.each([
   })
 })
 
+it.each([
+  [2_500, 10, 3],
+  [100, 100_000, 50],
+])('clears a namespace of %i keys with %i characters in %i commands', async (count, length, commands) => {
+  await map.clear()
+  const keyv = new Keyv5({ store: store(), namespace: 'pages' })
+  await keyv.setMany(Array.from({ length: count }, (_, at) => ({ key: `${at}`.padEnd(length), value: at })))
+  await map.set('other:key', [1])
+  const versions = new Set<number>()
+  const listener = await map.onChange(({ version }) => void versions.add(version))
+  await keyv.clear()
+  listener.close()
+  expect([await map.size(), await map.has('other:key'), versions.size]).toEqual([1, true, commands])
+})
+
 it('serves cache-manager', async () => {
   const cache = createCache({ stores: [new Keyv5({ store: store() })], ttl: 60_000 })
   let calls = 0

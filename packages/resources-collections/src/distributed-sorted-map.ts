@@ -1,8 +1,8 @@
 import { utf8FromBytes } from '@copycat/buffer'
 import type { CallOptions } from '@copycat/core'
-import { callRules, checkClearOptions, type LocalOptions, localRules } from '@copycat/kit'
+import { checkClearOptions, type LocalOptions, localRules } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
-import { checkIterable, checkOptions, ConfigurationError, type InstanceTest, shareClass } from '@copycat/utils'
+import { checkOptions, ConfigurationError, type InstanceTest, shareClass } from '@copycat/utils'
 import {
   boundsOf,
   encodeSortedKey,
@@ -18,7 +18,7 @@ import { type LocalMap, LocalSortedMap } from './map/local-collections.ts'
 import { oneKey } from './map/map-selection.ts'
 import { type MapChange, type MapGap, type WatchOptions, watchRules } from './map/map-watch.ts'
 import { MapResource } from './map/map-resource.ts'
-import { RemoveKeys, RemoveRange } from './sorted-map/sorted-map-operations.ts'
+import { RemoveRange } from './sorted-map/sorted-map-operations.ts'
 import { SortedMapStateMachine } from './sorted-map/sorted-map-state-machine.ts'
 
 /**
@@ -104,16 +104,6 @@ export class DistributedSortedMap<V> extends MapResource<string, V> {
     await this.withinLimit({ ...options, operation: 'clear' }, async (limits) => {
       for (let hasMore = true; hasMore;) hasMore = await this.submit(step, limits)
     })
-  }
-
-  /**
-   * Removes these keys in one step, and returns how many of them existed.
-   * @throws {ConfigurationError} for more than 20,000 keys.
-   */
-  async deleteAll(keys: Iterable<string>, options?: CallOptions): Promise<number> {
-    checkOptions(options, callRules)
-    checkIterable('keys', keys)
-    return this.submit(new RemoveKeys(Array.from(keys, encodeSortedKey)), options)
   }
 
   protected encodeKey(key: string): Uint8Array {

@@ -1,6 +1,6 @@
 import { ResourceClient } from '@copycat/core'
 import { ResourceManager } from '@copycat/resource-manager'
-import { StateMachineClient } from '@copycat/resource-manager/testing'
+import { createFixture, StateMachineClient } from '@copycat/resource-manager/testing'
 import { Serializer } from '@copycat/serializer'
 import fc from 'fast-check'
 import { describe, expect, expectTypeOf, it } from 'vitest'
@@ -335,3 +335,12 @@ class ClearStep extends Step {
     model.clear()
   }
 }
+
+it('deleteAll removes several keys in one entry, and counts those that existed', async () => {
+  const { cluster, parties } = await createFixture(DistributedMap<unknown, number>)
+  const map = parties[0]!.resource
+  await map.setAll([1, '1', { id: 1 }].map((key) => [key, 0]))
+  const { index } = cluster
+  expect(await map.deleteAll([1, { id: 1 }, 1, 'missing'])).toBe(2)
+  expect([cluster.index - index, await map.size(), await map.has('1')]).toEqual([1, 1, true])
+})

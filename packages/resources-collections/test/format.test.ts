@@ -19,7 +19,7 @@ import {
   Take,
 } from '../src/queue/queue-operations.ts'
 import { QueueStateMachine } from '../src/queue/queue-state-machine.ts'
-import { ReadRange, RemoveKeys, RemoveRange } from '../src/sorted-map/sorted-map-operations.ts'
+import { ReadRange, RemoveRange } from '../src/sorted-map/sorted-map-operations.ts'
 import { SortedMapStateMachine } from '../src/sorted-map/sorted-map-state-machine.ts'
 import { ContainsValue, SearchValue } from '../src/map/value-search.ts'
 
@@ -33,6 +33,7 @@ const operations: Readonly<Record<string, Operation<unknown>>> = {
   replace: new map.Replace({ key: 'k', value: 'v', retention: none }),
   replaceValue: new map.ReplaceValue({ key: 'k', expected: 'e', value: 'v', retention: brief }),
   putIfVersion: new map.PutIfVersion({ key: 'k', version: 300, value: 'v', retention: none }),
+  increment: new map.Increment({ key: 'k', by: -300, retention: brief }),
   removeIfVersion: new map.RemoveIfVersion({ key: 'k', version: 300 }),
   remove: new map.Remove('k'),
   removeKey: new map.RemoveKey('k'),
@@ -55,7 +56,7 @@ const operations: Readonly<Record<string, Operation<unknown>>> = {
   unsubscribe: new Unsubscribe(3),
   range: new ReadRange({ content: 'keys', from: 'k', to: 'k\xff', reverse: true, maxCount: 1000 }),
   removeRange: new RemoveRange({ from: '', to: 'k' }),
-  removeKeys: new RemoveKeys(['k', 'l']),
+  removeKeys: new map.RemoveKeys(['k', 'l']),
   pairsOf: new PairsOf('\x01k'),
   countOf: new CountOf('\x01k'),
   removeAllOf: new RemoveAllOf('\x01k'),
@@ -78,6 +79,7 @@ const results: Readonly<Record<string, readonly [operation: Operation<unknown>, 
   put: [operations['put']!, 'v\xff'],
   'put, of none': [operations['put']!, undefined],
   replaceValue: [operations['replaceValue']!, true],
+  increment: [operations['increment']!, -300],
   removeKey: [operations['removeKey']!, false],
   putAll: [operations['putAll']!, undefined],
   containsValue: [operations['containsValue']!, { isFound: true, next: 0, through: 0 }],

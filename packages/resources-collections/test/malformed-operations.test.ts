@@ -4,6 +4,7 @@ import { describe, it } from 'vitest'
 import { DistributedMap, DistributedMultiMap, DistributedQueue } from '../src/index.ts'
 import {
   Get,
+  Increment,
   Put,
   PutAll,
   PutIfVersion,
@@ -27,12 +28,16 @@ const cases: Readonly<Record<string, MalformedOperations>> = {
     create: () => DistributedMap.stateMachine(),
     before: [
       new Put({ key: 'k', value: 'v', retention: permanent }),
+      new Put({ key: 'cut', value: '\xcb\x40', retention: permanent }),
       new Put({ key: 'l', value: 'w', retention: { ttl: 60_000, isEphemeral: true } }),
     ],
     refused: {
       'an empty key': new Put({ key: '', value: 'v', retention: permanent }),
       'an empty key among others': new PutAll({ fields: ['a', 'v', '', 'v'], retention: permanent }),
       'an empty key of no version': new PutIfVersion({ key: '', version: 0, value: 'v', retention: permanent }),
+      'a counter with an empty key': new Increment({ key: '', by: 1, retention: permanent }),
+      'a counter whose number is cut short': new Increment({ key: 'cut', by: 1, retention: permanent }),
+      'an amount beyond 2^53': rawOperation(new Increment({ key: 'n', by: 1, retention: permanent }), 0, 0, ...beyond, 65),
       'a key without a value': rawOperation(new PutAll({ fields: [], retention: permanent }), 0, 1, 1, 65),
       'a list that claims more than there is': rawOperation(new PutAll({ fields: [], retention: permanent }), 0, 0xff, 0xff, 3),
       // 20 002 is 0xa2 0x9c 0x01 as a varint.

@@ -70,6 +70,88 @@ describe('DistributedMap, computed', () => {
   })
 })
 
+describe('calls of compute that conflict', () => {
+  const never = new Promise<never>(() => undefined)
+  const add = (value = 0): number => value + 1
+
+  /** Starts a call on the key `a` that loses its first attempt, and so has the turn while it runs `retry`. */
+  async function withTurn(retry: (map: DistributedMap<string, number>, value: number) => Promise<number>) {
+    const { cluster, parties } = await createFixture(DistributedMap<string, number>)
+    const map = parties[0]!.resource
+    let attempts = 0
+    const first = map.compute('a', async (value = 0) => {
+      if (++attempts === 2) return retry(map, value)
+      if (attempts === 1) await map.set('a', 10)
+      return value + 1
+    })
+    await settled()
+    expect(attempts).toBe(2)
+    return { cluster, map, first, client: parties[0]!.client }
+  }
+
+  it.each(['compute', 'computeIfPresent'] as const)('take turns in %s, across the instances of a client', async (method) => {
+    const { cluster, parties } = await createFixture(DistributedMap<string, number>)
+    const { copycat, resource } = parties[0]!
+    await resource.set('a', 0)
+    const again = await copycat.create('/it', DistributedMap<string, number>)
+    const { index } = cluster
+    await Promise.all(Array.from({ length: 200 }, (_, at) => (at < 100 ? again : resource).withOptions({})[method]('a', add)))
+    expect(cluster.index - index).toBeLessThan(400)
+    expect(await resource.get('a')).toBe(200)
+    expect(resource['~context'].events.turns['queues'].size).toBe(0)
+  })
+
+  it('wait within their own timeout and signal, and do not hold up other keys', async () => {
+    const { cluster, map } = await withTurn(() => never)
+    const controller = new AbortController()
+    const calls = Promise.allSettled([
+      map.compute('a', add, { timeout: 100 }),
+      map.compute('a', add, { signal: controller.signal }),
+    ])
+    expect(await map.compute('b', add)).toBe(1)
+    cluster.advance(100)
+    controller.abort()
+    const message = expect.stringContaining('earlier updates of the same value') as unknown
+    expect(await calls).toMatchObject([
+      { reason: { code: 'COPYCAT_TIMEOUT', outcome: 'not-applied', message } },
+      { reason: { code: 'COPYCAT_ABORTED', outcome: 'not-applied' } },
+    ])
+    expect(await map.get('a')).toBe(10)
+  })
+
+  it('go on when a callback throws', async () => {
+    let fail!: (error: Error) => void
+    const { map, first } = await withTurn(() => new Promise((_, reject) => (fail = reject)))
+    const next = map.compute('a', add)
+    fail(new Error('a typo'))
+    await expect(first).rejects.toThrow('a typo')
+    expect(await next).toBe(11)
+  })
+
+  it('go on after a second if a callback hangs', async () => {
+    const { cluster, map } = await withTurn(() => never)
+    const next = map.compute('a', add)
+    cluster.advance(999)
+    await settled()
+    expect(await map.get('a')).toBe(10)
+    cluster.advance(1)
+    expect(await next).toBe(11)
+  })
+
+  it('do not deadlock if a callback computes the same key', async () => {
+    const { cluster, first } = await withTurn(async (map) => (await map.compute('a', add))!)
+    cluster.advance(1_000)
+    expect(await first).toBe(12)
+  })
+
+  it('stop waiting for each other when the client loses contact, so that each fails in its own time', async () => {
+    const { client, map } = await withTurn(() => never)
+    const next = map.compute('a', add)
+    client.end('expired')
+    await expect(next).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED' })
+  })
+})
+
 describe.each(['compute', 'computeIfPresent'] as const)('the key of %s', (method) => {
   it('keeps its time to live, unless the call or a default sets one', async () => {
     const { cluster, parties } = await createFixture(DistributedMap<string, number>)

@@ -4,7 +4,7 @@ import { describe, it } from 'vitest'
 import * as operations from '../src/map/map-operations.ts'
 import { MapStateMachine } from '../src/map/map-state-machine.ts'
 import { ContainsValue } from '../src/map/value-search.ts'
-import { prefixEnd, ReadRange, RemoveKeys, RemoveRange } from '../src/sorted-map/sorted-map-operations.ts'
+import { prefixEnd, ReadRange, RemoveRange } from '../src/sorted-map/sorted-map-operations.ts'
 import { SortedMapStateMachine } from '../src/sorted-map/sorted-map-state-machine.ts'
 
 const whole = { after: 0, through: 0, maxCount: 1000 }
@@ -27,6 +27,8 @@ testStateMachine({
       new operations.ReplaceValue({ key, expected: value, value: other, retention }),
       new operations.RemoveValue({ key, value }),
       new operations.PutAll({ fields: [key, value, other, value], retention }),
+      new operations.Increment({ key, by: random.pick([1, -200, 2 ** 40, Number.MAX_SAFE_INTEGER]), retention }),
+      new operations.RemoveKeys([key, 'c']),
       new operations.Clear(),
       new operations.RemoveKey(key),
       new operations.Get(key),
@@ -60,7 +62,8 @@ describe('a sorted map', () => {
         new Unsubscribe(random.integer(2)),
         new operations.Put({ key, value: random.pick(['1', '2']), retention }),
         new operations.PutAll({ fields: [key, '1', 'b/2', '2'], retention }),
-        new RemoveKeys([key, 'c']),
+        new operations.RemoveKeys([key, 'c']),
+        new operations.Increment({ key, by: random.integer(400) - 200, retention }),
         new RemoveRange({ from: key, to: 'b/2' }),
       ])
     },

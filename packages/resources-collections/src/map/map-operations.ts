@@ -20,6 +20,7 @@ import {
   type ResultCodec,
   type Retention,
   retentionField,
+  signedField,
   textField,
   updateRetentionField,
   type Versioned,
@@ -72,6 +73,13 @@ export const PutIfVersion: CommandType<Write & { version: LogIndex }, boolean> =
   booleanResult,
 )
 
+/** Adds to the safe integer under a key, or to 0 if there is none. Returns the sum. `retention` applies only to a new key. */
+export const Increment: CommandType<{ key: Opaque; by: number; retention: Retention }, number> = defineCommand(
+  'increment',
+  { retention: retentionField, by: signedField, key: restField },
+  plainResult(),
+)
+
 /** Removes a key if its value was written by the entry with the index `version`. */
 export const RemoveIfVersion: CommandType<{ key: Opaque; version: LogIndex }, boolean> = defineCommand(
   'removeIfVersion',
@@ -85,6 +93,12 @@ export const Remove: CommandType<Opaque, Opaque | undefined> = defineCommand('re
 
 /** Removes a key. Returns whether it existed. */
 export const RemoveKey: CommandType<Opaque, boolean> = defineCommand('removeKey', restField, booleanResult, frees)
+
+/** Removes several keys. Returns how many of them existed. */
+export const RemoveKeys: CommandType<readonly Opaque[], number> = defineCommand('removeKeys', opaqueListField, countResult, {
+  ...frees,
+  audited: true,
+})
 
 /** Removes a key if its value is `value`. */
 export const RemoveValue: CommandType<{ key: Opaque; value: Opaque }, boolean> = defineCommand(

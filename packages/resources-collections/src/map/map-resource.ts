@@ -29,7 +29,16 @@ import {
   writeRules,
 } from '@copycat/kit'
 import type { Command, Query } from '@copycat/protocol'
-import { checkInteger, checkOptions, CopycatError, type Listener, type LogIndex, type OptionRules } from '@copycat/utils'
+import {
+  checkInteger,
+  checkIterable,
+  checkOptions,
+  ConfigurationError,
+  CopycatError,
+  type Listener,
+  type LogIndex,
+  type OptionRules,
+} from '@copycat/utils'
 import { collectionSource } from './local-collections.ts'
 import { decodeOptionals } from './map-codecs.ts'
 import {
@@ -37,6 +46,7 @@ import {
   Get,
   GetAll,
   GetVersioned,
+  Increment,
   Put,
   PutAll,
   PutIfAbsent,
@@ -44,6 +54,7 @@ import {
   ReadChanges,
   Remove,
   RemoveIfVersion,
+  RemoveKeys,
   RemoveValue,
   Replace,
   ReplaceValue,
@@ -158,6 +169,16 @@ export abstract class MapResource<K, V> extends Resource {
     return this.send(callRules, options, () => new Remove(this.encodeKey(key)), this.decodeValue)
   }
 
+  /**
+   * Removes these keys in one step, and returns how many of them existed.
+   * @throws {ConfigurationError} for more than 20,000 keys.
+   */
+  async deleteAll(keys: Iterable<K>, options?: CallOptions): Promise<number> {
+    checkOptions(options, callRules)
+    checkIterable('keys', keys)
+    return this.submit(new RemoveKeys(Array.from(keys, (key) => this.encodeKey(key))), options)
+  }
+
   /** Removes a key if it has this value. Returns whether it did. */
   deleteIf(key: K, value: V, options?: CallOptions): Promise<boolean> {
     return this.send(
@@ -184,6 +205,24 @@ export abstract class MapResource<K, V> extends Resource {
       (retention) =>
         new ReplaceValue({ key: this.encodeKey(key), expected: this.bytesOf(expected), value: this.bytesOf(value), retention }),
       booleanResult.decodeResult,
+    )
+  }
+
+  /**
+   * Adds `by` to the number under a key in one command, and returns the sum. A missing key counts as 0.
+   * @param by a safe integer, which may be negative. @default 1
+   * @param options `ttl` and `persistence` apply only if this call creates the key. An existing key keeps its own.
+   * @throws (rejects) {ApplicationError} without changing anything, if the value or the sum is not a safe integer. A `bigint`
+   * is not one.
+   */
+  increment(key: K, by: number = 1, options?: WriteOptions): Promise<number> {
+    return this.write(
+      options,
+      (retention) => {
+        if (!Number.isSafeInteger(by)) throw new ConfigurationError('by', by, 'must be a safe integer')
+        return new Increment({ key: this.encodeKey(key), by, retention })
+      },
+      Increment.codec.decodeResult,
     )
   }
 
@@ -228,6 +267,7 @@ export abstract class MapResource<K, V> extends Resource {
   /**
    * Replaces the value of a key with the result of `change`, and returns it. If the result is `undefined`, the key is removed. If
    * another client writes the key in the meantime, the call starts again with the new value. This way, no write is lost.
+   * After a conflict, this client's calls for the key take turns, and their wait counts toward their `timeout`.
    *
    * The key keeps its time to live, its persistence and its owner, except where the options or `withOptions` set them.
    * @param change called once for each attempt, with `undefined` if the key has no value. If it throws, the call rejects with
@@ -266,21 +306,17 @@ export abstract class MapResource<K, V> extends Resource {
   ): Promise<V | undefined> {
     checkOptions(options, writeRules)
     const retention = updateRetentionOf(this.callDefaults, options)
-    return this.withinLimit({ ...options, operation: 'compute' }, async (limits, meanwhile) => {
-      for (;;) {
-        const present = await this.getVersioned(key, { ...limits, ...upToDate })
-        const value = await meanwhile(change(present))
-        if (value === undefined && present === undefined) return undefined
-        const version = present?.version ?? 0
-        const isDone =
-          value === undefined
-            ? await this.deleteIfVersion(key, version, limits)
-            : await this.submit(
-                new PutIfVersion({ key: this.encodeKey(key), version, value: this.bytesOf(value), retention }),
-                limits,
-              )
-        if (isDone) return value
-      }
+    const keyText = opaqueText(this.encodeKey(key))
+    return this.retryOnConflict<V | undefined>(keyText, { ...options, operation: 'compute' }, async (limits, meanwhile) => {
+      const present = await this.getVersioned(key, { ...limits, ...upToDate })
+      const value = await meanwhile(change(present))
+      if (value === undefined && present === undefined) return { value }
+      const version = present?.version ?? 0
+      const isDone =
+        value === undefined
+          ? await this.deleteIfVersion(key, version, limits)
+          : await this.submit(new PutIfVersion({ key: keyText, version, value: this.bytesOf(value), retention }), limits)
+      return isDone ? { value } : undefined
     })
   }
 
@@ -294,6 +330,7 @@ export abstract class MapResource<K, V> extends Resource {
     options?: WriteOptions,
   ): Promise<V | undefined> {
     checkOptions(options, writeRules)
+    // These calls need not take turns: after a conflict the key has a value, so the next attempt only reads.
     return this.withinLimit({ ...options, operation: 'computeIfAbsent' }, async (limits, meanwhile) => {
       let made: { readonly value: V | undefined } | undefined
       for (;;) {

@@ -26,6 +26,7 @@ import {
 } from '@copycat/state-machine'
 import type { LogIndex, SessionId } from '@copycat/utils'
 import { ChangeHistory } from './change-history.ts'
+import { incremented } from './counters.ts'
 import {
   type Changes,
   Clear,
@@ -33,6 +34,7 @@ import {
   Get,
   GetAll,
   GetVersioned,
+  Increment,
   Put,
   PutAll,
   PutIfAbsent,
@@ -42,6 +44,7 @@ import {
   Remove,
   RemoveIfVersion,
   RemoveKey,
+  RemoveKeys,
   RemoveValue,
   Replace,
   ReplaceValue,
@@ -57,7 +60,7 @@ type Store = Commit<{ readonly input: Write }>
 /** `clear` publishes one event per key for up to this many keys, the same limit as `putAll`. Above that, listeners get a gap. */
 const maxCleared = 10_000
 
-/** The replicated state of a map. Replicas store the bytes of keys and values, and never decode them. */
+/** The replicated state of a map. Replicas store the bytes of keys and values, and only `increment` decodes any. */
 export class MapStateMachine extends StateMachine implements Snapshottable {
   static override readonly deterministic = true
 
@@ -79,12 +82,14 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
     executor.register(Replace, this.replace)
     executor.register(ReplaceValue, this.replaceValue)
     executor.register(PutIfVersion, this.putIfVersion)
+    executor.register(Increment, this.increment)
     executor.register(Remove, ({ operation, index }) => this.remove(opaqueText(operation.input), index))
     executor.register(
       RemoveKey,
       ({ operation, index }) => this.remove(opaqueText(operation.input), index) !== undefined,
       cannotFail,
     )
+    executor.register(RemoveKeys, this.removeKeys)
     executor.register(RemoveValue, this.removeValue)
     executor.register(RemoveIfVersion, this.removeIfVersion)
     executor.register(Clear, this.clear)
@@ -173,6 +178,21 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
     if (!isOfVersion(this.values.get(key), commit.operation.input.version)) return false
     this.put(key, commit)
     return true
+  }
+
+  private increment(commit: CommitOf<typeof Increment>): number {
+    const { by, retention } = commit.operation.input
+    const key = opaqueText(commit.operation.input.key)
+    this.checkKey(key)
+    const { sum, value } = incremented(this.values.get(key)?.value, by)
+    this.write(key, value, { ...retention, keepsTtl: true, keepsOwner: true }, commit)
+    return sum
+  }
+
+  private removeKeys({ operation, index }: CommitOf<typeof RemoveKeys>): number {
+    let count = 0
+    for (const key of operation.input) if (this.remove(opaqueText(key), index) !== undefined) count += 1
+    return count
   }
 
   private removeValue({ operation, index }: CommitOf<typeof RemoveValue>): boolean {

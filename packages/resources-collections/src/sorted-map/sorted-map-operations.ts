@@ -2,13 +2,10 @@ import {
   booleanResult,
   type CommandType,
   countField,
-  countResult,
   defineCommand,
   defineQuery,
   flagField,
-  type Opaque,
   opaqueField,
-  opaqueListField,
   type QueryType,
 } from '@copycat/kit'
 import { contentField, type Page, type PageContent, pageResult } from '../map/map-page.ts'
@@ -47,9 +44,3 @@ export const RemoveRange: CommandType<KeyBounds, boolean> = defineCommand<KeyBou
   booleanResult,
   { allowedOverQuota: true, audited: true },
 )
-
-/** Removes several keys. Returns how many of them existed. */
-export const RemoveKeys: CommandType<readonly Opaque[], number> = defineCommand('removeKeys', opaqueListField, countResult, {
-  allowedOverQuota: true,
-  audited: true,
-})

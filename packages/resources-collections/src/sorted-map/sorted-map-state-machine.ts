@@ -1,9 +1,9 @@
-import { type CommitOf, opaqueText, type StoredValue } from '@copycat/kit'
+import type { CommitOf, StoredValue } from '@copycat/kit'
 import { ApplicationError } from '@copycat/protocol'
 import type { Executor } from '@copycat/state-machine'
 import { addFields, type Page } from '../map/map-page.ts'
 import { MapStateMachine } from '../map/map-state-machine.ts'
-import { prefixEnd, endsWithKey, type KeyBounds, ReadRange, RemoveKeys, RemoveRange } from './sorted-map-operations.ts'
+import { prefixEnd, endsWithKey, type KeyBounds, ReadRange, RemoveRange } from './sorted-map-operations.ts'
 
 /** One step reads or removes at most this many entries or bytes, but at least one entry. */
 const maxStepEntries = 1_000
@@ -33,7 +33,6 @@ export class SortedMapStateMachine extends MapStateMachine {
     super.configure(executor)
     executor.register(ReadRange, this.readRange)
     executor.register(RemoveRange, this.removeRange)
-    executor.register(RemoveKeys, this.removeKeys)
   }
 
   protected override checkKey(key: string): void {
@@ -62,12 +61,6 @@ export class SortedMapStateMachine extends MapStateMachine {
       else this.remove(key, commit.index)
     }
     return hasMore
-  }
-
-  private removeKeys({ operation, index }: CommitOf<typeof RemoveKeys>): number {
-    let count = 0
-    for (const key of operation.input) if (this.remove(opaqueText(key), index) !== undefined) count += 1
-    return count
   }
 
   /**

@@ -20,6 +20,13 @@ console.log(await stock.get('apples')) // 1
 // #endregion compute
 assert.equal(await stock.get('apples'), 1)
 
+// #region increment
+const logins = await copycat.create('/failed-logins', DistributedMap<string, number>)
+console.log(await logins.increment('ada', 1, { ttl: 60_000 })) // 1
+console.log(await logins.increment('ada', 1, { ttl: 60_000 })) // 2
+// #endregion increment
+assert.equal(await logins.get('ada'), 2)
+
 // #region watch
 const seen: string[] = []
 for await (const change of stock.watch({ initial: true })) {
