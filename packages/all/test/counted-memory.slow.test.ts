@@ -50,6 +50,10 @@ const fills: Readonly<Record<string, Fill>> = {
     const lock = await copycat.create('/lock', DistributedLock)
     await times(8_000, () => void lock.tryLock(60_000).catch(() => undefined))
   },
+  'keys that are locked': async (copycat) => {
+    const lock = await copycat.create('/lock', DistributedLock)
+    await times(8_000, (at) => lock.forKey(`order ${at}`).lock())
+  },
   'metadata in groups': (copycat) =>
     times(300, async (at) => (await copycat.create(`/${at % 30}`, DistributedGroup)).join('x'.repeat(10_000))),
   'topics of subscriptions': (copycat) =>

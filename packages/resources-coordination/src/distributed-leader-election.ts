@@ -165,7 +165,7 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
   /** Returns the current leader with its data, or `undefined` if there is none. */
   async leader(options?: StrongReadOptions): Promise<Leader<T> | undefined> {
     checkOptions(options, strongReadRules)
-    const [holder] = await this.submit(new Holders(), options)
+    const [holder] = await this.submit(new Holders(this.key), options)
     return this.leaderOf(holder, new ValueDecoder(this, undefined))
   }
 

@@ -1,10 +1,10 @@
-import type { CallOptions } from '@copycat/core'
-import { callRules } from '@copycat/kit'
+import type { CallOptions, ReadOptions, WriteOptions } from '@copycat/core'
+import { callRules, opaqueText } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
-import { checkCallback, checkOptions, type InstanceTest, shareClass } from '@copycat/utils'
+import { checkCallback, checkOptions, ConfigurationError, type InstanceTest, shareClass } from '@copycat/utils'
 import { NotHeldError } from './errors.ts'
 import { Permits } from './permits/permit-operations.ts'
-import { PermitStateMachine } from './permits/permit-state-machine.ts'
+import { LockStateMachine } from './permits/lock-state-machine.ts'
 import type { LockHandle, LeasedLockHandle } from './permits/lock-handle.ts'
 import { type AcquireOptions, PermitResource, type Wait } from './permits/permit-resource.ts'
 import { type StrongReadOptions, strongReadRules } from './coordination-resource.ts'
@@ -14,6 +14,8 @@ import { type StrongReadOptions, strongReadRules } from './coordination-resource
  *
  * The lock is not reentrant. It belongs to a {@link LockHandle}, not to a session or an instance: a second `lock()` waits until
  * the first is released.
+ *
+ * To lock many things separately, such as each order, use {@link forKey} instead of a resource for each.
  */
 export class DistributedLock extends PermitResource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedLock')
@@ -25,7 +27,27 @@ export class DistributedLock extends PermitResource {
   private lost: LeasedLockHandle[] = []
 
   static stateMachine(): StateMachine {
-    return new PermitStateMachine(1, 'fixed')
+    return new LockStateMachine()
+  }
+
+  /**
+   * Returns the lock of one key within this resource: `await orders.forKey(id).withLock(ship)`. It is independent of other keys
+   * and of the lock without a key. This call sends nothing, and the cluster stores a key only while it is held or waited for.
+   *
+   * Each call returns a new instance with the same default options, so {@link unlock} needs the instance that has locked.
+   * @throws {ConfigurationError} unless the key is a string. Convert numbers, so that `17` and `'17'` can't be different locks.
+   */
+  forKey(key: string): this {
+    if (typeof key !== 'string') throw new ConfigurationError('key', key, 'must be a string')
+    const lock = this.withOptions({})
+    lock.key = opaqueText(this.serializer.encode(key))
+    return lock
+  }
+
+  override withOptions(options: ReadOptions & WriteOptions): this {
+    const lock = super.withOptions(options)
+    lock.key = this.key
+    return lock
   }
 
   /**
@@ -90,7 +112,7 @@ export class DistributedLock extends PermitResource {
   /** Whether any client holds the lock. */
   async isLocked(options?: StrongReadOptions): Promise<boolean> {
     checkOptions(options, strongReadRules)
-    const [, available] = await this.submit(new Permits(), options)
+    const [, available] = await this.submit(new Permits(this.key), options)
     return available === 0
   }
 

@@ -3,7 +3,7 @@ import { callRules } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
 import { checkInteger, checkOptions, type InstanceTest, shareClass } from '@copycat/utils'
 import { type StrongReadOptions, strongReadRules } from './coordination-resource.ts'
-import { AddPermits, Permits, maxPermits, SetPermits } from './permits/permit-operations.ts'
+import { AddPermits, Permits, maxPermits, noKey, SetPermits } from './permits/permit-operations.ts'
 import { PermitStateMachine } from './permits/permit-state-machine.ts'
 import type { LockHandle } from './permits/lock-handle.ts'
 import { type AcquireOptions, PermitResource } from './permits/permit-resource.ts'
@@ -65,7 +65,7 @@ export class DistributedSemaphore extends PermitResource {
   /** Returns the number of permits that no client holds. */
   async availablePermits(options?: StrongReadOptions): Promise<number> {
     checkOptions(options, strongReadRules)
-    const [, available] = await this.submit(new Permits(), options)
+    const [, available] = await this.submit(new Permits(noKey), options)
     return available
   }
 

@@ -25,6 +25,7 @@ import {
   Waiting,
 } from '../src/permits/permit-operations.ts'
 import { ElectionStateMachine } from '../src/permits/election-state-machine.ts'
+import { LockStateMachine } from '../src/permits/lock-state-machine.ts'
 import { PermitStateMachine } from '../src/permits/permit-state-machine.ts'
 
 describe('the state machine of permits', () => {
@@ -45,7 +46,21 @@ describe('the state machine of permits', () => {
         new AddPermits(random.integer(3) - 1),
         new SetPermits({ permits: 1 + random.integer(3), ifUnset: random.chance(0.5) }),
       ]),
-    probes: [new Permits(), new Holders(), new Waiting(), new IsPending(1)],
+    probes: [new Permits(''), new Holders(''), new Waiting(''), new IsPending(1)],
+    logs: 12,
+  })
+})
+
+describe('the state machine of a lock with keys', () => {
+  const keys = ['', 'a', 'b']
+  testStateMachine({
+    test: { describe, it },
+    create: () => new LockStateMachine(),
+    operation: (random) =>
+      random.chance(0.6)
+        ? new Acquire({ request: random.integer(6), permits: 1, wait: random.pick([0, -1, -1, 300]), data: random.pick(keys) })
+        : new Release(random.integer(6)),
+    probes: [...keys.flatMap((key) => [new Permits(key), new Holders(key), new Waiting(key)]), new IsPending(1)],
     logs: 12,
   })
 })
@@ -62,7 +77,7 @@ describe('the state machine of an election', () => {
         new Subscribe({ id: random.integer(2), topic: '' }),
         new Unsubscribe(random.integer(2)),
       ]),
-    probes: [new Holders(), new IsPending(1)],
+    probes: [new Holders(''), new IsPending(1)],
     logs: 12,
   })
 })
@@ -137,6 +152,6 @@ describe('a request that is repeated', () => {
     const session = new StateMachineTester(new PermitStateMachine(2)).register()
     const first = session.submit(new Acquire({ request: 1, permits: 1, wait: -1, data: '' }))
     expect(session.submit(new Acquire({ request: 1, permits: 1, wait: -1, data: '' }))).toBe(first)
-    expect(session.submit(new Holders())).toHaveLength(1)
+    expect(session.submit(new Holders(''))).toHaveLength(1)
   })
 })

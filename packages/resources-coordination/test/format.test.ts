@@ -26,6 +26,7 @@ import {
   WaitOver,
 } from '../src/permits/permit-operations.ts'
 import { ElectionStateMachine } from '../src/permits/election-state-machine.ts'
+import { LockStateMachine } from '../src/permits/lock-state-machine.ts'
 import { PermitStateMachine } from '../src/permits/permit-state-machine.ts'
 import { ExpireKeys, ResetKey, ReturnTokens, TakeTokens } from '../src/rate/token-operations.ts'
 import { TokenStateMachine } from '../src/rate/token-state-machine.ts'
@@ -39,9 +40,12 @@ const operations: Readonly<Record<string, Operation<unknown>>> = {
   release: new Release(300),
   waitOver: new WaitOver(300),
   isPending: new IsPending(300),
-  permits: new Permits(),
-  holders: new Holders(),
-  waiting: new Waiting(),
+  permits: new Permits(''),
+  holders: new Holders(''),
+  waiting: new Waiting(''),
+  'permits of a key': new Permits('k\xff'),
+  'holders of a key': new Holders('k\xff'),
+  'waiting for a key': new Waiting('k\xff'),
   addPermits: new AddPermits(-2),
   setPermits: new SetPermits({ permits: 300, ifUnset: true }),
   publish: new Publish('m\xff'),
@@ -95,6 +99,14 @@ const machines: Readonly<Record<string, FilledMachine>> = {
       other.submit(new Acquire({ request: 2, permits: 2, wait: 300, data: '' }))
       one.submit(new AddPermits(-1))
       one.submit(new Acquire({ request: 3, permits: 1, wait: -1, data: '' }))
+    },
+  },
+  'a lock with keys': {
+    create: () => new LockStateMachine(),
+    fill: (_, [one, other]) => {
+      one.submit(new Acquire({ request: 1, permits: 1, wait: -1, data: 'k' }))
+      other.submit(new Acquire({ request: 2, permits: 1, wait: 300, data: 'k' }))
+      other.submit(new Acquire({ request: 3, permits: 1, wait: -1, data: 'l' }))
     },
   },
   'an election': {

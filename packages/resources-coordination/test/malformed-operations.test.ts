@@ -57,7 +57,7 @@ const permitOperations = (create: () => StateMachine, most: number, resizable: b
       : { 'other permits': new AddPermits(1), 'first permits': new SetPermits({ permits: 1, ifUnset: true }) }),
   },
   noOps: [new Release(77), new Release(huge)],
-  probe: resizable ? new Permits() : new Holders(),
+  probe: resizable ? new Permits('') : new Holders(''),
 })
 
 const cases: Readonly<Record<string, MalformedOperations>> = {

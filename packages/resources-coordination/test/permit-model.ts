@@ -119,6 +119,17 @@ const lock: Kind<DistributedLock> = {
   sizes: [1],
   ask: (resource, _permits, wait, signal) => (wait === Infinity ? resource.lock({ signal }) : resource.tryLock(wait, { signal })),
 }
+/** Each request comes with one for another key, which must make no difference. */
+export const keyedLock: Kind<DistributedLock> = {
+  ...lock,
+  ask: (resource, ...rest) => {
+    resource
+      .forKey('other')
+      .lock()
+      .catch(() => undefined)
+    return lock.ask(resource.forKey('key'), ...rest)
+  },
+}
 export const readWriteLock: Kind<DistributedReadWriteLock> = {
   type: DistributedReadWriteLock,
   permits: 100,

@@ -11,8 +11,8 @@ export const resources: readonly Mutant[] = [
     edits: [
       {
         file: 'resources-coordination/src/permits/permit-state-machine.ts',
-        replace: 'for (const request of this.waiting.values()) {',
-        by: 'for (const request of [...this.waiting.values()].reverse()) {',
+        replace: 'for (const request of queue.waiters.values()) {',
+        by: 'for (const request of [...queue.waiters.values()].reverse()) {',
       },
     ],
   },
@@ -25,8 +25,22 @@ export const resources: readonly Mutant[] = [
     edits: [
       {
         file: 'resources-coordination/src/permits/permit-state-machine.ts',
-        replace: 'this.available += total - this.total',
-        by: 'this.available += Math.max(0, total - this.total)',
+        replace: 'this.total = total\n    this.grant',
+        by: 'this.total = Math.max(this.total, total)\n    this.grant',
+      },
+    ],
+  },
+  {
+    name: 'Z1-key',
+    row: 'Z1',
+    bug: 'A waiter that gives up frees a key that another request holds.',
+    caughtBy: ['I43'],
+    profile: ['resources'],
+    edits: [
+      {
+        file: 'resources-coordination/src/permits/permit-state-machine.ts',
+        replace: 'queue.waiters.delete(token)',
+        by: 'queue.waiters.delete(token)\n      if (key !== noKey) queue.taken = 0',
       },
     ],
   },
@@ -161,6 +175,14 @@ export const resources: readonly Mutant[] = [
         by: 'present === undefined',
       },
     ],
+  },
+  {
+    name: 'Z11-increment',
+    row: 'Z11',
+    bug: 'A counter in a map does not store a sum beyond 32 bits exactly.',
+    caughtBy: ['I47'],
+    profile: ['resources'],
+    edits: [{ file: 'resources-collections/src/map/counters.ts', replace: 'plain.encode(sum)', by: 'plain.encode(sum | 0)' }],
   },
   {
     name: 'Z11-block',

@@ -8,7 +8,6 @@ import {
   defineScheduledCommand,
   type FieldCodec,
   flagField,
-  noField,
   type Opaque,
   optionalCountResult,
   plainResult,
@@ -26,7 +25,7 @@ export interface Acquisition {
   readonly permits: number
   /** Longest wait in milliseconds of logged time. 0: do not wait. -1: wait without limit. */
   readonly wait: number
-  /** The data of an election candidate. Servers do not decode it. Empty: none. */
+  /** The data of an election candidate, or the key of a lock. Servers do not decode it. Empty: none. */
   readonly data: Opaque
 }
 
@@ -66,18 +65,21 @@ export const WaitOver: ScheduledCommandType<LogIndex> = defineScheduledCommand('
 /** Whether a request of this session is still waiting or holds its permits. */
 export const IsPending: QueryType<number, boolean> = defineQuery('isPending', countField, booleanResult)
 
-/** Returns the total number of permits, and the number of available ones. */
-export const Permits: QueryType<void, readonly [total: number, available: number]> = defineQuery(
+/** The key of all requests that name none. */
+export const noKey = ''
+
+/** Returns the total number of permits, and the number that are available for a key. */
+export const Permits: QueryType<Opaque, readonly [total: number, available: number]> = defineQuery(
   'permits',
-  noField,
+  restField,
   plainResult(),
 )
 
-/** Returns the current holders, in the order of their requests. */
-export const Holders: QueryType<void, readonly Holder[]> = defineQuery('holders', noField, plainResult())
+/** Returns the current holders of a key, in the order of their requests. */
+export const Holders: QueryType<Opaque, readonly Holder[]> = defineQuery('holders', restField, plainResult())
 
-/** Returns how many requests wait for permits. */
-export const Waiting: QueryType<void, number> = defineQuery('waiting', noField, countResult)
+/** Returns how many requests wait for the permits of a key. */
+export const Waiting: QueryType<Opaque, number> = defineQuery('waiting', restField, countResult)
 
 /** A holder of permits, as sent in events and results. `data` is {@link Acquisition.data}. */
 export type Holder = readonly [token: LogIndex, session: SessionId, data: Uint8Array]

@@ -1,8 +1,8 @@
-import { deletion } from '@copycat/kit'
+import { deletion, type Opaque } from '@copycat/kit'
 import { checkInteger, checkOptions, type Listener, type LogIndex, type SessionId, withoutAsyncContext } from '@copycat/utils'
 import { LockLostError, type WaitOptions } from '@copycat/core'
 import { CoordinationResource, type StrongReadOptions, strongReadRules } from '../coordination-resource.ts'
-import { Acquire, Holders, IsPending, Release, Waiting, maxWait } from './permit-operations.ts'
+import { Acquire, Holders, IsPending, noKey, Release, Waiting, maxWait } from './permit-operations.ts'
 import { waitEnded, type WaitResult } from './permit-state-machine.ts'
 import { LeasedLockHandle } from './lock-handle.ts'
 
@@ -35,16 +35,19 @@ export interface LockOwner {
 
 /** Base class of resources whose permits a `PermitStateMachine` grants. */
 export abstract class PermitResource extends CoordinationResource {
+  /** The encoded key whose permits this instance works on. Only locks have keys. */
+  protected key: Opaque = noKey
+
   /** Returns the current holders of all clients, in the order of their requests. */
   async holders(options?: StrongReadOptions): Promise<LockOwner[]> {
     checkOptions(options, strongReadRules)
-    return (await this.submit(new Holders(), options)).map(([token, session]) => ({ token, session }))
+    return (await this.submit(new Holders(this.key), options)).map(([token, session]) => ({ token, session }))
   }
 
   /** Returns the number of waiting requests from all clients. */
   async waiting(options?: StrongReadOptions): Promise<number> {
     checkOptions(options, strongReadRules)
-    return this.submit(new Waiting(), options)
+    return this.submit(new Waiting(this.key), options)
   }
 
   /**
@@ -72,7 +75,7 @@ export abstract class PermitResource extends CoordinationResource {
         },
         ask: async (limits) => {
           asked += 1
-          const acquire = new Acquire({ request, permits, wait: wait === 'forever' ? -1 : wait, data: options.data ?? '' })
+          const acquire = new Acquire({ request, permits, wait: wait === 'forever' ? -1 : wait, data: options.data ?? this.key })
           const answer = await (options.retries === true
             ? this.submitWithRetry(acquire, () => !isJudged && options.signal?.aborted !== true)
             : this.submit(acquire, limits))
@@ -104,7 +107,10 @@ export abstract class PermitResource extends CoordinationResource {
         onLeaseEnd,
         sendRelease: (how) => this.submitRelease(new Release(request), how),
       })
-      const deletions = this.onEvent(deletion, () => handle.lose(new LockLostError(`'${this.path}' was deleted`)))
+      // Unlike `onEvent`, this is not called for the grants of other requests, of which a client may hold thousands.
+      const deletions = this['~context'].onAnswer(request, (event) => {
+        if (deletion.match(event) !== undefined) handle.lose(new LockLostError(`'${this.path}' was deleted`))
+      })
       // A gap means that events were lost, possibly the resource's deletion event. So ask the cluster if the lock is still held.
       const gaps = this.onGap(() => this.confirm(handle, request))
       handle.closeAtEnd(deletions, gaps)

@@ -1,5 +1,14 @@
 import { EventType } from '@copycat/core'
-import { type CommitOf, IncrementalLoop, notifyDeletion, opaqueBytes, opaqueText, RequestTable, usersOf } from '@copycat/kit'
+import {
+  type CommitOf,
+  IncrementalLoop,
+  KeyTable,
+  notifyDeletion,
+  opaqueBytes,
+  opaqueText,
+  RequestTable,
+  usersOf,
+} from '@copycat/kit'
 import type { StateSummary } from '@copycat/protocol'
 import {
   cannotFail,
@@ -24,6 +33,7 @@ import {
   IsPending,
   Permits,
   maxPermits,
+  noKey,
   Release,
   SetPermits,
   Waiting,
@@ -54,22 +64,32 @@ interface Request {
   readonly since: number
 }
 
+/** The requests for one key, in the order of their tokens. It exists only while there are any. */
+interface Queue {
+  readonly holders: Map<LogIndex, Request>
+  readonly waiters: Map<LogIndex, Request>
+  /** The permits that the holders have. It exceeds the total for a while after a semaphore was made smaller. */
+  taken: number
+}
+
 /**
  * The replicated state of locks, semaphores and elections. It grants permits strictly in the order of the requests, also if a
  * later request needs fewer permits. So no request starves, and fencing tokens ascend.
  *
  * A lock has one permit. A read-write lock has very many: a reader takes one, and a writer takes all.
+ *
+ * Each key has its own permits and its own queue. Only locks have more than one key: see {@link keyOf}.
  */
 export class PermitStateMachine extends StateMachine implements Snapshottable {
   static override readonly deterministic = true
 
   private readonly size: 'fixed' | 'changeable'
   private total: number
-  private available: number
   private isSized = false
-  /** Requests that hold permits, in the order of their tokens. */
+  /** The requests of all keys that hold permits, by their tokens. */
   private readonly held = new Map<LogIndex, Request>()
   private readonly waiting = new Map<LogIndex, Request>()
+  private readonly queues = new KeyTable<Queue>()
   private readonly requests = new RequestTable<Request>()
   private readonly loop = new IncrementalLoop((session) => this.endSession(session))
   private readonly timers = new Map<LogIndex, Scheduled>()
@@ -93,7 +113,6 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
     super()
     this.size = size
     this.total = permits
-    this.available = permits
   }
 
   configure(executor: Executor): void {
@@ -103,9 +122,9 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
     executor.register(Release, ({ operation, session }) => this.release(session.id, operation.input))
     executor.register(WaitOver, this.waitOver)
     executor.register(IsPending, ({ operation, session }) => this.requests.has(session.id, operation.input), cannotFail)
-    executor.register(Permits, () => [this.total, Math.max(0, this.available)] as const)
-    executor.register(Holders, () => this.holders())
-    executor.register(Waiting, () => this.waiting.size)
+    executor.register(Permits, ({ operation }) => [this.total, Math.max(0, this.available(opaqueText(operation.input)))] as const)
+    executor.register(Holders, ({ operation }) => this.holders(opaqueText(operation.input)))
+    executor.register(Waiting, ({ operation }) => this.waiterCount(opaqueText(operation.input)))
     executor.register(AddPermits, this.addPermits)
     executor.register(SetPermits, this.setPermits)
   }
@@ -137,9 +156,15 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
     return this.requests.sessions()
   }
 
-  /** The current holders, in the order of their requests. */
-  protected holders(): Holder[] {
-    return limitedList(this.held.values()).map(({ token, session, data }) => [token, session, opaqueBytes(data)] as const)
+  /** The current holders of a key, in the order of their requests. */
+  protected holders(key: string = noKey): Holder[] {
+    const holders = limitedList(this.queues.get(key)?.holders.values() ?? [])
+    return holders.map(({ token, session, data }) => [token, session, opaqueBytes(data)] as const)
+  }
+
+  /** The key whose permits a request with this data asks for. Override it only if there is one permit: see {@link grant}. */
+  protected keyOf(_data: string): string {
+    return noKey
   }
 
   /** Called at the end of each step in which the set of holders may have changed. */
@@ -154,15 +179,11 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
   }
 
   *installInSlices(chunks: Iterable<Uint8Array>): SnapshotInstallation {
-    for (const map of [this.held, this.waiting, this.timers]) map.clear()
+    for (const map of [this.held, this.waiting, this.queues, this.timers]) map.clear()
     yield* this.parts.installInSlices(chunks)
-    this.available = this.total
     yield* this.requests.forEachInOrder(
       ({ token }) => token,
-      (request) => {
-        if (request.isHeld) this.hold(request)
-        else this.waiting.set(request.token, request)
-      },
+      (request) => this.index(request),
     )
     yield* forEachInSlices(this.executor!.eachScheduled(), (timer) => {
       if (timer.operation instanceof WaitOver) this.timers.set(timer.operation.input, timer)
@@ -173,8 +194,11 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
     for (const request of this.requests.of(session)) {
       if (this.loop.shouldYield(session)) return this.holdersChanged()
       this.remove(request)
+      // A later slice would not know which keys this one has freed.
+      const key = this.keyOf(request.data)
+      if (key !== noKey) this.grant(key)
     }
-    this.grant()
+    this.grant(noKey)
     this.holdersChanged()
   }
 
@@ -195,14 +219,14 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
       isHeld: false,
       since: timeOfDay,
     }
-    if (this.waiting.size === 0 && this.mayHold(asked)) {
-      this.hold(asked)
+    const key = this.keyOf(asked.data)
+    if (this.waiterCount(key) === 0 && permits <= this.available(key)) {
+      this.add({ ...asked, isHeld: true })
       this.holdersChanged()
       return heldAnswer(index, true)
     }
     if (wait === 0) return undefined
-    this.requests.set(asked)
-    this.waiting.set(index, asked)
+    this.add(asked)
     if (wait > 0) this.timers.set(index, this.executor!.schedule(wait, new WaitOver(index)))
     return heldAnswer(index, false)
   }
@@ -210,11 +234,10 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
   private release(session: SessionId, number: number): boolean {
     const request = this.requests.get(session, number)
     if (request === undefined) return false
-    const isHeld = this.held.has(request.token)
     this.remove(request)
-    this.grant()
+    this.grant(this.keyOf(request.data))
     this.holdersChanged()
-    return isHeld
+    return request.isHeld
   }
 
   private waitOver({ operation: { input: token } }: CommitOf<typeof WaitOver>): void {
@@ -223,7 +246,7 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
     this.remove(request)
     this.tell(request, undefined)
     // The next request may need fewer permits, so that it can get them now.
-    this.grant()
+    this.grant(this.keyOf(request.data))
     this.holdersChanged()
   }
 
@@ -247,34 +270,54 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
     if (Math.abs(permits) > maxPermits) throw new RangeError(`one call can specify at most ${maxPermits} permits, not ${permits}`)
   }
 
-  /** Holders keep their permits, so `available` may be negative until enough are released. */
+  /** Holders keep their permits, so nothing may be available until enough are released. */
   private resize(total: number): number {
     this.isSized = true
-    this.available += total - this.total
     this.total = total
-    this.grant()
+    this.grant(noKey)
     return total
   }
 
-  private mayHold({ permits }: Request): boolean {
-    return permits <= this.available
+  private available(key: string): number {
+    return this.total - (this.queues.get(key)?.taken ?? 0)
   }
 
-  private grant(): void {
-    for (const request of this.waiting.values()) {
-      if (!this.mayHold(request) || this.loop.shouldYield()) return
+  private waiterCount(key: string): number {
+    return this.queues.get(key)?.waiters.size ?? 0
+  }
+
+  /** Only the loop for {@link noKey} can be long and is resumed. Other keys have one permit, so they grant at most once. */
+  private grant(key: string): void {
+    const queue = this.queues.get(key)
+    if (queue === undefined) return
+    for (const request of queue.waiters.values()) {
+      if (request.permits > this.total - queue.taken || (key === noKey && this.loop.shouldYield())) return
+      queue.waiters.delete(request.token)
       this.waiting.delete(request.token)
       this.stopTimer(request.token)
-      this.hold({ ...request, since: this.executor!.context.timeOfDay() })
+      this.add({ ...request, isHeld: true, since: this.executor!.context.timeOfDay() })
       this.tell(request, request.token)
     }
   }
 
-  private hold(request: Request): void {
-    const held = { ...request, isHeld: true }
-    this.requests.set(held)
-    this.held.set(request.token, held)
-    this.available -= request.permits
+  private add(request: Request): void {
+    this.requests.set(request)
+    this.index(request)
+  }
+
+  /** Adds a request to the structures that a snapshot does not contain. */
+  private index(request: Request): void {
+    const key = this.keyOf(request.data)
+    let queue = this.queues.get(key)
+    if (queue === undefined) this.queues.set(key, (queue = { holders: new Map(), waiters: new Map(), taken: 0 }))
+    if (request.isHeld) {
+      this.held.set(request.token, request)
+      queue.holders.set(request.token, request)
+      queue.taken += request.permits
+    } else {
+      this.waiting.set(request.token, request)
+      queue.waiters.set(request.token, request)
+    }
   }
 
   private tell({ session, request }: Request, token: LogIndex | undefined): void {
@@ -283,8 +326,16 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
 
   private remove(request: Request): void {
     const { token, permits } = request
-    if (this.held.delete(token)) this.available += permits
-    else this.waiting.delete(token)
+    const key = this.keyOf(request.data)
+    const queue = this.queues.get(key)!
+    if (this.held.delete(token)) {
+      queue.holders.delete(token)
+      queue.taken -= permits
+    } else {
+      this.waiting.delete(token)
+      queue.waiters.delete(token)
+    }
+    if (queue.holders.size + queue.waiters.size === 0) this.queues.delete(key)
     this.stopTimer(token)
     this.requests.delete(request)
   }

@@ -19,6 +19,8 @@ const holdMillis = 900
 const quickHoldMillis = 200
 /** Permits of each semaphore at first. Clients change the number between this and the most that one of them asks for. */
 const permits = 3
+/** What follows the path of a lock: nothing, or a key. The oracle judges each as a lock of its own. */
+const keys = ['', '#a', '#a', '#a', '#b']
 
 /** Clients that hold locks and permits of semaphores, and that win elections (I43, I44). */
 export class Holders {
@@ -39,8 +41,13 @@ export class Holders {
     this.jobs = new LeaderJobs(calls)
   }
 
+  /** Makes several requests at once, because the keys would rarely be contended otherwise. */
+  async lockKeys(path: string, actor: Actor): Promise<void> {
+    await Promise.all(Array.from({ length: 3 }, () => this.lock(path + actor.random.pick(keys), actor)))
+  }
+
   async lock(path: string, actor: Actor): Promise<void> {
-    const lock = await this.calls.create(path, DistributedLock, actor)
+    const lock = await this.lockAt(path, actor)
     if (lock === undefined) return
     const { random } = actor
     if (random.chance(1, 4)) {
@@ -50,6 +57,12 @@ export class Holders {
     const wait = random.chance(1, 2) ? undefined : random.pick([0, random.integer(2_000)])
     const demand = { path, total: 1, permits: 1, mayBeRefused: wait !== undefined }
     await this.hold(demand, actor, (signal) => (wait === undefined ? lock.lock({ signal }) : lock.tryLock(wait, { signal })))
+  }
+
+  private async lockAt(path: string, actor: Actor): Promise<DistributedLock | undefined> {
+    const [resource, key] = path.split('#')
+    const lock = await this.calls.create(resource!, DistributedLock, actor)
+    return key === undefined ? lock : lock?.forKey(key)
   }
 
   async semaphore(path: string, actor: Actor): Promise<void> {
@@ -196,7 +209,7 @@ export class Holders {
       return
     }
     if (path.startsWith('/lock')) {
-      const lock = await this.calls.create(path, DistributedLock, actor)
+      const lock = await this.lockAt(path, actor)
       if (
         lock !== undefined
         && (await this.calls.attempt('isLocked', actor, () => lock.isLocked({ timeout: deadline }))) === true

@@ -32,7 +32,20 @@ import { Writers } from './writers.ts'
 type RaftClient = Awaited<ReturnType<ClientWorld['open']>>
 
 /** What the clients of a run do. */
-const kinds = ['lock', 'semaphore', 'election', 'queue', 'map', 'value', 'long', 'ttl', 'deletion', 'ephemeral'] as const
+const kinds = [
+  'lock',
+  'semaphore',
+  'election',
+  'queue',
+  'map',
+  'value',
+  'long',
+  'ttl',
+  'deletion',
+  'ephemeral',
+  'counter',
+  'lock-keys',
+] as const
 type Kind = (typeof kinds)[number] | 'bank' | 'ledger' | 'vault'
 
 const types: readonly ResourceType[] = [
@@ -219,6 +232,8 @@ export class ResourceWorkload implements Workload {
         return this.vaults.act(actor)
       case 'lock':
         return this.holders.lock(path, actor)
+      case 'lock-keys':
+        return this.holders.lockKeys(path, actor)
       case 'semaphore':
         return this.holders.semaphore(path, actor)
       case 'election':
@@ -233,6 +248,8 @@ export class ResourceWorkload implements Workload {
         return this.writers.value(path, actor)
       case 'long':
         return this.writers.long(path, actor)
+      case 'counter':
+        return this.writers.counter(path, actor)
       case 'ttl':
         return this.lifetimes.ttl(actor)
       case 'deletion':

@@ -134,6 +134,25 @@ export class Writers {
     }
   }
 
+  /** Counters in a map. The amounts for the key `large` take its value through the longer encodings of numbers. */
+  async counter(path: string, actor: Actor): Promise<void> {
+    const map = await this.calls.create(path, DistributedMap<string, number>, actor)
+    if (map === undefined) return
+    const { random, world } = actor
+    const key = random.pick(['small', 'large'])
+    const delta = random.between(-5, 9) * (key === 'large' ? 2 ** 29 : 13)
+    const method = random.pick(['get', 'increment', 'increment', 'compute'] as const)
+    const options = { timeout: deadline }
+    const calls = {
+      get: () => map.get(key, options),
+      increment: () => map.increment(key, delta, options),
+      compute: () => map.compute(key, (count = 0) => count + delta, options),
+    }
+    const input = method === 'get' ? ({ type: 'get' } as const) : ({ type: 'add', delta } as const)
+    const pending = this.values.counters.invoke(actor.name, `${path} ${key}`, input, world.now())
+    await this.calls.judged(method, actor, pending, calls[method], (count) => count ?? 0)
+  }
+
   async long(path: string, actor: Actor): Promise<void> {
     const long = await this.calls.create(path, DistributedAtomicLong, actor)
     if (long === undefined) return

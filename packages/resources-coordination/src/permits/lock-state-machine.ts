@@ -1,0 +1,14 @@
+import { PermitStateMachine } from './permit-state-machine.ts'
+
+/** The replicated state of a lock: one permit for each key. A request names its key in its data. */
+export class LockStateMachine extends PermitStateMachine {
+  static override readonly deterministic = true
+
+  constructor() {
+    super(1, 'fixed')
+  }
+
+  protected override keyOf(data: string): string {
+    return data
+  }
+}

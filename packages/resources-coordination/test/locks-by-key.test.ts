@@ -1,0 +1,126 @@
+import { settled } from '@copycat/resource-manager/test/worlds'
+import { createFixture, type ResourceFixture } from '@copycat/resource-manager/testing'
+import { memoryOf } from '@copycat/state-machine'
+import { describe, expect, it } from 'vitest'
+import { DistributedLock } from '../src/index.ts'
+import { behavesAsAList, keyedLock } from './permit-model.ts'
+
+function times<T>(count: number, call: (at: number) => Promise<T>): Promise<T[]> {
+  return Promise.all(Array.from({ length: count }, (_, at) => call(at)))
+}
+
+/** The size of the server's snapshot, and the memory of all that the clients and the server refer to. */
+function footprintOf(fixture: ResourceFixture<DistributedLock>): { snapshot: number; memory: number } {
+  const snapshot = [...fixture.cluster.runtime.snapshot()].reduce((sum, chunk) => sum + chunk.length, 0)
+  return { snapshot, memory: memoryOf(fixture) }
+}
+
+async function expectNothingLeft(use: (fixture: ResourceFixture<DistributedLock>) => Promise<void>): Promise<void> {
+  const fixture = await createFixture(DistributedLock)
+  for (const { resource } of fixture.parties) await (await resource.forKey('first').lock()).release()
+  const before = footprintOf(fixture)
+  await use(fixture)
+  await settled()
+  const after = footprintOf(fixture)
+  // Counters, such as the sequence number of timers, may have grown by a few bytes.
+  expect(after.snapshot).toBeLessThan(before.snapshot + 16)
+  expect(after.memory).toBeLessThan(before.memory + 2_000)
+}
+
+describe('the lock of a key', () => {
+  it('is granted in the order of the requests, with aborted calls and lost sessions', () => behavesAsAList(keyedLock))
+
+  it('is independent of other keys and of the lock without a key', async () => {
+    const [one, other] = (await createFixture(DistributedLock)).parties
+    const keys = ['a', 'b', '', '\ud800', '\ud801', 'é'.repeat(20_000)]
+    const handles = [await one!.resource.lock()]
+    for (const key of keys) handles.push((await one!.resource.forKey(key).tryLock())!)
+    for (const key of keys) expect(await other!.resource.forKey(key).tryLock()).toBeUndefined()
+    const [a, b] = [other!.resource.forKey('a'), other!.resource.forKey('b')]
+    const next = a.lock()
+    await handles[0]!.release()
+    await handles[2]!.release()
+    expect([await a.isLocked(), await b.isLocked(), await other!.resource.isLocked()]).toEqual([true, false, false])
+    expect([await a.waiting(), await b.waiting(), await other!.resource.waiting()]).toEqual([1, 0, 0])
+    expect([await a.holders(), await b.holders()]).toEqual([[{ token: handles[1]!.token, session: one!.client.session }], []])
+    await handles[1]!.release()
+    await next
+    await a.unlock()
+    expect(await a.isLocked()).toBe(false)
+  })
+
+  it('has rising tokens although the key is forgotten in between', async () => {
+    const { resource } = (await createFixture(DistributedLock)).parties[0]!
+    const first = await resource.forKey('a').withLock(({ token }) => token)
+    expect(await resource.forKey('a').withLock(({ token }) => token)).toBeGreaterThan(first)
+  })
+
+  it('keeps its key and its default options, in whichever order they are set', async () => {
+    const { resource } = (await createFixture(DistributedLock)).parties[0]!
+    await resource.forKey('a').withOptions({ timeout: 100 }).lock()
+    expect([await resource.forKey('a').isLocked(), await resource.isLocked()]).toEqual([true, false])
+    const aborted = resource.withOptions({ signal: AbortSignal.abort() })
+    await expect(aborted.forKey('b').lock()).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
+  })
+
+  it.each([17, undefined, null, {}])('refuses the key %o', async (key) => {
+    const { resource } = (await createFixture(DistributedLock)).parties[0]!
+    expect(() => resource.forKey(key as string)).toThrow('must be a string')
+  })
+
+  it('guards a transaction, keeps the resource from being deleted, and is lost if that is forced', async () => {
+    const [one, other] = (await createFixture(DistributedLock)).parties
+    const handle = await one!.resource.forKey('a').lock()
+    await one!.copycat.transaction((t) => t.require(handle))
+    await expect(other!.copycat.delete('/it')).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_HELD' })
+    await other!.copycat.delete('/it', { force: true })
+    await settled()
+    expect(handle.signal.reason).toMatchObject({ code: 'COPYCAT_LOCK_LOST' })
+  })
+})
+
+describe('locks by key leave nothing behind', () => {
+  it('after 100,000 keys were each locked once', { tags: ['heavy'], timeout: 120_000 }, () =>
+    expectNothingLeft(async ({ parties }) => {
+      for (let batch = 0; batch < 100; batch++)
+        await times(1_000, (at) => parties[at % 2]!.resource.forKey(`order ${batch}.${at}`).withLock(() => undefined))
+    }),
+  )
+
+  it('after waits that were aborted, timed out or refused', () =>
+    expectNothingLeft(async ({ cluster, parties: [one, other] }) => {
+      const handles = await times(100, (at) => one!.resource.forKey(`${at}`).lock())
+      const controller = new AbortController()
+      const waits = times(100, (at) => {
+        const lock = other!.resource.forKey(`${at}`)
+        const { signal } = controller
+        return Promise.allSettled([lock.lock({ signal }), lock.lock({ timeout: 50 }), lock.tryLock(50), lock.tryLock()])
+      })
+      await settled()
+      controller.abort()
+      cluster.advance(50)
+      await waits
+      for (const handle of handles) await handle.release()
+    }))
+
+  it('after a session expired with more keys than one step releases, each of which goes to its next waiter', () =>
+    expectNothingLeft(async ({ cluster, parties: [one, other] }) => {
+      const count = 1_500
+      await times(count, (at) => one!.resource.forKey(`${at}`).lock())
+      const lost = times(count, (at) =>
+        one!.resource
+          .forKey(`${at}`)
+          .lock()
+          .catch(() => undefined),
+      )
+      let granted = 0
+      const next = times(count, (at) => other!.resource.forKey(`${at}`).withLock(() => (granted += 1)))
+      await settled()
+      one!.client.end('expired')
+      one!.client.recover()
+      await settled()
+      expect(granted).toBeLessThan(count)
+      for (let slice = 0; slice < 100; slice++) cluster.advance(1)
+      await Promise.all([lost, next])
+    }))
+})
