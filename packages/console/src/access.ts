@@ -17,8 +17,7 @@ export class Access {
   /** @throws {ConfigurationError} when the token is too short. */
   constructor(token: string) {
     if (typeof token !== 'string' || token.length < minTokenLength)
-      // Pass `undefined` as the value, so that the token never appears in an error message or a log.
-      throw new ConfigurationError('token', undefined, `must be at least ${minTokenLength} characters long`)
+      throw new ConfigurationError('token', '(hidden)', `must be at least ${minTokenLength} characters long`)
     this.tokenHash = hashOf(token, 'comparison')
     const proof = hashOf(token, 'value').toString('hex')
     // Derive the cookie's name from the token. Browsers share cookies between ports, so two consoles on one host would clash.

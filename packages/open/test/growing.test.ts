@@ -96,6 +96,14 @@ describe('a member with an address', () => {
     expect(box!.file.members).toEqual([{ id: 1, ...parseAddress(other!.address) }])
   })
 
+  it('refuses to start as a copy of the only member if it is meant to join that member', async () => {
+    const [first, clone] = await boxes(2)
+    const { all, token } = await grow([first!])
+    await all[0]!.close()
+    cpSync(first!.dataDir, clone!.dataDir, { recursive: true })
+    await expect(clone!.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
+  })
+
   it('refuses to start as a clone, and moves with the member list from its error', async () => {
     const [first, second, clone] = await boxes(3)
     const { all } = await grow([first!, second!])
@@ -259,6 +267,18 @@ describe('joinToken', () => {
     await expect(web.joinToken()).rejects.toMatchObject({ code: 'COPYCAT_FORBIDDEN' })
     await web.close()
     expect(await (await second!.open({ ...asClient, secret: oldSecret })).joinToken()).toBe(await founder.joinToken())
+  })
+
+  it("works in a script that only knows a member's directory, and fails at once if no member runs", async () => {
+    const [box, copy] = await boxes(2)
+    const asScript = { address: undefined, role: 'client', waitForCluster: false } as const
+    await expect(copy!.open({ ...asScript, secret: oldSecret })).rejects.toThrow(/holds no member/)
+    const { all, token } = await grow([box!])
+    cpSync(join(box!.dataDir, 'member.json'), join(copy!.dataDir, 'member.json'))
+    const script = await copy!.open(asScript)
+    expect(await script.joinToken()).toBe(token)
+    await all[0]!.close()
+    await expect(script.joinToken()).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_CONNECT_FAILED' })
   })
 
   it('is refused by a development cluster', async () => {

@@ -26,6 +26,11 @@ class Box {
     onTestFinished(() => this.stop('SIGKILL'))
   }
 
+  /** What the running product has printed when it has exited. */
+  get ended(): Promise<string> {
+    return this.running!.ended
+  }
+
   /** Runs an action of the product, and returns what it prints. */
   run(...args: string[]): Promise<string> {
     return this.spawn(args).ended
@@ -90,8 +95,11 @@ it('goes from one box to three, replaces one, and goes back to one', { timeout: 
   expect(await replacement.note('list')).toBe('milk, eggs')
   await expect.poll(() => typesAt(replacement), { timeout: 30_000 }).toEqual(['1 voter', '2 voter', '3 voter'])
 
-  for (const id of ['3', '2']) await replacement.run('remove', id)
-  await Promise.all([replacement, second, third].map((box) => box.stop('SIGTERM')))
+  await replacement.run('remove', '3')
+  expect(await third.ended).toContain('was removed from its cluster')
+  await second.stop('SIGKILL')
+  await replacement.run('remove', '2', '--force')
+  await replacement.stop('SIGTERM')
   await replacement.start()
   expect([await replacement.note('list'), await typesAt(replacement)]).toEqual(['milk, eggs', ['1 voter']])
 })

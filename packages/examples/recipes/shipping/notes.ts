@@ -2,9 +2,11 @@
 import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { text } from 'node:stream/consumers'
+// #region imports
 import { type CopycatInstance, DistributedMap, drainOnSignals, openCopycat } from '@copycat/all'
 import { AdminClient } from '@copycat/client'
 import { serveConsole } from '@copycat/console'
+// #endregion imports
 
 interface Config {
   readonly dataDir: string
@@ -16,18 +18,19 @@ interface Config {
 
 const config = JSON.parse(readFileSync('notes.json', 'utf8')) as Config
 
-async function main(action: string | undefined, id: string | undefined): Promise<void> {
+async function main([action, id, flag]: readonly string[]): Promise<void> {
   // #region glue
   const { dataDir, address, join = false } = config
   if (action === 'setup') return (await openCopycat({ dataDir, address, bootstrap: 'single' })).close()
   if (action === 'start') return serve(await openCopycat({ dataDir, address, join }))
-  await using copycat = await openCopycat({ dataDir, role: 'client' })
+  await using copycat = await openCopycat({ dataDir, role: 'client', waitForCluster: false })
   if (action === 'token') return console.log(await copycat.joinToken())
   // #endregion glue
   // #region members
   await using admin = new AdminClient(copycat.connection)
-  if (action === 'remove') await admin.remove(Number(id))
-  const { report } = (await admin.reports()).find((each) => each.report?.state === 'leader') ?? {}
+  if (action === 'remove') await admin.remove(Number(id), { force: flag === '--force' })
+  const reports = (await admin.reports()).flatMap(({ report }) => report ?? [])
+  const [report] = reports.toSorted((a, b) => b.lastApplied - a.lastApplied)
   for (const member of report?.members ?? []) console.log(member.id, member.type, `${member.host}:${member.port}`)
   // #endregion members
 }
@@ -49,7 +52,7 @@ async function serve(copycat: CopycatInstance): Promise<void> {
   server.listen(config.port, '127.0.0.1', () => console.log(`Notes is ready. Its console is at ${page.url}`))
 }
 
-main(process.argv[2], process.argv[3]).catch((error: Error & { code?: string }) => {
+main(process.argv.slice(2)).catch((error: Error & { code?: string }) => {
   console.error(`${error.code}: ${error.message}`)
   process.exitCode = 1
 })

@@ -1,6 +1,6 @@
 import { CopycatError } from '@copycat/utils'
 
-/** The token is damaged, or its cluster no longer exists. The message never contains any part of it. */
+/** The token is damaged, or another cluster runs at its addresses. The message never contains any part of it. */
 export function invalidToken(problem: string): CopycatError {
   const message = `${problem}. Get a new token from a running member, with \`copycat token\` or joinToken()`
   return new CopycatError('COPYCAT_INVALID_TOKEN', message, { outcome: 'not-applied' })

@@ -85,7 +85,7 @@ function testRunnerOf(env: Environment): string | undefined {
  */
 export function placementOf(settings: Settings, { env, role, hostname = systemHostname() }: ProcessFacts): Placement {
   const { members, dataDir, client, sources } = settings
-  if (members === undefined) return localPlacement(settings, env)
+  if (members === undefined) return localPlacement(settings, env, role)
   if (role === 'client') return { kind: 'client', members, reason: "its role option is 'client'" }
   const own = ownEntry(settings, members, hostname)
   if (own === undefined) {
@@ -117,10 +117,16 @@ function reasonForMember({ address, memberId, stored, sources }: Settings, hostn
  * Chooses a local development cluster. Throws on any sign of a deployment, where each instance would be a separate cluster
  * and all would get the same lock.
  */
-function localPlacement(settings: Settings, env: Environment): Placement {
+function localPlacement(settings: Settings, env: Environment, role: ProcessFacts['role']): Placement {
   const dataDir = settings.dataDir === undefined ? findLocalDirectory() : resolve(settings.dataDir)
   const sign = signOfDeployment(settings, env, dataDir)
   if (sign === undefined) return { kind: 'local', dataDir }
+  if (role === 'client' && settings.dataDir !== undefined) {
+    const message =
+      `${dataDir} holds no member that was set up with an address, so this client cannot find its cluster. Check that the volume `
+      + `is mounted and that this user can read it, or set ${variables.members}`
+    throw new ConfigurationError(settings.sources.dataDir, settings.dataDir, "must be a member's data directory", message)
+  }
   const advice =
     'Set COPYCAT_MEMBERS (such as shop-{0..2}.shop), COPYCAT_SECRET and COPYCAT_DATA_DIR. For a single instance, set '
     + 'COPYCAT_ADDRESS=127.0.0.1, COPYCAT_DATA_DIR and, for the first start, COPYCAT_BOOTSTRAP=single. For development, set '

@@ -116,7 +116,7 @@ function explained(error: unknown): unknown {
   if (CopycatError.is(error, 'COPYCAT_UNREACHABLE_ADDRESS'))
     return unreachableAddress(`${error.message}. Check this machine's address, and that no firewall is blocking its port`)
   if (!CopycatError.is(error, 'COPYCAT_TIMEOUT') && !CopycatError.is(error, 'COPYCAT_INDETERMINATE')) return error
-  const message = `the cluster cannot admit a member without a majority of its voters. Start them first: ${error.message}`
+  const message = 'the cluster cannot admit a member without a majority of its voters. Start them, and try again'
   return new TimeoutError(message, { outcome: 'not-applied', cause: error })
 }
 

@@ -125,8 +125,19 @@ function withFile(given: Settings, file: MemberFile, directory: string, ports: S
   }
   if (given.members !== undefined) return withOwnEntry(settings, given.members)
   const members = file.members.map((member) => (member.id === memberId ? { ...member, ...given.address } : member))
-  if (members.length === 1 || isSameAddress(ownEntryOf(file), given.address!)) return { ...settings, members }
-  throw movedMember(given, file, members)
+  const before = ownEntryOf(file)
+  if (isSameAddress(before, given.address!)) return { ...settings, members }
+  if (members.length > 1) throw movedMember(given, file, members)
+  if (token?.addresses.some((address) => isSameAddress(address, before)) === true) throw copiedMember(directory, before)
+  return { ...settings, members }
+}
+
+/** A sole member may move. But with a token for its old address, this is a copy that was meant to join the original. */
+function copiedMember(directory: string, original: Member): IdentityError {
+  return new IdentityError(
+    `${directory} is a copy of the data directory of the member at ${formatAddress(original)}, so it would run as a second `
+      + 'cluster instead of joining. Give this machine an empty data directory. If it is that member and has only moved, unset join',
+  )
 }
 
 /** A copy of a member's machine knows the secret and the peers, and would take that member's place while it is down. */
@@ -143,7 +154,7 @@ function movedMember({ address, sources }: Settings, file: MemberFile, members: 
 function otherCluster(directory: string, clusterId: string | undefined, token: JoinToken): IdentityError {
   return new IdentityError(
     `${directory} holds the data of cluster ${clusterId}, but the join token is for cluster ${token.clusterId}. `
-      + 'Clusters cannot be merged. To join anyway, move the directory aside',
+      + 'To keep this data, as after a restore, unset join (COPYCAT_JOIN). To join that cluster without it, move the directory aside',
   )
 }
 

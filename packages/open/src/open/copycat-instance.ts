@@ -20,7 +20,7 @@ export interface CopycatInstance extends Copycat, Pick<CopycatClient, 'onStateCh
    * Returns a token with which another machine joins this cluster, as the `join` option of `openCopycat`. It holds the members'
    * addresses, the cluster id and the secret, so it is as sensitive as the secret, and valid until that changes.
    * @throws (rejects) `COPYCAT_FORBIDDEN` in a client that lacks the members' secret; {ConfigurationError} for a development
-   * cluster; {TimeoutError} in a client that no member answers.
+   * cluster; `COPYCAT_TRANSPORT_CONNECT_FAILED` in a client that no member answers.
    */
   joinToken(): Promise<string>
   /** Drains and closes for all callers of `openCopycat`, as described under {@link Copycat.drain}. */

@@ -104,7 +104,8 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
   }
 
   async joinToken(): Promise<string> {
-    await this.openedWithin({ timeout: this.request.options.callTimeout ?? 30_000 })
+    // A member may not know its cluster before it has opened. A client asks the members, which needs no session.
+    if (this.role === 'member') await this.openedWithin({ timeout: this.request.options.callTimeout ?? 30_000 })
     return this.runner!.joinToken()
   }
 

@@ -111,7 +111,8 @@ export class RoleRunner {
       const { members, transport, clusterId } = plan.client
       await using admin = new AdminClient({ members, transport, ...(clusterId !== undefined && { clusterId }) })
       const reports = (await admin.reports()).flatMap(({ report }) => report ?? [])
-      if (reports.length === 0) throw new TimeoutError('no member is responding', { outcome: 'not-applied' })
+      if (reports.length === 0)
+        throw new TransportError('COPYCAT_TRANSPORT_CONNECT_FAILED', 'no member is responding. Start one to get a join token')
       return reports.reduce((newest, report) => (report.lastApplied > newest.lastApplied ? report : newest))
     })
   }
