@@ -32,7 +32,7 @@ describe('mutants', () => {
     const unnamed = historical.filter(({ caughtBy, test }) => caughtBy.length === 0 && test === undefined)
     expect(unnamed.map(({ name }) => name)).toEqual(['M1'])
     for (const id of historical.flatMap(({ caughtBy }) => caughtBy))
-      expect(id).toMatch(/^(I([1-9]|[1-4]\d|5[0-3]|6[015]|[7-9][0-3]|8[5-7]|9[4-7]|10[0-5])|V([1-9]|1[01]))$/)
+      expect(id).toMatch(/^(I([1-9]|[1-4]\d|5[0-3]|6[015]|[7-9][0-3]|8[5-7]|9[4-7]|10[0-5]|110)|V([1-9]|1[01]))$/)
   })
 })
 
