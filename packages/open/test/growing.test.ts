@@ -117,6 +117,22 @@ describe('a member with an address', () => {
     await expect.poll(() => first!.file.members, eventually).toContainEqual({ id: 2, ...parseAddress(clone!.address) })
   })
 
+  it('remembers a move of all members, even if they close as soon as they have opened', async () => {
+    const [first, second, ...places] = await boxes(4)
+    const { all } = await grow([first!, second!])
+    await all[0]!.server!.cluster.promote(2)
+    for (const copycat of all.toReversed()) await copycat.close()
+    const [one, two] = places.map(({ address }) => address)
+    // One process cannot open the same list twice, so the second list has a spare entry.
+    const moved = await Promise.all([
+      first!.open({ address: one, members: `${one},${two}` }),
+      second!.open({ address: two, members: `${one},${two},127.0.0.1:1` }),
+    ])
+    await Promise.all(moved.map((copycat) => copycat.close()))
+    const again = await Promise.all([first!.open({ address: one }), second!.open({ address: two })])
+    expect(await Promise.all(again.map(read))).toEqual(['stored', 'stored'])
+  })
+
   it('reports bootstrap as unsafe once there are other members, until it is restarted without', async () => {
     const [first, second] = await boxes(2)
     const { all } = await grow([first!, second!])

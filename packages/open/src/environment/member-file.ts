@@ -58,7 +58,7 @@ export function writeMemberFile(directory: string, content: MemberFile): Promise
 
 /**
  * Keeps `member.json` up to date while this process runs the member. It starts only once the member has opened, so that a
- * mistyped secret or address never replaces the one that works.
+ * secret or address with which it cannot reach its majority never replaces the one that works.
  */
 export class MemberFileUpdater {
   private readonly directory: string

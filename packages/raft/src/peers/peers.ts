@@ -323,7 +323,8 @@ export class Peers {
       return
     }
     let incarnation: Incarnation = ''
-    const configured = this.given.find((member) => member.id === id) ?? { host, port }
+    // Even a stored list counts here: if all members have just moved, the configuration still has their old addresses.
+    const configured = this.options.members.find((member) => member.id === id) ?? { host, port }
     const link = new PeerLink(id, { host: configured.host, port: configured.port }, this.options, {
       hello: () => this.hellos.hello(id),
       helloReceived: (bytes) => {
