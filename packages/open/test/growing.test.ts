@@ -250,6 +250,14 @@ describe('joining with a token', () => {
     expect(await read(all[1]!)).toBe('stored')
   })
 
+  it('gives a new id to a machine at the address that a member has only just left', async () => {
+    const [first, second] = await boxes(2)
+    await (await grow([first!])).all[0]!.close()
+    const moved = await first!.open({ address: second!.address })
+    const joined = await new Box(first!.address).open({ join: await moved.joinToken(), openTimeout: 20_000 })
+    expect([joined.server!.memberId, await read(joined)]).toEqual([2, 'stored'])
+  })
+
   it('says that a majority is missing', { tags: 'heavy' }, async () => {
     const [first, second, third] = await boxes(3)
     const { all } = await grow([first!, second!])

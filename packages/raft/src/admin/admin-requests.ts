@@ -182,7 +182,7 @@ export class AdminRequests implements ClusterPorts {
       throw new UnreachableAddressError(message, { cause })
     })
     connection.close()
-    return (await this.established()).settings.assignId(address)
+    return (await this.established()).settings.assignId(address, this.members())
   }
 
   /**

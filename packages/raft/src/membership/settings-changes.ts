@@ -1,4 +1,4 @@
-import { IndeterminateError, NotLeaderError } from '@copycat/protocol'
+import { IndeterminateError, type Member, NotLeaderError } from '@copycat/protocol'
 import { limitsOf } from '@copycat/replicated-state'
 import type { Address } from '@copycat/transport'
 import { type ClientLimits, ConfigurationError, type CopycatError, type LogIndex, type MemberId } from '@copycat/utils'
@@ -80,8 +80,8 @@ export class SettingsChanges {
    * Assigns an id to an empty machine. It is logged even if nothing changes, because only a commit shows that this leader's
    * configuration is current. Resolves like {@link setLimits}.
    */
-  async assignId(address: Address): Promise<MemberId> {
-    const { id, assignedIds } = assignId(this.driver.core.configuration, address)
+  async assignId(address: Address, members: readonly Member[]): Promise<MemberId> {
+    const { id, assignedIds } = assignId(this.driver.core.configuration, members, address)
     await this.change({ assignedIds })
     return id
   }

@@ -20,13 +20,17 @@ describe('assignId', () => {
     ['the same id to a machine that asks again', configurationOf([1], [], [2, 3]), 'box2', 2, [at(2), at(3)]],
     ['the id of the member at the same address', configurationOf([1, 2, 3], [], [3]), 'BOX1', 1, []],
   ])('gives %s', (_title, configuration, host, id, assignedIds) => {
-    expect(assignId(configuration, { host, port: 5001 })).toEqual({ id, assignedIds })
+    expect(assignId(configuration, configuration.servers, { host, port: 5001 })).toEqual({ id, assignedIds })
+  })
+
+  it('does not give the id of a member that has moved to a machine at its former address', () => {
+    expect(assignId(configurationOf([1], [], []), [at(1, 'moved')], at(1)).id).toBe(2)
   })
 
   it('remembers few assignments, but never repeats an id', () => {
     let configuration = configurationOf([1], [], [])
     for (let expected = 2; expected < 100; expected++) {
-      const { id, assignedIds } = assignId(configuration, at(expected))
+      const { id, assignedIds } = assignId(configuration, configuration.servers, at(expected))
       expect(id).toBe(expected)
       configuration = { ...configuration, settings: { leases: false, assignedIds } }
     }
