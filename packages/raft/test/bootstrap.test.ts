@@ -221,4 +221,9 @@ describe("bootstrap: 'majority'", () => {
     fresh(1, { bootstrap: 'some' as 'all' })
     await expect(cluster.open(1)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'bootstrap', value: 'some' })
   })
+
+  it('does not repeat a join token that was passed as join', async () => {
+    fresh(1, { join: 'copycat_token' as never })
+    await expect(cluster.open(1)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'join', value: '(hidden)' })
+  })
 })

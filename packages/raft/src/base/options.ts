@@ -215,7 +215,8 @@ const table: OptionTable<Omit<RaftServerOptions & HostOptions, keyof ClusterLimi
   members: {},
   clusterId: { check: checkClusterId },
   hasStoredMembers: { check: checkBoolean, default: false },
-  join: { check: checkBoolean, default: false },
+  // A string is probably a join token, which only `openCopycat` takes, and which must not end up in a log.
+  join: { check: (option, value) => checkBoolean(option, typeof value === 'string' ? '(hidden)' : value), default: false },
   type: { check: oneOf('voter', 'learner'), default: 'voter' },
   rejoin: { check: oneOf('automatic', 'manual'), default: 'automatic' },
   upgradeAfter: {
