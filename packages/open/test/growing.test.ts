@@ -1,4 +1,4 @@
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseAddress } from '@copycat/protocol'
 import { DistributedMap } from '@copycat/resources-collections'
@@ -75,6 +75,14 @@ describe('a member with an address', () => {
       writeFileSync(join(dataDir, 'member.json'), JSON.stringify({ ...box!.file, clusterId: undefined }))
     await expect(other!.open()).rejects.toMatchObject({ option: 'bootstrap' })
     expect(await read(await box!.open())).toBe('stored')
+  })
+
+  it('does not take a directory that it cannot read for an empty one', { tags: 'posix' }, async () => {
+    const [box] = await boxes(1)
+    // Unlike missing permissions, a loop also stops root.
+    const dataDir = join(box!.dataDir, 'loop')
+    symlinkSync(dataDir, dataDir)
+    await expect(box!.open({ dataDir })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'dataDir' })
   })
 
   it('does not quote a damaged file', async () => {
@@ -256,6 +264,16 @@ describe('joining with a token', () => {
     const moved = await first!.open({ address: second!.address })
     const joined = await new Box(first!.address).open({ join: await moved.joinToken(), openTimeout: 20_000 })
     expect([joined.server!.memberId, await read(joined)]).toEqual([2, 'stored'])
+  })
+
+  it('refuses a directory in which a bootstrap has failed, and leaves it fit for another one', async () => {
+    const [first, second] = await boxes(2)
+    const { token } = await grow([first!])
+    await expect(second!.open({ bootstrap: 'single', address: first!.address })).rejects.toMatchObject({
+      code: 'COPYCAT_TRANSPORT_ADDRESS_IN_USE',
+    })
+    await expect(second!.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
+    expect(membersOf(await second!.open({ bootstrap: 'single' }))).toBe('1 voter')
   })
 
   it('says that a majority is missing', { tags: 'heavy' }, async () => {

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto'
+import { statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { formatAddress, type Member } from '@copycat/protocol'
@@ -9,7 +10,7 @@ import type { Address, Transport } from '@copycat/transport'
 import { checksumTable, ConfigurationError, CopycatError } from '@copycat/utils'
 import type { JoinToken } from './join-token.ts'
 import { createIgnoredDirectory, hasMemberData } from './local-cluster.ts'
-import { type MemberFile, readMemberFile, writeMemberFile } from './member-file.ts'
+import { type MemberFile, memberFilePath, readMemberFile, writeMemberFile } from './member-file.ts'
 import { isSameAddress } from './member-list.ts'
 import { listenOf } from './placement.ts'
 import { requestId } from './request-id.ts'
@@ -43,7 +44,7 @@ export function clientSettings(given: Settings): Settings {
 /**
  * Completes the settings of a process that may run a member. With an `address`, the member list, the ids and the secret come from
  * the data directory, and an empty directory is first set up by `bootstrap` or a join token. Other settings pass unchanged.
- * @throws (rejects) {ConfigurationError}; {IdentityError} if the directory and the token belong to different clusters; and as
+ * @throws (rejects) {ConfigurationError}; {IdentityError} if the directory belongs to another cluster or member; and as
  * {@link requestId}.
  */
 export async function memberSettings(given: Settings, ports: SetUpPorts): Promise<Settings> {
@@ -72,10 +73,13 @@ function ownEntryOf({ members, memberId }: MemberFile): Member {
   return members.find(({ id }) => id === memberId)!
 }
 
+async function identityIn(directory: string): ReturnType<typeof readIdentity> {
+  return hasMemberData(directory) ? readIdentity(new ReadOnlyFileSystem(), directory, { checksum: checksumTable }) : undefined
+}
+
 /** The id of the cluster that the directory's member has bootstrapped or joined. */
 async function clusterIdIn(directory: string): Promise<string | undefined> {
-  if (!hasMemberData(directory)) return undefined
-  return (await readIdentity(new ReadOnlyFileSystem(), directory, { checksum: checksumTable }))?.bootstrap?.clusterId
+  return (await identityIn(directory))?.bootstrap?.clusterId
 }
 
 /** The member's file, unless its first start ended before it had bootstrapped. Such a directory still counts as empty. */
@@ -175,6 +179,7 @@ async function setUp(given: WithAddress, directory: string, ports: SetUpPorts): 
       token === undefined
         ? firstMember(given.address, secrets ?? readMemberFile(directory)?.secrets)
         : await joiningMember(given, { ...token, secrets: secrets ?? token.secrets }, ports)
+    await checkIdentity(directory, file.memberId)
     await writeMemberFile(directory, file)
     return file
   } finally {
@@ -194,10 +199,32 @@ async function checkIsEmpty(given: Settings, directory: string): Promise<void> {
     throw new ConfigurationError(sources.members, undefined, rule)
   }
   if (token !== undefined || bootstrap !== undefined) return
+  checkIsReadable(directory)
   const message =
     `${directory} holds no member. If it should, check that its volume is mounted. Otherwise, set join (COPYCAT_JOIN) to a join `
     + "token, or start a new cluster by setting bootstrap (COPYCAT_BOOTSTRAP) to 'single' for one start"
   throw new ConfigurationError('bootstrap', undefined, 'or join must be set for an empty data directory', message)
+}
+
+/** A directory that another user has set up, perhaps with sudo, would otherwise look empty. */
+function checkIsReadable(directory: string): void {
+  try {
+    statSync(memberFilePath(directory), { throwIfNoEntry: false })
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException
+    const message = `${directory} cannot be read (${code}). Check that this process runs as the directory's owner`
+    throw new ConfigurationError('dataDir', directory, 'must be a readable directory', message)
+  }
+}
+
+/** A start that failed before it had a cluster may have left an identity, and the storage never changes its member id. */
+async function checkIdentity(directory: string, memberId: number): Promise<void> {
+  const stored = (await identityIn(directory))?.memberId ?? memberId
+  if (stored === memberId) return
+  throw new IdentityError(
+    `${directory} is left over from a failed start as member ${stored}, but this machine is to be member ${memberId}. `
+      + 'Move the directory aside, and try again',
+  )
 }
 
 async function lockForSetUp(directory: string): Promise<{ release(): Promise<void> }> {
