@@ -26,11 +26,6 @@ class Box {
     onTestFinished(() => this.stop('SIGKILL'))
   }
 
-  /** What the running product has printed when it has exited. */
-  get ended(): Promise<string> {
-    return this.running!.ended
-  }
-
   /** Runs an action of the product, and returns what it prints. */
   run(...args: string[]): Promise<string> {
     return this.spawn(args).ended
@@ -96,7 +91,8 @@ it('goes from one box to three, replaces one, and goes back to one', { timeout: 
   await expect.poll(() => typesAt(replacement), { timeout: 30_000 }).toEqual(['1 voter', '2 voter', '3 voter'])
 
   await replacement.run('remove', '3')
-  expect(await third.ended).toContain('was removed from its cluster')
+  await third.stop('SIGTERM')
+  expect(await third.run('start')).toContain('COPYCAT_REMOVED')
   await second.stop('SIGKILL')
   await replacement.run('remove', '2', '--force')
   await replacement.stop('SIGTERM')

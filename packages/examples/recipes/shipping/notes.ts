@@ -48,6 +48,7 @@ async function serve(copycat: CopycatInstance): Promise<void> {
   // #region console
   const page = await serveConsole({ ...copycat.connection, token: config.consoleToken })
   // #endregion console
+  copycat.onFailure((failure) => console.error(`Notes has stopped working: ${failure.message}`))
   drainOnSignals(copycat, { before: () => new Promise((closed) => server.close(closed)) })
   server.listen(config.port, '127.0.0.1', () => console.log(`Notes is ready. Its console is at ${page.url}`))
 }
