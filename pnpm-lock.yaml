@@ -2060,6 +2060,9 @@ importers:
       '@copycat/core':
         specifier: workspace:*
         version: link:../../packages/core
+      '@copycat/replica':
+        specifier: workspace:*
+        version: link:../../packages/replica
       '@copycat/resources-collections':
         specifier: workspace:*
         version: link:../../packages/resources-collections
@@ -2069,6 +2072,9 @@ importers:
       '@copycat/resources-jobs':
         specifier: workspace:*
         version: link:../../packages/resources-jobs
+      '@copycat/storage':
+        specifier: workspace:*
+        version: link:../../packages/storage
       '@copycat/transport':
         specifier: workspace:*
         version: link:../../packages/transport

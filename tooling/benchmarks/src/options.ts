@@ -7,8 +7,8 @@ export interface BenchOptions {
   readonly windows: number
   /** Milliseconds of a window. */
   readonly duration: number
-  /** Milliseconds of load before the first window. */
-  readonly warmUp: number
+  /** Whether each row is warmed up for one second only, and not until its rate is steady. */
+  readonly isQuick: boolean
   readonly keys: number
   /** File for the results as JSON. */
   readonly json: string | undefined
@@ -23,13 +23,13 @@ export interface BenchOptions {
 
 /** Help text of the command line. */
 export const usage = `pnpm bench [options]
-  --quick          3 windows of 1 s instead of 5 of 5 s
+  --quick          3 windows of 1 s instead of 5 of 5 s, after 1 s of warm-up instead of 8 to 30 s
   --rows TEXT      only rows whose name contains TEXT, e.g. write-64 (or several texts, separated by commas)
   --keys NUMBER    keys in the map, 1000 to 10000 (default 1000)
   --json FILE      also write the results to FILE as JSON
   --profile ROW    only write CPU profiles of the servers and the client under the load of this row
   --against DIR    compare this checkout with the one in DIR, which must be installed and built: both run in turns,
-                   in 20 windows of 1 s each (--quick: 6)
+                   in 20 windows of 1 s each (--quick: 6). Also counts the work per operation of both
   --no-etcd        do not measure etcd, even if it is installed`
 
 /** @throws {Error} with a message for the user, if the arguments are wrong. */
@@ -57,8 +57,8 @@ export function parseOptions(args: readonly string[]): BenchOptions {
     against: values.against,
     etcd: !values['no-etcd'],
     ...(values.quick
-      ? { windows: 3, duration: 1_000, warmUp: 1_000, pairs: 6 }
-      : { windows: 5, duration: 5_000, warmUp: 2_000, pairs: 20 }),
+      ? { windows: 3, duration: 1_000, isQuick: true, pairs: 6 }
+      : { windows: 5, duration: 5_000, isQuick: false, pairs: 20 }),
   }
 }
 

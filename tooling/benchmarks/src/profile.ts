@@ -13,12 +13,7 @@ import { CopycatSystem } from './systems/copycat-system.ts'
  */
 export async function profileRow(row: Row, directory: string, options: BenchOptions): Promise<string[]> {
   const output = await mkdtemp(path.join(tmpdir(), 'copycat-profile-'))
-  const nodeOptions = (part: string): string[] => [
-    '--cpu-prof',
-    `--cpu-prof-dir=${path.join(output, part)}`,
-    '--import',
-    new URL('./exit-on-terminate.ts', import.meta.url).href,
-  ]
+  const nodeOptions = (part: string): string[] => ['--cpu-prof', `--cpu-prof-dir=${path.join(output, part)}`]
   await mkdir(directory, { recursive: true })
   const system = await CopycatSystem.start(directory, nodeOptions('servers'))
   const client = new LoadClient(nodeOptions('client'))
@@ -32,7 +27,6 @@ export async function profileRow(row: Row, directory: string, options: BenchOpti
   } finally {
     await client.stop()
     await system.terminate()
-    await system.stop()
   }
   return [
     ...(await collect(path.join(output, 'client'), () => 'client', output)),

@@ -17,6 +17,8 @@ export interface Row {
   /** Operations in flight, over all clients. */
   readonly inFlight: number
   readonly connection: Route
+  /** Whether the load comes from the process of that server, which calls its own member. */
+  readonly isEmbedded?: boolean
   /** Number of clients, each with its own connection and session. They all run in one process. */
   readonly clients: number
   /** Operations a second. */
@@ -49,6 +51,17 @@ function row(operation: Operation, inFlight: number, connection: Connection): Ro
   return { id, operation, inFlight, connection, clients: 1, ...goals[id] }
 }
 
+function embedded(inFlight: number, connection: Connection): Row {
+  return {
+    id: `write-${inFlight}-embedded-${connection}`,
+    operation: 'write',
+    inFlight,
+    connection,
+    isEmbedded: true,
+    clients: 1,
+  }
+}
+
 function writesOf(clients: number, inFlight: number): Row {
   return { id: `write-${inFlight}-from-${clients}-clients`, operation: 'write', inFlight, connection: 'cluster', clients }
 }
@@ -59,6 +72,7 @@ export const rows: readonly Row[] = [
     (['write', 'read'] as const).flatMap((operation) => [1, 64, 512].map((inFlight) => row(operation, inFlight, connection))),
   ),
   row('serializable', 64, 'follower'),
+  ...(['leader', 'follower'] as const).flatMap((connection) => [1, 64].map((inFlight) => embedded(inFlight, connection))),
   writesOf(8, 64),
   writesOf(8, 512),
   writesOf(1_000, 1_000),

@@ -1,17 +1,17 @@
 import path from 'node:path'
-import { pathToFileURL } from 'node:url'
 import { LoadClient } from './load/load-client.ts'
-import type { WindowResult } from './load/messages.ts'
+import type { Work } from './load/messages.ts'
+import { loadingFrom } from './load/other-checkout.ts'
+import { openRow, type RowLoad } from './measure-row.ts'
 import { ascending, middle } from './median.ts'
 import type { BenchOptions } from './options.ts'
 import type { Row } from './rows.ts'
 import { CopycatSystem } from './systems/copycat-system.ts'
-import type { System } from './systems/system.ts'
 import { whole } from './table.ts'
 
 /** A cluster of one build, and the client that puts load on it. */
 interface Build {
-  readonly system: System
+  readonly system: CopycatSystem
   readonly client: LoadClient
 }
 
@@ -25,18 +25,26 @@ export interface Pace {
 /** Milliseconds of a window. It is short, so that both builds run at the same speed of the machine. */
 const duration = 1_000
 
+/** Milliseconds of the window in which work is counted. */
+const countingDuration = 3_000
+
 /**
  * Measures this checkout and another one in turns, on two clusters that run at the same time. If the speed of the machine
- * changes, it changes for both, and their ratio stays the same. Prints a line for each row.
- * @param checkout directory of the other checkout, which must be installed and built.
+ * changes, it changes for both, and their ratio stays the same. Prints two lines for each row: its speed, and its work.
+ * @param checkout directory of the other checkout, which must be installed and built. Only its packages are used.
  */
 export async function compareBuilds(checkout: string, directory: string, options: BenchOptions): Promise<void> {
-  const theirs = await load(path.resolve(checkout, 'tooling/benchmarks/src'))
   const builds: Build[] = []
   try {
-    builds.push(await start(theirs, path.join(directory, 'other'), options.keys))
-    builds.push(await start({ CopycatSystem, LoadClient }, path.join(directory, 'this'), options.keys))
-    for (const row of options.rows) console.log(ratioLine(row.id, await measureByTurns(builds, row, options)))
+    for (const [name, nodeOptions] of Object.entries({ other: loadingFrom(checkout), this: [] })) {
+      const system = await CopycatSystem.start(path.join(directory, name), nodeOptions)
+      const client = new LoadClient(nodeOptions)
+      builds.push({ system, client })
+      await client.open(await system.address('leader'))
+      await client.fill(options.keys)
+      await client.close()
+    }
+    for (const row of options.rows) await compareRow(builds[0]!, builds[1]!, row, options)
   } finally {
     for (const { system, client } of builds) {
       await client.stop()
@@ -45,71 +53,69 @@ export async function compareBuilds(checkout: string, directory: string, options
   }
 }
 
+async function compareRow(other: Build, own: Build, row: Row, options: BenchOptions): Promise<void> {
+  const theirs = await openRow(other.system, row, other.client, options)
+  const ours = await openRow(own.system, row, own.client, options)
+  console.log(ratioLine(row.id, await measureByTurns(theirs, ours, options.pairs)))
+  console.log(workLine(await workPerOperation(other, theirs), await workPerOperation(own, ours)))
+  await theirs.close()
+  await ours.close()
+}
+
 /** Formats the results of all pairs of windows as one line. The other build comes first in each pair. */
 export function ratioLine(name: string, pairs: readonly (readonly [Pace, Pace])[]): string {
   const ratios = ascending(pairs.map(([theirs, ours]) => ours.rate / theirs.rate))
-  const [servers, clients] = (['serverCpu', 'clientCpu'] as const).map((part) =>
-    middle(ascending(pairs.map(([theirs, ours]) => ours[part] / theirs[part]))).toFixed(2),
-  )
+  const cpu = (part: 'serverCpu' | 'clientCpu'): string =>
+    middle(ascending(pairs.map(([theirs, ours]) => ours[part] / theirs[part]))).toFixed(2)
+  const clients = pairs[0]![0].clientCpu === 0 ? '' : `, ${cpu('clientCpu')} in the clients`
   const [theirRate, ourRate] = [0, 1].map((at) => whole(middle(ascending(pairs.map((pair) => pair[at]!.rate)))))
   const [least, median, most] = [ratios[0]!, middle(ratios), ratios.at(-1)!].map((ratio) => ratio.toFixed(2))
   return (
     `${name}: ${median} times the other build (${least} to ${most} in ${pairs.length} pairs of windows), `
-    + `${ourRate} to ${theirRate} ops/s; CPU of an operation ${servers} times in the servers, ${clients} in the clients`
+    + `${ourRate} to ${theirRate} ops/s; CPU of an operation ${cpu('serverCpu')} times in the servers${clients}`
   )
 }
 
-/** The parts of a checkout that are needed to measure it. */
-interface Program {
-  readonly CopycatSystem: typeof CopycatSystem
-  readonly LoadClient: typeof LoadClient
+/** Formats the work per operation of both builds as one line. */
+export function workLine(theirs: Work, ours: Work): string {
+  const both = (part: keyof Work): string => `${ours[part].toFixed(3)} to ${theirs[part].toFixed(3)}`
+  return (
+    `  per operation: ${both('entries')} log entries, ${both('messages')} messages, ${both('syncs')} syncs, `
+    + `${whole(ours.allocatedBytes)} to ${whole(theirs.allocatedBytes)} allocated bytes`
+  )
 }
 
-async function load(source: string): Promise<Program> {
-  const part = async (file: string): Promise<Partial<Program>> =>
-    (await import(pathToFileURL(path.join(source, file)).href)) as Partial<Program>
-  return { ...(await part('systems/copycat-system.ts')), ...(await part('load/load-client.ts')) } as Program
-}
-
-async function start(program: Program, directory: string, keys: number): Promise<Build> {
-  const system = await program.CopycatSystem.start(directory)
-  const client = new program.LoadClient()
-  await client.open(await system.address('leader'))
-  await client.fill(keys)
-  await client.close()
-  return { system, client }
-}
-
-async function measureByTurns(
-  builds: readonly Build[],
-  { operation, inFlight, connection, clients }: Row,
-  { pairs, warmUp, keys }: BenchOptions,
-): Promise<(readonly [Pace, Pace])[]> {
-  const run = async ({ system, client }: Build, milliseconds: number): Promise<Pace> => {
-    const before = await system.cpu()
-    const result: WindowResult = await client.run({ operation, inFlight, keys, duration: milliseconds })
-    return {
-      rate: (result.operations / result.duration) * 1_000,
-      serverCpu: ((await system.cpu()) - before) / result.operations,
-      clientCpu: result.cpu / result.operations,
-    }
+/** Counts in all four processes. Counting has a window of its own, because it slows them down a little. */
+async function workPerOperation({ system, client }: Build, load: RowLoad): Promise<Work> {
+  const processes = [client, ...system.processes]
+  await Promise.all(processes.map((process) => process.startCounting()))
+  const { started } = await load.run(countingDuration)
+  const counts = await Promise.all(processes.map((process) => process.stopCounting()))
+  const total = (part: keyof Work): number => counts.reduce((sum, work) => sum + work[part], 0) / started
+  return {
+    // All members log the same entries.
+    entries: total('entries') / system.processes.length,
+    messages: total('messages'),
+    syncs: total('syncs'),
+    allocatedBytes: total('allocatedBytes'),
   }
-  for (const build of builds) {
-    await build.client.open(await build.system.address(connection), clients)
-    await run(build, warmUp)
+}
+
+async function measureByTurns(theirs: RowLoad, ours: RowLoad, pairs: number): Promise<(readonly [Pace, Pace])[]> {
+  const run = async (load: RowLoad): Promise<Pace> => {
+    const { operations, serverCpu, cpu } = await load.run(duration)
+    return { rate: (operations / duration) * 1_000, serverCpu: serverCpu / operations, clientCpu: cpu / operations }
   }
   const paces: (readonly [Pace, Pace])[] = []
-  const [theirs, ours] = builds as [Build, Build]
   for (let pair = 0; pair < pairs; pair++) {
     // The builds take turns in coming first, because the second one may suffer from the garbage of the first.
     if (pair % 2 === 0) {
-      const first = await run(theirs, duration)
-      paces.push([first, await run(ours, duration)])
+      const first = await run(theirs)
+      paces.push([first, await run(ours)])
     } else {
-      const first = await run(ours, duration)
-      paces.push([await run(theirs, duration), first])
+      const first = await run(ours)
+      paces.push([await run(theirs), first])
     }
   }
-  for (const { client } of builds) await client.close()
   return paces
 }

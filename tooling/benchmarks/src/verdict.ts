@@ -17,6 +17,7 @@ export function targetOf({ system, row }: MetricEvent, all: readonly MetricEvent
     (other) =>
       other.system === system
       && other.row.connection === 'leader'
+      && other.row.isEmbedded === row.isEmbedded
       && other.row.operation === row.operation
       && other.row.inFlight === row.inFlight,
   )

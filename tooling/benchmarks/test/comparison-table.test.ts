@@ -7,6 +7,7 @@ it('the table shows medians with two digits, marks the best of each line, and le
     [
       { title: 'writes', best: 'highest', figures: [[99_000, 1_234, 5], [45_678], []] },
       { title: 'outage', best: 'lowest', figures: [[], [7.4], [812, 790]] },
+      { title: 'alone', best: 'highest', figures: [[20], [], []] },
     ],
   )
   expect(table.split('\n')).toEqual([
@@ -14,5 +15,6 @@ it('the table shows medians with two digits, marks the best of each line, and le
     '| --- | --: | --: | --: |',
     '| writes | 1,200 | **46,000** | – |',
     '| outage | – | **7** | 800 |',
+    '| alone | 20 | – | – |',
   ])
 })

@@ -14,6 +14,8 @@ describe('parseOptions', () => {
       'read-1-leader',
       'write-64-follower',
       'read-1-follower',
+      'write-64-embedded-leader',
+      'write-64-embedded-follower',
       'write-64-from-8-clients',
     ])
   })

@@ -30,6 +30,7 @@ describe('runWindow', () => {
     expect(store.most).toBe(8)
     expect(result.operations).toBeGreaterThan(8)
     expect(result.operations).toBeLessThanOrEqual(store.calls.length)
+    expect(result.started).toBe(store.calls.length)
     expect(store.calls.length - result.operations).toBeLessThanOrEqual(8)
   })
 

@@ -78,6 +78,7 @@ describe('summarize', () => {
   it('takes latencies from the median window and CPU from all', () => {
     const window = (operations: number, p50: number): Parameters<typeof summarize>[2][number] => ({
       operations,
+      started: operations,
       duration: 1000,
       p50,
       p99: 2 * p50,

@@ -6,6 +6,7 @@ import type { Address } from '@copycat/transport'
 import { TcpTransport } from '@copycat/transport-tcp'
 import { type BackendFactory, createRedisBackend, Queue, Worker } from 'bullmq'
 import type { StoreAddress } from '../load/messages.ts'
+import { secrets } from '../load/secrets.ts'
 
 /** Calls of `add` in flight, and jobs that run at a time beside them. */
 const inFlight = 64
@@ -37,7 +38,7 @@ export type JobWorkload = (queue: JobQueue, count: number) => Promise<number>
 
 export async function openCopycatJobs(servers: readonly Address[]): Promise<JobQueue> {
   const members = servers.map(({ host, port }) => ({ host, port }))
-  const client = await CopycatClient.open({ members, transport: new TcpTransport() })
+  const client = await CopycatClient.open({ members, transport: new TcpTransport({ secrets }) })
   const queue = await client.create('/mails', DistributedJobQueue<typeof mail, void>)
   await queue.configure({ retention: { completed: { count: completedCount } } })
   return {
@@ -53,7 +54,7 @@ export async function openCopycatJobs(servers: readonly Address[]): Promise<JobQ
 export async function openBullmqOnCopycat([server]: readonly Address[]): Promise<JobQueue> {
   const client = await CopycatClient.open({
     members: [{ host: server!.host, port: server!.port }],
-    transport: new TcpTransport(),
+    transport: new TcpTransport({ secrets }),
   })
   const queue = openBullmq(server!, createBackend(client))
   return { ...queue, [Symbol.asyncDispose]: async () => queue[Symbol.asyncDispose]().then(() => client.close()) }

@@ -10,7 +10,7 @@ import {
   openCopycatJobs,
   workOffBacklog,
 } from './job-queues.ts'
-import { type OpenProbe, type Probe, warmedUp, withFasterPipelining } from './probe.ts'
+import { type OpenProbe, type Probe, withFasterPipelining } from './probe.ts'
 import type { Connection, Operation } from '../rows.ts'
 import { memoryOf } from '../systems/programs.ts'
 import type { System } from '../systems/system.ts'
@@ -30,7 +30,9 @@ export interface Line {
   readonly figures: number
   /** The contenders that cannot do this, or are not measured. */
   readonly without?: readonly Contender['kind'][]
-  /** Prepares a contender, and warms it up. @param isQuick whether to do little work, at the cost of precision. */
+  /** Whether the workload must run until its figures are steady, before any of them counts. */
+  readonly needsWarmUp?: boolean
+  /** Prepares a contender. @param isQuick whether to do little work, at the cost of precision. */
   open(contender: Contender, isQuick: boolean): Promise<Probe>
 }
 
@@ -50,6 +52,10 @@ export const lines: readonly Line[] = [
   rate('writes per second, one at a time', 'write', 1),
   rate('writes per second, 64 in flight', 'write', 64),
   rate('writes per second, 512 in flight', 'write', 512),
+  embedded('writes per second from inside the leader, one at a time', 1, 'leader'),
+  embedded('writes per second from inside a follower, one at a time', 1, 'follower'),
+  embedded('writes per second from inside the leader, 64 in flight', 64, 'leader'),
+  embedded('writes per second from inside a follower, 64 in flight', 64, 'follower'),
   { ...rate('up-to-date reads per second, one at a time', 'read', 1), without: ['zookeeper'] },
   { ...rate('up-to-date reads per second, 64 in flight', 'read', 64), without: ['zookeeper'] },
   rate('possibly stale reads per second, 64 in flight', 'serializable', 64, 'follower'),
@@ -60,7 +66,7 @@ export const lines: readonly Line[] = [
   jobs('jobs added and processed per second, 64 at a time', addAndWork),
   jobs('queued BullMQ jobs processed per second', workOffBacklog, openBullmqOnCopycat),
   jobs('BullMQ jobs added and processed per second', addAndWork, openBullmqOnCopycat),
-  { title: 'server CPU time per write (µs)', best: 'lowest', figures: 3, open: processorTime },
+  { title: 'server CPU time per write (µs)', best: 'lowest', figures: 3, needsWarmUp: true, open: processorTime },
   { title: 'memory used by the leader (MiB)', best: 'lowest', figures: 1, open: memory },
   {
     title: 'downtime after the leader is killed (ms)',
@@ -89,9 +95,19 @@ function rate(title: string, operation: Operation, inFlight: number, connection:
     }
     // A connection with one call at a time has nothing to pipeline, and each client of the lock has its own connection.
     const callsOverlap = inFlight > 1 && operation !== 'lock'
-    return kind.startsWith('redis') && callsOverlap ? withFasterPipelining(connect) : warmedUp(connect)
+    return kind.startsWith('redis') && callsOverlap ? withFasterPipelining(connect) : connect(false)
   }
-  return { title, best: 'highest', figures, open }
+  return { title, best: 'highest', figures, needsWarmUp: true, open }
+}
+
+/** The application calls the member in its own process, which only Copycat can offer. */
+function embedded(title: string, inFlight: number, role: Connection): Line {
+  const line = rate(title, 'write', inFlight, role)
+  return {
+    ...line,
+    without: ['etcd', 'zookeeper', 'redis', 'redis-replicas'],
+    open: async (contender, isQuick) => line.open({ ...contender, client: await contender.system.embedded!(role) }, isQuick),
+  }
 }
 
 function jobs(title: string, workload: JobWorkload, openOnCopycat: typeof openCopycatJobs = openCopycatJobs): Line {
@@ -101,9 +117,9 @@ function jobs(title: string, workload: JobWorkload, openOnCopycat: typeof openCo
       const queue = kind === 'copycat' ? await openOnCopycat([address]) : openBullmq({ ...address, enableAutoPipelining })
       return { take: () => workload(queue, isQuick ? 500 : 10_000), close: async () => queue[Symbol.asyncDispose]() }
     }
-    return kind === 'copycat' ? warmedUp(connect) : withFasterPipelining(connect)
+    return kind === 'copycat' ? connect(false) : withFasterPipelining(connect)
   }
-  return { title, best: 'highest', figures, without: ['etcd', 'zookeeper', 'redis-replicas'], open }
+  return { title, best: 'highest', figures, needsWarmUp: true, without: ['etcd', 'zookeeper', 'redis-replicas'], open }
 }
 
 /** This figure does not depend on how much a client can send, which limits etcd. Pipelining saves Redis system calls. */

@@ -13,6 +13,7 @@ import { redisSetups, startRedis } from '../systems/redis-system.ts'
 import type { System } from '../systems/system.ts'
 import { startZooKeeper, zooKeeperJar } from '../systems/zookeeper-system.ts'
 import { whole } from '../table.ts'
+import { warmUp } from '../warm-up.ts'
 import { type Contender, keys, type Line, lines } from './lines.ts'
 import type { Probe } from './probe.ts'
 import { settings } from './settings.ts'
@@ -36,7 +37,7 @@ async function* startSystems(directory: string): AsyncGenerator<System> {
 }
 
 /** Fills the store, and lets Java and Node.js compile their code. */
-async function warmUp({ system, client }: Contender, duration: number): Promise<void> {
+async function prepare({ system, client }: Contender, duration: number): Promise<void> {
   // The two halves differ only for Redis, whose client is measured in both ways.
   for (const enableAutoPipelining of [false, true]) {
     await client.open({ ...(await system.address('leader')), enableAutoPipelining })
@@ -51,6 +52,7 @@ async function measure(line: Line, contenders: readonly Contender[], isQuick: bo
   const probes: (Probe | undefined)[] = []
   for (const contender of contenders)
     probes.push(line.without?.includes(contender.kind) ? undefined : await line.open(contender, isQuick))
+  for (const probe of probes) if (probe !== undefined && line.needsWarmUp === true) await warmUp(() => probe.take(), isQuick)
   const figures = contenders.map((): number[] => [])
   for (let turn = 0; turn < (isQuick ? 1 : line.figures); turn++)
     for (const [at, probe] of probes.entries()) if (probe !== undefined) figures[at]!.push(await probe.take())
@@ -91,7 +93,7 @@ async function main(chosen: readonly Line[], isQuick: boolean): Promise<void> {
       systems.push(system)
       contenders.push({ system, kind: (await system.address('leader')).kind, client: new LoadClient() })
     }
-    for (const contender of contenders) await warmUp(contender, isQuick ? 500 : 6_000)
+    for (const contender of contenders) await prepare(contender, isQuick ? 500 : 6_000)
     const results: Result[] = []
     for (const line of chosen) results.push(await measure(line, contenders, isQuick))
     const names = contenders.map(({ system, kind }) =>

@@ -9,15 +9,8 @@ export interface Probe {
 /** Opens a probe for a rate. Only the clients of Redis use the argument. */
 export type OpenProbe = (enableAutoPipelining: boolean) => Promise<Probe>
 
-/** Opens a probe, and discards its first figure. */
-export async function warmedUp(open: OpenProbe): Promise<Probe> {
-  const probe = await open(false)
-  await probe.take()
-  return probe
-}
-
 /**
- * Warms up with and without `enableAutoPipelining`, and keeps the faster setting. Neither one always wins: pipelining saves
+ * Tries the workload with and without `enableAutoPipelining`, and keeps the faster setting. Neither always wins: pipelining saves
  * system calls, but `ioredis` then has only one pipeline in flight, so client and server no longer work at the same time.
  */
 export async function withFasterPipelining(open: OpenProbe): Promise<Probe> {

@@ -6,7 +6,7 @@ const code = (settings: readonly string[]): string => settings.map((setting) => 
 
 /** The settings of each system, as a list in Markdown. */
 export const settings: string = [
-  '- Copycat: default options.',
+  '- Copycat: a secret, so its connections are encrypted, and otherwise default options. The other systems run unencrypted.',
   `- etcd: default server options; ${code(Object.entries(grpcOptions).map((entry) => entry.join('=')))} in the client.`,
   `- ZooKeeper: its sample configuration with ${code(zooKeeperProperties)}; \`spinDelay=${spinDelay}\` in the client.`,
   '- Redis with fsync: `appendfsync always` and no snapshots; with three servers, also `WAIT 1`.',

@@ -3,6 +3,7 @@ import type { ProcessCluster } from '@copycat-tooling/chaos'
 import { CopycatClient } from '@copycat/core'
 import { DistributedMap } from '@copycat/resources-collections'
 import { TcpTransport } from '@copycat/transport-tcp'
+import { secrets } from '../load/secrets.ts'
 
 /** The signal for the leader. SIGKILL ends it, and its connections close. SIGSTOP pauses it, and its connections stay open. */
 export type Blow = 'SIGKILL' | 'SIGSTOP'
@@ -26,7 +27,7 @@ const settleTimeout = 20_000
  * it restores the cluster.
  */
 export async function failOver(cluster: ProcessCluster, blow: Blow): Promise<Failover> {
-  const transport = new TcpTransport()
+  const transport = new TcpTransport({ secrets })
   const clients = await Promise.all(
     cluster.members.map((first) =>
       CopycatClient.open({

@@ -2,6 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises'
 import path from 'node:path'
 import { parseArgs } from 'node:util'
 import { ProcessCluster } from '@copycat-tooling/chaos'
+import { secrets } from '../load/secrets.ts'
 import { type Distribution, distributionOf, formatDistribution, type Limits, missesOf } from './distribution.ts'
 import { distributionPlot } from './distribution-plot.ts'
 import { type Blow, failOver } from './failovers.ts'
@@ -42,7 +43,7 @@ async function measure(
 
 /** @returns whether no limit was exceeded. */
 async function main(runs: number): Promise<boolean> {
-  const cluster = await ProcessCluster.start()
+  const cluster = await ProcessCluster.start({ secrets })
   try {
     const distributions: Distribution[] = []
     for (const kind of kinds) distributions.push(await measure(cluster, kind, runs))

@@ -1,5 +1,14 @@
 import { type Program, startProgram } from '@copycat-tooling/chaos'
-import type { LoadReply, LoadRequest, LoadWindow, StoreAddress, WindowResult } from './messages.ts'
+import type {
+  LoadReply,
+  LoadRequest,
+  LoadWindow,
+  MemberOptions,
+  MemberStatus,
+  StoreAddress,
+  WindowResult,
+  Work,
+} from './messages.ts'
 
 /** Controls the load process. Make one call at a time. */
 export class LoadClient {
@@ -8,6 +17,10 @@ export class LoadClient {
   /** @param nodeOptions command-line options of Node.js for the process. */
   constructor(nodeOptions: readonly string[] = []) {
     this.program = startProgram(new URL('./load-process.ts', import.meta.url), {}, nodeOptions)
+  }
+
+  get pid(): number {
+    return this.program.process.pid!
   }
 
   /** @param clients number of clients that share the load of each window. */
@@ -30,6 +43,28 @@ export class LoadClient {
 
   async close(): Promise<void> {
     await this.call({ type: 'close' })
+  }
+
+  async startMember(options: MemberOptions): Promise<void> {
+    await this.call({ type: 'startMember', options })
+  }
+
+  async status(): Promise<MemberStatus> {
+    return (await this.call({ type: 'status' })).status!
+  }
+
+  async startCounting(): Promise<void> {
+    await this.call({ type: 'startCounting' })
+  }
+
+  async stopCounting(): Promise<Work> {
+    return (await this.call({ type: 'stopCounting' })).work!
+  }
+
+  /** Unlike {@link stop}, this also works on a frozen process. */
+  async kill(): Promise<void> {
+    this.program.process.kill('SIGKILL')
+    await this.program.ended
   }
 
   /** Ends the process, also during a call. */

@@ -1,12 +1,19 @@
-import type { LoadReply, LoadRequest, StoreAddress } from './messages.ts'
+import type { Member } from './member.ts'
+import type { LoadReply, LoadRequest, StoreAddress, Work } from './messages.ts'
 import { failOver, fill, runWindow } from './run-window.ts'
 import type { Store } from './store.ts'
+import { countWork, watchSyncs } from './work-counter.ts'
 
 /** Clients that connect at the same time. With many more, a busy machine misses their connect timeout. */
 const connectBatch = 10
 
-/** The client process. The main process tells it to open clients of a store and to put load on it. */
+/**
+ * The main process tells this one to open clients of a store and to put load on it. Copycat's servers run this program too,
+ * because they are embedded in applications.
+ */
 const stores: Store[] = []
+let member: Member | undefined
+let stopCounting: (() => Work) | undefined
 
 async function carryOut(request: LoadRequest): Promise<LoadReply> {
   switch (request.type) {
@@ -26,6 +33,17 @@ async function carryOut(request: LoadRequest): Promise<LoadReply> {
     case 'close':
       await Promise.all(stores.splice(0).map((store) => store.close()))
       return {}
+    case 'startMember':
+      watchSyncs()
+      member = await (await import('./member.ts')).openMember(request.options)
+      return {}
+    case 'status':
+      return { status: await member!.status() }
+    case 'startCounting':
+      stopCounting = countWork(() => member?.lastIndex() ?? 0)
+      return {}
+    case 'stopCounting':
+      return { work: stopCounting!() }
   }
 }
 
@@ -33,7 +51,7 @@ async function carryOut(request: LoadRequest): Promise<LoadReply> {
 async function open(address: StoreAddress): Promise<Store> {
   switch (address.kind) {
     case 'copycat':
-      return (await import('./stores/copycat-store.ts')).openCopycatStore(address)
+      return member?.openStore() ?? (await import('./stores/copycat-store.ts')).openCopycatStore(address)
     case 'etcd':
       return (await import('./stores/etcd-store.ts')).openEtcdStore(address)
     case 'zookeeper':

@@ -21,6 +21,37 @@ export type LoadRequest =
   /** Sends the signal to the leader, and waits until a write succeeds. */
   | { readonly type: 'failOver'; readonly pid: number; readonly signal: NodeJS.Signals }
   | { readonly type: 'close' }
+  /** Starts a member of a Copycat cluster in the process. Stores that are opened afterwards call that member directly. */
+  | { readonly type: 'startMember'; readonly options: MemberOptions }
+  | { readonly type: 'status' | 'startCounting' | 'stopCounting' }
+
+/** What a member of a Copycat cluster is started with. */
+export interface MemberOptions {
+  readonly memberId: number
+  readonly members: readonly { readonly id: number; readonly host: string; readonly port: number }[]
+  readonly directory: string
+}
+
+/** What a process says about its member. */
+export interface MemberStatus {
+  readonly isLeader: boolean
+  /** Whether it has caught up, and may vote. */
+  readonly isReady: boolean
+  /** CPU seconds that the process has used. */
+  readonly cpu: number
+}
+
+/** The work that was counted in one process, or in several. */
+export interface Work {
+  /** Entries that were added to the log. */
+  readonly entries: number
+  /** Writes to a socket. Everything that one turn of the event loop sends to a peer is one message. */
+  readonly messages: number
+  /** Syncs of a file. */
+  readonly syncs: number
+  /** Bytes on the JavaScript heap, without the contents of buffers. */
+  readonly allocatedBytes: number
+}
 
 /** The load of one window. */
 export interface LoadWindow {
@@ -34,6 +65,8 @@ export interface LoadWindow {
 /** The result of a window. */
 export interface WindowResult {
   readonly operations: number
+  /** Also includes the operations that finished after the window. */
+  readonly started: number
   /** Milliseconds from the first operation's start to the end of the window. */
   readonly duration: number
   /** Milliseconds. */
@@ -48,5 +81,7 @@ export interface LoadReply {
   readonly result?: WindowResult
   /** Milliseconds of a failover. */
   readonly outage?: number
+  readonly status?: MemberStatus
+  readonly work?: Work
   readonly error?: string
 }

@@ -63,6 +63,7 @@ export async function runWindow(
   const { user, system } = process.cpuUsage(cpuBefore)
   return {
     operations: latencies.count,
+    started: number,
     duration,
     p50: latencies.quantile(0.5),
     p99: latencies.quantile(0.99),
