@@ -30,6 +30,8 @@ export interface ReplicationFeature extends Feature, Pick<FeatureDependencies, '
   readonly applier: Applier
   readonly persister: Persister
   readonly metrics: MetricsRecorder
+  /** Drops the blocks from memory that are applied, and that no connected follower lacks. */
+  trimCache(): void
 }
 
 export function createReplication(
@@ -54,6 +56,14 @@ export function createReplication(
     ...options,
     applyingMillis: () => state.turn.totalMillis,
   })
+  const trimCache = (): void => {
+    // The block of the last applied entry stays, so that the log still knows its time if all later ones are truncated.
+    let neededFrom = state.lastApplied
+    if (core.role === 'leader')
+      for (const { incarnation } of core.configuration.servers)
+        if (peers.isReached(incarnation)) neededFrom = Math.min(neededFrom, core.matchIndex(incarnation) + 1)
+    log.evictBefore(neededFrom)
+  }
   return {
     core,
     driver,
@@ -61,6 +71,9 @@ export function createReplication(
     applier,
     persister,
     metrics,
+    trimCache,
+    // A slow follower or a slow sync may finish after the last entry was applied.
+    everySecond: trimCache,
     start() {
       context.channel(raftChannel).publish({ type: 'started', member: core.id, core, log } satisfies RaftEvent)
       driver.start(persister)

@@ -139,6 +139,11 @@ export class LogContents {
     this.recentBlocks.evict(this.syncedIndex)
   }
 
+  /** As `Log.evictBefore`. */
+  evictBefore(index: LogIndex): void {
+    this.recentBlocks.evict(this.syncedIndex, index)
+  }
+
   /** As `Log.recent`. */
   recent(fromIndex: LogIndex, maxBytes: number, throughIndex: LogIndex): readonly Block[] | undefined {
     if (fromIndex > this.lastIndex) return []

@@ -96,6 +96,11 @@ export interface Log {
    * @throws (rejects) {StorageError} on corrupt or unreadable files.
    */
   read(fromIndex: LogIndex, maxBytes: number, throughIndex?: LogIndex): Promise<readonly Block[]>
+  /**
+   * Drops the blocks that end before `index` from memory, as far as they are synced. They stay in the log, and {@link read} gets
+   * them from disk. Without this call, the log keeps its last 32 MiB in memory.
+   */
+  evictBefore(index: LogIndex): void
   /** Finishes all writes, syncs, and closes the files. */
   close(): Promise<void>
 }

@@ -5,7 +5,10 @@ import { cutBlock } from './cut-block.ts'
 import { storedBytes } from './block-format.ts'
 import type { Checksum } from '../checksum.ts'
 
-/** An in-memory cache of the log's last blocks. Above its size limit it evicts the oldest blocks, but only if they are synced. */
+/**
+ * An in-memory cache of the log's last blocks. It evicts the oldest blocks once they are no longer needed or exceed its size
+ * limit, but only if they are synced.
+ */
 export class RecentBlocks {
   private blocks: (Block | undefined)[] = []
   /** Array index of the oldest cached block. Earlier slots are undefined, and are removed from time to time. */
@@ -35,11 +38,13 @@ export class RecentBlocks {
     this.bytes += costOf(block)
   }
 
-  /** Drops the oldest blocks while there are too many bytes, but no entry above `syncedIndex`. */
-  evict(syncedIndex: LogIndex): void {
-    while ((this.bytes > this.maxBytes || buggify('recent-blocks.evicted-early')) && this.first < this.blocks.length) {
+  /** Drops the oldest blocks while they end before `neededFrom` or there are too many bytes, but no entry above `syncedIndex`. */
+  evict(syncedIndex: LogIndex, neededFrom: LogIndex = 0): void {
+    while (this.first < this.blocks.length) {
       const block = this.blocks[this.first]!
-      if (block.firstIndex + block.count - 1 > syncedIndex) break
+      const lastIndex = block.firstIndex + block.count - 1
+      const isWanted = lastIndex >= neededFrom && this.bytes <= this.maxBytes && !buggify('recent-blocks.evicted-early')
+      if (isWanted || lastIndex > syncedIndex) break
       this.bytes -= costOf(block)
       this.blocks[this.first++] = undefined
     }

@@ -219,6 +219,10 @@ export class SegmentedLog implements Log {
     return this.reader.read(fromIndex, maxBytes, throughIndex)
   }
 
+  evictBefore(index: LogIndex): void {
+    this.contents.evictBefore(index)
+  }
+
   close(): Promise<void> {
     return (this.closing ??= this.queue.close().finally(() => this.files.close()))
   }

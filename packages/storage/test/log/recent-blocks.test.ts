@@ -32,6 +32,16 @@ describe('RecentBlocks', () => {
     expect(blocks.get(1, 1_000, 7)).toEqual(kept)
   })
 
+  it.each([
+    ['a block with a needed entry', 8, 7, 4],
+    ['a block that is not synced', 6, 9, 4],
+    ['no other block', 8, 8, 8],
+  ])('keeps %s', (_which, syncedIndex, neededFrom, firstKept) => {
+    const blocks = recent(block(1, 3), block(4, 4), block(8, 1))
+    blocks.evict(syncedIndex, neededFrom)
+    expect([1, 4, 8].find((index) => blocks.get(index, 1_000, 8) !== undefined)).toBe(firstKept)
+  })
+
   it('counts the headers of blocks, so that one message does not get all ticks of an idle year', () => {
     const ticks = Array.from({ length: 100 }, (_, at): Block => ({
       ...block(1 + at, 1),
