@@ -21,19 +21,40 @@ interface Settlement {
 export class SettlementQueue {
   /** Undefined while no write is on its way to its caller. */
   private waiting: Settlement[] | undefined
+  /** The position in {@link waiting} of the next promise to settle. */
+  private next = 0
+  /** Microtasks that must still pass before that. */
+  private pause = 0
 
   /** Calls `settle` with `value`, now or after the writes that were added earlier. */
   add(settle: (value: never) => void, value: unknown, isWrite: boolean): void {
     if (this.waiting !== undefined) this.waiting.push({ settle, value, isWrite })
-    else if (isWrite) void this.run((this.waiting = [{ settle, value, isWrite }]))
-    else settle(value as never)
+    else if (!isWrite) settle(value as never)
+    else {
+      this.waiting = [{ settle, value, isWrite }]
+      this.next = 0
+      this.step()
+    }
   }
 
-  private async run(waiting: readonly Settlement[]): Promise<void> {
-    for (const { settle, value, isWrite } of waiting) {
+  /** Runs once in each microtask. It waits as long as `await afterWrappers()` would, but at half the cost. */
+  private readonly step = (): void => {
+    if (this.pause > 0) this.pause -= 1
+    else if (!this.settleThroughWrite()) return
+    void resolved.then(this.step)
+  }
+
+  /** Settles promises up to and including that of the next write. @returns false if there was none. */
+  private settleThroughWrite(): boolean {
+    const waiting = this.waiting!
+    while (this.next < waiting.length) {
+      const { settle, value, isWrite } = waiting[this.next++]!
       settle(value as never)
-      if (isWrite) await afterWrappers()
+      if (!isWrite) continue
+      this.pause = lead
+      return true
     }
     this.waiting = undefined
+    return false
   }
 }
