@@ -57,6 +57,6 @@ export const disk: readonly Mutant[] = [
     bug: 'A new leader hears of a full disk up to a second late, and accepts more until then than the disk can ever store.',
     caughtBy: [],
     test: { file: 'raft/test/full-disk.test.ts', title: 'a leader hears of a full disk' },
-    edits: [{ file: 'raft/src/quotas/disk-space-reports.ts', replace: 'this.report(this.current)', by: '' }],
+    edits: [{ file: 'raft/src/quotas/disk-space-reports.ts', replace: 'this.report(this.toReport(this.storage.disk))', by: '' }],
   },
 ]

@@ -54,9 +54,12 @@ export class DiskSpaceReports {
     this.context = context
   }
 
-  /** Sends a disk report if the free space has changed, or if the periodic report of a low disk is due. */
-  check(): void {
-    const { current } = this
+  /**
+   * Sends a disk report if the free space has changed, or if the periodic report of a low disk is due.
+   * @param own the status of this server's disk, if the caller has already worked it out.
+   */
+  check(own: Disk = this.storage.disk): void {
+    const current = this.toReport(own)
     const spare = this.spareToReport(current)
     const isDue =
       (current.pressure !== 'none' || spare < ampleBytes) && this.context.monotonic() >= this.reportedAt + reportInterval
@@ -68,7 +71,7 @@ export class DiskSpaceReports {
    * a second the state could become too large for a snapshot to fit, and then nothing could free the log.
    */
   listenersChanged(): void {
-    this.report(this.current)
+    this.report(this.toReport(this.storage.disk))
   }
 
   /** Records another member's report: about its own disk or, if it leads, about the disks of a majority. */
@@ -143,8 +146,7 @@ export class DiskSpaceReports {
   }
 
   /** What this server reports: on a leader the pressure of a majority, otherwise that of its own disk. */
-  private get current(): Disk {
-    const { disk } = this.storage
+  private toReport(disk: Disk): Disk {
     const isAnyShort = this.reports.size > 0 || disk.pressure !== 'none'
     return this.core.role === 'leader' && isAnyShort ? { ...disk, pressure: this.ofMajority } : disk
   }

@@ -86,10 +86,10 @@ export class DiskWatch {
   /** Reacts to the current disk pressure. Also called after applying entries, because the log grows between measurements. */
   check(): void {
     const { storage, snapshotter } = this.parts
-    const { pressure, isTight } = storage.disk
-    this.reports.check()
-    if (pressure === 'full') snapshotter.expedite()
-    snapshotter.setSpacePressure(pressure !== 'none', isTight)
+    const { disk } = storage
+    this.reports.check(disk)
+    if (disk.pressure === 'full') snapshotter.expedite()
+    snapshotter.setSpacePressure(disk.pressure !== 'none', disk.isTight)
   }
 
   /** Expedites a snapshot if the state's memory has shrunk. Deleted data frees disk space only with the next snapshot. */

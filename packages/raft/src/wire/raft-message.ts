@@ -2,7 +2,7 @@ import { MalformedBytesError } from '@copycat/buffer'
 import type { AppendEntriesRequest, InstallSnapshotRequest, RaftMessage } from '@copycat/consensus'
 import { ProtocolError } from '@copycat/protocol'
 import type { Block, BlockKind } from '@copycat/raft-types'
-import { assert } from '@copycat/utils'
+import { InvariantError } from '@copycat/utils'
 import { decodeAckReport, encodeAckReport } from './ack-report.ts'
 import { ServerMessageType } from './server-message-type.ts'
 
@@ -254,7 +254,8 @@ function decodeInstallSnapshot(bytes: Uint8Array): FilledInstallSnapshot {
 // Writes byte by byte. A `DataView` would cost more than the rest of a small message, and make V8 move the array off its heap.
 
 function putSafeInteger(bytes: Uint8Array, at: number, value: number): void {
-  assert(Number.isSafeInteger(value) && value >= 0, () => `${value} is not a non-negative safe integer`)
+  // The lazy message of `assert` would cost a closure for each field.
+  if (!Number.isSafeInteger(value) || value < 0) throw new InvariantError(`${value} is not a non-negative safe integer`)
   putUint32(bytes, at, value)
   putUint32(bytes, at + 4, Math.floor(value / twoTo32))
 }

@@ -72,7 +72,8 @@ export class SnapshotFolder implements SnapshotStore {
 
   /** Size of the files that are not complete yet, in bytes. */
   get unfinishedBytes(): number {
-    return bytesOf(this.unfinished)
+    // This runs several times for each block of the log, and there is rarely such a file.
+    return this.isWriting ? bytesOf([...this.unfinished]) : 0
   }
 
   /** The whole size of a snapshot that is being received and goes beyond `index`, or 0. */
@@ -220,7 +221,7 @@ export class SnapshotFolder implements SnapshotStore {
   }
 }
 
-function bytesOf(files: Iterable<{ readonly size: number }>): number {
+function bytesOf(files: readonly { readonly size: number }[]): number {
   let bytes = 0
   for (const { size } of files) bytes += size
   return bytes
