@@ -53,6 +53,14 @@ describe('a new commit index', () => {
     }
   })
 
+  it('does not go to a follower whose clients only write, and they still read their own writes', async () => {
+    const writer = await cluster.clientAt('follower')
+    await quiet()
+    for (let at = 0; at < 10; at++) await writer.submit(new Note())
+    expect(told).toEqual(new Set())
+    expect(await writer.submit(new Notes(), { consistency: 'SERIALIZABLE' })).toBe(10)
+  })
+
   it('goes at once to all when events wait for clients of other servers', async () => {
     const [writer, watcher] = await Promise.all([cluster.clientAt('leader'), cluster.clientAt('follower')])
     const heard = new Promise((resolve) => watcher.session.onReceive(resolve))

@@ -53,11 +53,11 @@ class CountingFileSystem extends MemoryFileSystem {
 it.each([
   { from: 'a client', at: 'leader', inFlight: 1, entries: 1, messages: 6, syncs: 3 },
   { from: 'a client', at: 'leader', inFlight: 64, entries: 64, messages: 6, syncs: 3 },
-  { from: 'a client', at: 'follower', inFlight: 1, entries: 1, messages: 9, syncs: 3 },
+  { from: 'a client', at: 'follower', inFlight: 1, entries: 1, messages: 8, syncs: 3 },
   { from: 'the application', at: 'leader', inFlight: 1, entries: 1, messages: 4, syncs: 3 },
   { from: 'the application', at: 'leader', inFlight: 64, entries: 64, messages: 4, syncs: 3 },
-  { from: 'the application', at: 'follower', inFlight: 1, entries: 1, messages: 7, syncs: 3 },
-  { from: 'the application', at: 'follower', inFlight: 64, entries: 64, messages: 7, syncs: 3 },
+  { from: 'the application', at: 'follower', inFlight: 1, entries: 1, messages: 6, syncs: 3 },
+  { from: 'the application', at: 'follower', inFlight: 64, entries: 64, messages: 6, syncs: 3 },
 ])(
   'with $inFlight in flight from $from at the $at, each round of writes costs $messages messages and $syncs syncs',
   async ({ from, at, inFlight, ...expected }) => {

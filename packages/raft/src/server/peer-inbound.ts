@@ -27,10 +27,10 @@ import type { ServerPhase } from './server-phase.ts'
 const memberRequests: readonly MemberRequest[] = ['readIndex', 'sessionList', 'endSession']
 
 /**
- * When a follower sends one of these requests, its clients probably wait for reads or events on that follower. The leader then
- * sends it each new commit index at once.
+ * When a follower sends one of these requests, its clients read, and would have to wait if it lagged behind. The leader then
+ * sends it each new commit index at once. Commands don't need that, because the leader answers them and announces their events.
  */
-const clientWaitingRequests: ReadonlySet<LeaderRequest> = new Set<LeaderRequest>(['commands', 'queries', 'readIndex'])
+const clientWaitingRequests: ReadonlySet<LeaderRequest> = new Set<LeaderRequest>(['queries', 'readIndex'])
 
 /** Messages whose bytes go to the disk after their handler has returned. */
 const storedTypes: ReadonlySet<number> = new Set([
