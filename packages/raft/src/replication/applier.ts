@@ -53,6 +53,14 @@ export class Applier {
     this.proceed()
   }
 
+  /** As {@link apply}, but starts in the next turn of the event loop. */
+  applyLater(through: LogIndex): void {
+    this.target = Math.max(this.target, through)
+    if (this.busy) return
+    this.busy = true
+    this.context.nextTurn(() => this.resume())
+  }
+
   /** Resumes applying committed entries that had to wait: they were not in the log yet, or a snapshot was being installed. */
   proceed(): void {
     if (!this.busy && !this.stopped && !this.state.isInstalling) this.run()

@@ -46,7 +46,8 @@ interface DiskWriter {
 export interface EffectHandlers {
   /** The logged time of this server's newest entry, whether that is in the log or only in a snapshot. */
   readonly lastTime: number
-  apply(through: LogIndex): void
+  /** @param isWriting whether this step has also started to write the leader's entries, which should not wait for the apply. */
+  apply(through: LogIndex, isWriting: boolean): void
   /** The member that leadership is being transferred to; undefined: there is no transfer any more. */
   transferChanged(to: MemberId | undefined): void
   roleChanged(effect: RoleEffect): void
@@ -246,7 +247,7 @@ export class Driver {
     // A leader that steps down must fail its waiting requests before anything is applied. The entries at their indexes may now
     // be those of another leader.
     for (const effect of effects) if (effect.type === 'role') this.handlers.roleChanged(effect)
-    for (const effect of effects) this.settle(effect)
+    for (const effect of effects) this.settle(effect, step)
     // Messages are flushed at the end of the turn. Commit notifications go last, behind the responses that clients wait for.
     for (const effect of effects)
       if (!this.stopped && effect.type === 'send' && isCommitNotification(effect.message)) this.send(effect)
@@ -259,10 +260,10 @@ export class Driver {
     return input.type === 'configure' && input.servers !== undefined ? this.core.refusalOf(input.servers) : undefined
   }
 
-  private settle(effect: Effect): void {
+  private settle(effect: Effect, { blocks }: Step): void {
     switch (effect.type) {
       case 'apply':
-        this.handlers.apply(effect.through)
+        this.handlers.apply(effect.through, blocks !== undefined && blocks.length > 0)
         break
       case 'readReady':
         this.reads.ready(effect.through)
