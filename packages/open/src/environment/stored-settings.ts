@@ -140,7 +140,7 @@ function withFile(given: Settings, file: MemberFile, directory: string, ports: S
 function copiedMember(directory: string, original: Member): IdentityError {
   return new IdentityError(
     `${directory} is a copy of the data directory of the member at ${formatAddress(original)}, so it would run as a second `
-      + 'cluster instead of joining. Give this machine an empty data directory. If it is that member and has only moved, unset join',
+      + 'cluster instead of joining. Give this machine an empty data directory. If that member has only moved, unset join',
   )
 }
 
@@ -158,7 +158,7 @@ function movedMember({ address, sources }: Settings, file: MemberFile, members: 
 function otherCluster(directory: string, clusterId: string | undefined, token: JoinToken): IdentityError {
   return new IdentityError(
     `${directory} holds the data of cluster ${clusterId}, but the join token is for cluster ${token.clusterId}. `
-      + 'To keep this data, as after a restore, unset join (COPYCAT_JOIN). To join that cluster without it, move the directory aside',
+      + 'To keep this data, as after a restore, unset join (COPYCAT_JOIN). To join instead, move the directory aside',
   )
 }
 
