@@ -197,7 +197,9 @@ describe('health', { timeout: 120_000 }, () => {
     await cluster.advance(2 * second)
     for (const member of cluster.members) expect(await problems(member)).toEqual(['COPYCAT_JOBS_NO_WORKER'])
     await queue.pause()
-    expect(await problems()).toEqual([])
+    // A member reports its own state, and a follower learns of the commit with the next heartbeat.
+    await cluster.advance(150)
+    for (const member of cluster.members) expect(await problems(member)).toEqual([])
   })
 
   it('reports jobs without a free place, and a schedule that only skips, after ten minutes', async () => {
