@@ -127,7 +127,8 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
    * @param begun called as soon as {@link server} is available, which may be long before the cluster is.
    */
   async open(begun?: () => void): Promise<this> {
-    await this.lifecycle.open(() => this.start(begun))
+    const bound = begun && bindAsyncContext(begun)
+    await this.lifecycle.open(() => this.start(bound))
     return this
   }
 

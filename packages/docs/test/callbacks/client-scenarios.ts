@@ -88,6 +88,7 @@ export const clientScenarios: Record<string, Scenario | readonly Scenario[]> = {
     async (_, { cluster }) => cluster.until(cluster.replica(await cluster.leader()).server.cluster.transferLeadership()),
   ),
   'RaftServer.onStateChange(callback)': using((t) => t.raftServer())((server, t) => server.onStateChange(t.callback), close),
+  'CopycatReplica.open(begun)': (t) => t.asOwner(() => t.realReplica({}, t.callback)),
   'RaftServer.open(begun)': (t) => t.asOwner(() => t.raftServer(t.callback)),
   'RaftClient.onStateChange(callback)': raftClient((raft, t) => raft.onStateChange(t.callback), close),
   'RaftClient.onRecover(callback)': raftClient((raft, t) => raft.onRecover(t.callback), endSession),

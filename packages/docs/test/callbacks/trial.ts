@@ -155,8 +155,8 @@ export class Trial {
     return this.closing(await ClientCore.open(resolved))
   }
 
-  async realReplica(options: Partial<CopycatReplicaOptions>): Promise<CopycatReplica> {
-    return this.closing(await CopycatReplica.open({ ...this.memberOptions, resources: allResources, ...options }))
+  async realReplica(options: Partial<CopycatReplicaOptions>, begun?: () => void): Promise<CopycatReplica> {
+    return this.closing(await new CopycatReplica({ ...this.memberOptions, resources: allResources, ...options }).open(begun))
   }
 
   get clientOptions(): Pick<RaftClientOptions, 'members' | 'transport'> {
