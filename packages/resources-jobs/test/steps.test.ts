@@ -300,6 +300,45 @@ describe('sleep', () => {
     expect(await job()).toMatchObject({ state: 'failed' })
   })
 
+  it('wakes up on time while an earlier step of another branch is still running', async () => {
+    const done: string[] = []
+    const { shop } = await withJob(async ({ step, sleep }) => {
+      const remind = async (): Promise<void> => {
+        await step('first', () => done.push('first'))
+        await sleep('a second', 1_000)
+        await step('second', () => done.push('second'))
+      }
+      await Promise.all([step('export', () => new Promise(() => {})), remind()])
+    })
+    await shop.pass(1_000)
+    expect(done).toEqual(['first', 'second'])
+  })
+
+  it('does not hide the failure of a step that was already running', async () => {
+    const send = (): Promise<void> => settled().then(() => Promise.reject(new Error('the mail server is down')))
+    const { job } = await withJob(
+      ({ step, sleep }) => Promise.all([step('mail', send), step('a', () => 1).then(() => sleep('a day', day))]),
+      { attempts: 1 },
+    )
+    await settled()
+    expect(await job()).toMatchObject({ state: 'failed' })
+  })
+
+  it('does not hide the failure of a step if the handler cleans up before it throws', async () => {
+    const send = (): Promise<void> => Promise.reject(new Error('the mail server is down'))
+    const { job } = await withJob(({ step, sleep }) => Promise.all([step('mail', send), sleep('a day', day)]).finally(settled), {
+      attempts: 1,
+    })
+    await settled()
+    expect(await job()).toMatchObject({ state: 'failed' })
+  })
+
+  it('pauses the job although a step wraps its error', async () => {
+    const wrap = (cause: unknown): Promise<never> => Promise.reject(new Error('no reminder', { cause }))
+    const { job } = await withJob(({ step, sleep }) => step('outer', () => sleep('a day', day).catch(wrap)), { attempts: 1 })
+    expect(await job()).toMatchObject({ state: 'delayed' })
+  })
+
   it('pauses the job from inside parallel steps', async () => {
     const { job } = await withJob(({ step, sleep }) =>
       Promise.all(['a', 'b'].map((name) => step(name, () => sleep(`${name} sleeps`, day)))),

@@ -72,6 +72,7 @@ export class AttemptSteps {
 
   /** How many of the first {@link calls} may contain the code that is running now. */
   get enclosingCalls(): number {
+    if (!this.scopes.isInside(this.owner)) return 0
     return this.depth > 0 ? this.calls : Math.min(this.calls, ...this.justStarted)
   }
 

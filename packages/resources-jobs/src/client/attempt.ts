@@ -89,6 +89,8 @@ export class Attempt implements JobControls, StepOwner {
   private hasWoken = false
   /** Whether the interruption kept a step from running or finishing. */
   private hasSkippedStep = false
+  /** What steps have thrown before any pause. A later pause must not hide these failures. */
+  private stepErrors: Set<unknown> | undefined
   private isHandlerDone = false
   /** Created by the first step. */
   private steps: AttemptSteps | undefined
@@ -144,6 +146,7 @@ export class Attempt implements JobControls, StepOwner {
       })
       return await steps.run(name, fn)
     } catch (error) {
+      if (this.pause === undefined) (this.stepErrors ??= new Set()).add(error)
       // A step's own error counts too, because a shutdown also closes the connections that steps use.
       if (this.interruption !== undefined && !(error instanceof UnrecoverableError)) {
         this.hasSkippedStep = true
@@ -172,8 +175,8 @@ export class Attempt implements JobControls, StepOwner {
   }
 
   /**
-   * Lets the parallel branches of the handler run their steps before a sleep stops them all. It cannot wait for steps that were
-   * already under way, because the sleep may be inside one of them.
+   * Lets the parallel branches of the handler run their steps before a sleep stops them all. A sleep inside a step cannot wait
+   * for steps that were already under way, because they may be waiting for it.
    */
   private async otherBranches(sleep: string, earlierCalls: number): Promise<void> {
     const steps = this.openSteps()
@@ -330,7 +333,7 @@ export class Attempt implements JobControls, StepOwner {
   }
 
   private reportAfterThrow(error: unknown): Report {
-    if (this.pause !== undefined) return this.reportOf('snoozed')
+    if (this.pause !== undefined && this.stepErrors?.has(error) !== true) return this.reportOf('snoozed')
     // A handler that wraps every error of a step must not turn a deploy into a permanent failure.
     const isUnrecoverable = error instanceof UnrecoverableError && !this.hasSkippedStep
     if (this.interruption !== undefined && !isUnrecoverable) return this.reportOf(this.interruptedAs)

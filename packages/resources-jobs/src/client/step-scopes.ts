@@ -41,6 +41,11 @@ export class StepScopes {
     for (const scope of this.enclosing()) if (scope.attempt === attempt) scope.refusal ??= { error }
   }
 
+  /** Whether one of the attempt's steps may contain the caller. */
+  isInside(attempt: object): boolean {
+    return [...this.enclosing()].some((scope) => scope.attempt === attempt)
+  }
+
   private *enclosing(): Iterable<Scope> {
     // A browser has no async context, so any step may contain the caller.
     if (this.storage === undefined) yield* this.running
