@@ -150,6 +150,18 @@ describe('a command that makes a mistake', () => {
       /10000 steps/,
       'COPYCAT_TOO_LARGE',
     ],
+    [
+      'catching the error of the step limit',
+      (c) => {
+        try {
+          for (;;) c.state.n += 1
+        } catch {
+          // The handler returns as if it had finished.
+        }
+      },
+      /10000 steps/,
+      'COPYCAT_TOO_LARGE',
+    ],
     ['a value whose parts are shared', (c) => c.state.rows.set('a', wide(30)), /too large/, 'COPYCAT_TOO_LARGE'],
   ])('changes nothing: %s (Z60)', (_name, run, message, code = 'COPYCAT_APPLICATION') => {
     const machine = machineOf(run)

@@ -176,6 +176,18 @@ it('migrations that are too large only together run one after the other', () => 
   expect(machine.query('sum')).toBe(102_000)
 })
 
+it('a migration does not count as finished if it has caught the error of the step limit', () => {
+  const tooLarge: Migration = (c) => {
+    thrownBy(() => {
+      for (;;) c.state.sum += 1
+    })
+  }
+  const machine = updatedTo(shop(2, { 2: tooLarge }))
+  expect(totalOf(machine)).toMatchObject({ code: 'COPYCAT_MIGRATION_FAILED' })
+  machine.restart(First)
+  expect(machine.query('sum')).toBe(0)
+})
+
 describe('a migration that takes too long', () => {
   function overrun(): Machine {
     let runs = 0
