@@ -90,7 +90,8 @@ export interface CommandContext<State, Code extends string = never, Events = obj
 export interface MigrationControl {
   /**
    * Says that the migration is not finished. When it returns, its changes are committed, and it is called again with `cursor`.
-   * A slice that changes neither the state nor the cursor fails.
+   * This call does not stop the migration, so return after it. A slice fails if it repeats its cursor without deleting a row, or
+   * if it changes neither the state nor the cursor.
    * @param cursor where to go on, such as the key of the last converted row. Up to 2,048 characters.
    */
   continueLater(cursor?: string): void

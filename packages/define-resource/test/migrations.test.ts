@@ -135,6 +135,7 @@ describe('a migration in slices', () => {
   it.each<[string, Migration, string]>([
     ['throws', (c) => (c.state.prices.delete('b'), void JSON.parse('{')), 'SyntaxError'],
     ['changes nothing', (c, after) => (c.state.prices.set('b', 1), c.continueLater(after)), 'would never finish'],
+    ['ignores its cursor', (c) => toCents(c, undefined), 'the cursor that it was given'],
   ])('reports a slice that %s, and goes on from there once it is fixed', (_name, broken, message) => {
     const machine = updatedTo(shop(2, { 2: (c, after) => (after === undefined ? toCents : broken)(c, after) }))
     totalOf(machine)
@@ -145,6 +146,17 @@ describe('a migration in slices', () => {
     expect(totalOf(machine)).toMatchObject(migrating)
     runSlices(machine)
     expect([totalOf(machine), machine.problems]).toEqual([{ returned: 300 }, []])
+  })
+
+  it('may keep its cursor while it deletes rows', () => {
+    const drain: Migration = (c) => {
+      const [row] = c.state.prices.entries()
+      if (row !== undefined && c.state.prices.delete(row[0])) c.continueLater('draining')
+    }
+    const machine = updatedTo(shop(2, { 2: drain }))
+    totalOf(machine)
+    runSlices(machine)
+    expect(totalOf(machine)).toEqual({ returned: 0 })
   })
 
   it('can be rolled back if its first slice changes nothing', () => {
