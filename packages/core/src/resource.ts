@@ -299,7 +299,7 @@ export abstract class Resource {
 
   /**
    * Repeats an optimistic write until it succeeds, under one `timeout` and `signal`, like {@link withinLimit}. Once calls of this
-   * client have conflicted on a key, they take turns. An attempt that takes more than a second stops holding up the others.
+   * client have conflicted on a key, they take turns. A turn lasts at most a second, however many attempts it includes.
    * @param key identifies what is written within this resource.
    * @param attempt reads, and writes unless the value has changed. It resolves with the result, or `undefined` after a conflict.
    */

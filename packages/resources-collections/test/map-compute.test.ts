@@ -138,6 +138,28 @@ describe('calls of compute that conflict', () => {
     expect(await next).toBe(11)
   })
 
+  it('go on after a second if a slow call keeps losing to another client', async () => {
+    const { cluster, parties } = await createFixture(DistributedMap<string, number>)
+    const [map, other] = [parties[0]!.resource, parties[1]!.resource]
+    const slow = map.compute('a', async (value) => {
+      await new Promise<void>((resolve) => cluster.after(300, resolve))
+      return add(value)
+    })
+    const lose = async (): Promise<void> => {
+      await settled()
+      await other.increment('a')
+      cluster.advance(300)
+      await settled()
+    }
+    await lose()
+    let isDone = false
+    void map.compute('a', add).then(() => (isDone = true))
+    for (let round = 0; round < 4; round++) await lose()
+    expect(isDone).toBe(true)
+    cluster.advance(300)
+    expect(await slow).toBe(7)
+  })
+
   it('do not deadlock if a callback computes the same key', async () => {
     const { cluster, first } = await withTurn(async (map) => (await map.compute('a', add))!)
     cluster.advance(1_000)

@@ -1,10 +1,12 @@
+import type { Timer } from '@copycat/utils'
 import type { KeyTicket } from '../key-mutex.ts'
 import type { ResourceContext } from '../resource-context.ts'
 import type { AwaitWithinLimit } from './call-limit.ts'
 
 /**
- * Milliseconds after which an attempt lets the next call in its queue begin. The attempt runs code of the application, which may
- * hang, or wait for a call that is queued behind it. The queue only saves work, so overlapping attempts are safe.
+ * Milliseconds after which a call lets the next one in its queue begin. Its attempts run code of the application, which may hang,
+ * wait for a call that is queued behind it, or be too slow ever to win against other clients. The queue only saves work, so
+ * overlapping attempts are safe.
  */
 const maxTurn = 1_000
 
@@ -22,7 +24,9 @@ export async function retryInTurns<R>(
   const { turns } = context.events
   const name = `${context.path.length} ${context.path}${key}`
   let turn: KeyTicket | undefined
+  let timer: Timer | undefined
   const endTurn = (): void => {
+    timer?.cancel()
     turn?.end()
     turn = undefined
   }
@@ -31,14 +35,10 @@ export async function retryInTurns<R>(
       if (turn === undefined && (isRetry || turns.has(name))) {
         turn = turns.take(name)
         if (turn.begins !== undefined) await waitForTurn(context, turn.begins, meanwhile)
+        timer = context.after(maxTurn, endTurn)
       }
-      const timer = turn === undefined ? undefined : context.after(maxTurn, endTurn)
-      try {
-        const result = await attempt()
-        if (result !== undefined) return result.value
-      } finally {
-        timer?.cancel()
-      }
+      const result = await attempt()
+      if (result !== undefined) return result.value
     }
   } finally {
     endTurn()
