@@ -63,6 +63,8 @@ export class DuplexByteStream implements ByteStream {
   onData(callback: (chunk: Uint8Array) => void): void {
     // A plain Uint8Array, because `slice` of a Buffer does not copy.
     this.socket.on('data', (chunk) => callback(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.byteLength)))
+    // A listener does not resume a stream that was paused explicitly, for example by an earlier handshake.
+    this.socket.resume()
   }
 
   pause(): void {

@@ -5,6 +5,7 @@ import type { ByteStream } from './byte-stream.ts'
 import { batchHeaderBytes, FrameKind, frameHeaderBytes } from './framing/frame.ts'
 import type { Checksum } from './framing/frame.ts'
 import type { ConnectionLoad } from './connection-load.ts'
+import { transportErrorOf } from './dial-errors.ts'
 import { FrameDecoder } from './framing/frame-decoder.ts'
 import { nonceBytes } from './handshake/authentication.ts'
 import { Handshake } from './handshake/handshake.ts'
@@ -84,7 +85,7 @@ export class StreamConnection extends BaseConnection {
     stream.onClose((reason) => this.streamEnded(reason))
     stream.onDrain(() => this.streamDrained())
     stream.onData((chunk) => this.receive(chunk))
-    this.isBlocked = !stream.write([this.handshake.initialBytes])
+    this.isBlocked = !this.write([this.handshake.initialBytes])
     this.armTimer()
   }
 
@@ -167,8 +168,7 @@ export class StreamConnection extends BaseConnection {
     this.isFlushScheduled = false
     while (!this.isBlocked && this.outgoing.bytes > 0 && this.state !== 'closed') {
       this.isPongQueued = false
-      if (!this.stream.write(this.outgoing.take(buggify('stream-connection.small-write') ? 16 : maxWriteBytes)))
-        this.isBlocked = true
+      if (!this.write(this.outgoing.take(buggify('stream-connection.small-write') ? 16 : maxWriteBytes))) this.isBlocked = true
     }
     this.streamQueuedBytes = this.stream.queuedBytes
     this.reportLoad()
@@ -177,6 +177,16 @@ export class StreamConnection extends BaseConnection {
     if (!this.wantsDrain || !this.hasRoom) return
     this.wantsDrain = false
     this.drainCallback?.()
+  }
+
+  /** A stream that throws has lost bytes, so it counts as broken. The connection ends later, because it may be half built. */
+  private write(parts: Parts): boolean {
+    try {
+      return this.stream.write(parts)
+    } catch (cause) {
+      this.context.execute(() => this.fail(transportErrorOf('COPYCAT_TRANSPORT_CONNECTION_CLOSED', 'cannot write', cause)))
+      return false
+    }
   }
 
   private streamDrained(): void {
@@ -197,7 +207,7 @@ export class StreamConnection extends BaseConnection {
 
   private receiveHandshake(chunk: Uint8Array): void {
     const taken = this.handshake.push(chunk, (bytes) => {
-      if (!this.stream.write([bytes])) this.isBlocked = true
+      if (!this.write([bytes])) this.isBlocked = true
     })
     if (!this.handshake.isComplete) return
     const { tags } = this.handshake

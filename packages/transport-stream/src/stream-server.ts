@@ -96,7 +96,10 @@ export class StreamServer implements TransportServer {
     const { options, access } = this.#owner
     const { context, logger, handshakeTimeout } = options
     const raw = 'upgrade' in incoming ? incoming : incoming.stream
-    const host = raw.remoteAddress.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1')
+    // A socket that the peer has already reset has no address, and a transport may pass that on.
+    const host = String(raw.remoteAddress)
+      .replace(/:\d+$/, '')
+      .replace(/^\[(.*)\]$/, '$1')
     const admitted = this.closing === undefined ? this.admission.admit(host, () => raw.destroy()) : undefined
     if (admitted === undefined) return raw.destroy()
     const deadline = context.monotonic() + handshakeTimeout

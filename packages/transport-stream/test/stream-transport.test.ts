@@ -1,3 +1,4 @@
+import { PassThrough } from 'node:stream'
 import { type Address, type PeerIdentity, TransportError } from '@copycat/transport'
 import { testTransport } from '@copycat/transport/conformance'
 import { silentLogger } from '@copycat/utils'
@@ -5,6 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import {
   type AcceptStream,
   type ByteStream,
+  DuplexByteStream,
   type OpenedStream,
   type StreamListener,
   StreamTransport,
@@ -17,6 +19,8 @@ class Pipes extends StreamTransport {
   /** Settles when `dial` and `bind` may return. */
   gate: Promise<void> = Promise.resolve()
   readonly dialed: ByteStream[] = []
+  /** Called with each incoming stream before it is accepted. */
+  onIncoming: (stream: ByteStream) => unknown = () => {}
   private readonly hub: PipeHub
   /** What this side reports about its streams. */
   reported: { identity?: PeerIdentity; channelBinding?: Uint8Array } = {}
@@ -35,7 +39,10 @@ class Pipes extends StreamTransport {
 
   protected async bind({ host, port }: Address, accept: AcceptStream): Promise<StreamListener> {
     try {
-      const bound = this.hub.bind(port, (stream) => accept({ stream, ...this.reported }))
+      const bound = this.hub.bind(port, (stream) => {
+        this.onIncoming(stream)
+        accept({ stream, ...this.reported })
+      })
       await this.gate
       return { address: { host, port: bound }, close: () => this.hub.unbind(bound) }
     } catch (error) {
@@ -147,6 +154,45 @@ describe('A subclass of StreamTransport', () => {
     await expect(client.connect(address)).rejects.toThrow()
     first.close()
     await vi.waitFor(() => client.connect(address), { timeout: 10_000 })
+  })
+
+  function throwOnNextWrite(stream: ByteStream): void {
+    vi.spyOn(stream, 'write').mockImplementationOnce(() => {
+      throw new Error('the channel is not open')
+    })
+  }
+
+  it('ends a connection whose stream throws on a write, instead of leaving a gap in its messages', async () => {
+    const [, client] = await listening({ insecure: true, heartbeatInterval: Infinity })
+    const connection = await client.connect(address)
+    throwOnNextWrite(client.dialed[0]!)
+    await expect(connection.request(1, [], { timeout: 1000 })).rejects.toMatchObject({
+      code: 'COPYCAT_TRANSPORT_CONNECTION_CLOSED',
+      outcome: 'unknown',
+    })
+    expect(connection.isOpen).toBe(false)
+  })
+
+  it('survives an incoming stream that throws on the first write, and frees its place', async () => {
+    const [server, client] = await listening({ secrets, maxConnections: 1 })
+    server.onIncoming = throwOnNextWrite
+    await expect(client.connect(address)).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_HANDSHAKE' })
+    server.onIncoming = () => {}
+    expect((await client.connect(address)).isOpen).toBe(true)
+  })
+
+  it('survives an incoming stream without an address, like that of a socket which was reset', async () => {
+    const [server, client] = await listening({ secrets })
+    server.onIncoming = (stream) => Object.defineProperty(stream, 'remoteAddress', { value: undefined })
+    expect((await client.connect(address)).isOpen).toBe(true)
+  })
+
+  it('reads from a Duplex that its own handshake has left paused', async () => {
+    const duplex = new PassThrough().pause()
+    duplex.write(Uint8Array.of(7))
+    const onData = vi.fn()
+    new DuplexByteStream(duplex, 'a peer').onData(onData)
+    await vi.waitFor(() => expect(onData).toHaveBeenCalledWith(Uint8Array.of(7)))
   })
 
   it.each<[string, (hub: PipeHub, options: StreamTransportOptions) => Pipes]>([
