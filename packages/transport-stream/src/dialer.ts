@@ -1,9 +1,11 @@
 import { type Connection, type ConnectOptions, TransportError } from '@copycat/transport'
-import { AbortedError, ClosedError, type Context, withoutAsyncContext } from '@copycat/utils'
+import { AbortedError, ClosedError, type Context, type Timer, withoutAsyncContext } from '@copycat/utils'
 import { OpenConnections } from './open-connections.ts'
 
 /** Callbacks through which a transport reports the progress of one connection attempt. */
 export interface DialEvents {
+  /** The socket is open, and a handshake follows. The timeout starts over, because a distant peer needs time for both. */
+  readonly opened: () => void
   readonly connected: (connection: Connection) => void
   /** Reports that the attempt has failed. Ignored if the attempt has already succeeded or failed. */
   readonly failed: (error: Error) => void
@@ -54,14 +56,21 @@ export class Dialer {
         destroy?.()
         reject(error)
       }
-      const timer = this.context.timer(this.context.monotonic() + timeout, () =>
-        failed(new TransportError('COPYCAT_TRANSPORT_CONNECT_TIMEOUT', `${place} did not answer within ${timeout} ms`)),
-      )
+      const startTimer = (): Timer =>
+        this.context.timer(this.context.monotonic() + timeout, () =>
+          failed(new TransportError('COPYCAT_TRANSPORT_CONNECT_TIMEOUT', `${place} did not answer within ${timeout} ms`)),
+        )
+      let timer = startTimer()
+      const opened = (): void => {
+        if (isSettled) return
+        timer.cancel()
+        timer = startTimer()
+      }
       const onAbort = (): void => failed(dialAbortedError(place, signal!))
       signal?.addEventListener('abort', onAbort)
       const gone = this.sockets.add(() => (open === undefined ? failed(transportClosedError()) : open.close()))
       try {
-        destroy = withoutAsyncContext(() => start({ connected, failed, gone }))
+        destroy = withoutAsyncContext(() => start({ opened, connected, failed, gone }))
       } catch (error) {
         gone()
         failed(error as Error)

@@ -12,7 +12,7 @@ import { TrackedConnection } from './tracked-connection.ts'
 
 /** Options of a {@link StreamDialer}. */
 export interface StreamDialerOptions extends TransportOptions, StreamLimits, AccessOptions {
-  /** Timeout of `connect` in milliseconds, including all handshakes. @default 1000 */
+  /** Milliseconds that `connect` allows for opening a stream, and then again for the handshake. @default 1000 */
   readonly connectTimeout?: number
 }
 
@@ -46,7 +46,8 @@ export class StreamDialer {
   ): Promise<Connection> {
     const place = `${address.host}:${address.port}`
     const { memberId } = options
-    return this.#dialer.connect(place, options, ({ connected, failed, gone }) => {
+    return this.#dialer.connect(place, options, (events) => {
+      const { connected, failed, gone } = events
       const authentication = this.access.dialing
       const attempt = new ContextFreeAbortController()
       let connection: TrackedConnection | undefined
@@ -61,7 +62,8 @@ export class StreamDialer {
           )
           return failed(opened.explain?.(error) ?? error)
         }
-        // The timeout of `connect` covers the handshake.
+        // The timeout of `connect` covers the handshake too.
+        events.opened()
         const own = { role: 'dialing', handshakeTimeout: Infinity, authentication, memberId } as const
         const opening = (connection = new TrackedConnection(opened, { ...this.options, ...own }, gone))
         opening.onOpen((error) => (error === undefined ? connected(opening) : failed(opened.explain?.(error) ?? error)))

@@ -1,7 +1,9 @@
 import { PassThrough } from 'node:stream'
+import { setImmediate } from 'node:timers/promises'
 import { type Address, type PeerIdentity, TransportError } from '@copycat/transport'
 import { testTransport } from '@copycat/transport/conformance'
 import { silentLogger } from '@copycat/utils'
+import { VirtualContext } from '@copycat/utils/testing'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import {
   type AcceptStream,
@@ -100,6 +102,22 @@ describe('StreamTransport', () => {
     await transport.close()
     open()
     await expect.poll(() => destroy.mock.calls.length).toBe(1)
+  })
+
+  it('gives the handshake a timeout of its own, however long the stream took to open', async () => {
+    const [hub, context] = [new PipeHub(), new VirtualContext()]
+    const [transport, open] = gated(hub, { context, insecure: true })
+    const failed = vi.fn<(error: unknown) => void>()
+    const connecting = transport.connect({ host: 'here', port: hub.bind(0, () => {}) }, { timeout: 1_000 }).catch(failed)
+    context.runFor(900)
+    open()
+    await setImmediate()
+    context.runFor(999)
+    await setImmediate()
+    expect(failed).not.toHaveBeenCalled()
+    context.runFor(1)
+    await connecting
+    expect(failed.mock.calls).toMatchObject([[{ code: 'COPYCAT_TRANSPORT_CONNECT_TIMEOUT' }]])
   })
 
   it('frees an address that it was binding when it closed', async () => {
@@ -215,8 +233,8 @@ describe('A subclass of StreamTransport', () => {
 })
 
 /** A transport whose `dial` and `bind` wait until the returned function is called. */
-function gated(hub: PipeHub): [Pipes, () => void] {
-  const transport = new Pipes(hub)
+function gated(hub: PipeHub, options?: StreamTransportOptions): [Pipes, () => void] {
+  const transport = new Pipes(hub, options)
   let open!: () => void
   transport.gate = new Promise((resolve) => (open = resolve))
   return [transport, open]

@@ -160,7 +160,7 @@ export interface Transport {
 
 /** Options of {@link Transport.connect}. */
 export interface ConnectOptions {
-  /** Milliseconds until the attempt fails. @default 1000 */
+  /** Milliseconds until the attempt fails. They may start over once, for the handshake on an open socket. @default 1000 */
   readonly timeout?: number
   /** Cancels the attempt. The promise then rejects, with the signal's reason as `cause`. */
   readonly signal?: AbortSignal

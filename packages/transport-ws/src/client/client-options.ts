@@ -4,7 +4,7 @@ import { ConfigurationError } from '@copycat/utils'
 
 /** Options to connect over WebSocket, in browsers and on Node.js. */
 export interface WebSocketDialOptions extends TransportOptions, StreamLimits {
-  /** Timeout of `connect` in milliseconds, including the handshake. @default 1000 */
+  /** Milliseconds that `connect` allows for opening the WebSocket, and then again for the handshake. @default 1000 */
   readonly connectTimeout?: number
   /** Path of the URL. Both sides must use the same. @default '/copycat' */
   readonly path?: string
