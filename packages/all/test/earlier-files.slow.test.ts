@@ -130,9 +130,9 @@ describe.each(readdirSync(golden))('of release %s', { timeout: 60_000 }, (releas
   it('a new cluster begins with the backup', () => expectBackup(release).catch(advise))
 })
 
-it('the data directory and a backup in the format of 0.3.0 are refused, and left as they are', async () => {
-  const [refused, directory] = [path.join(import.meta.dirname, 'format-1'), newPath()]
-  const refusal = /was written by Copycat 0\.3\.0 or earlier \(format 1\)/
+it('the data directory and a backup in the format of 0.4.0 are refused, and left as they are', async () => {
+  const [refused, directory] = [path.join(import.meta.dirname, 'format-2'), newPath()]
+  const refusal = /was written by Copycat 0\.4\.0 or earlier \(format 2\)/
   cpSync(path.join(refused, 'data'), directory, { recursive: true })
   await expect(open(directory)).rejects.toThrow(refusal)
   for (const folder of ['log', 'snapshots'])

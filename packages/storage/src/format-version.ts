@@ -1,17 +1,17 @@
 import { StorageMismatchError } from './errors.ts'
 
 /** Version of the formats of all files in a member's directory, and of backups. */
-export const formatVersion = 2
+export const formatVersion = 3
 
-/** The oldest version that this code reads. In version 1, the log held the calls of defined resources, not their outcomes. */
-const oldestReadable = 2
+/** The oldest version that this code reads. Version 2 stored job workers and a state machine's `state` differently. */
+const oldestReadable = 3
 
 /** @throws {StorageMismatchError} unless this code can read a file with this version. */
 export function checkFormatVersion(path: string, version: number): void {
   if (version > formatVersion) throw new StorageMismatchError(`${path} was written by a newer version (format ${version})`)
   if (version < oldestReadable)
     throw new StorageMismatchError(
-      `${path} was written by Copycat 0.3.0 or earlier (format ${version}), and this release cannot read it. `
+      `${path} was written by Copycat 0.4.0 or earlier (format ${version}), and this release cannot read it. `
         + 'Nothing was changed. Run the old release to copy the data out, or start a new cluster in another directory',
     )
 }
