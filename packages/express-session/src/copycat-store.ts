@@ -109,7 +109,8 @@ export class CopycatStore extends Store {
   }
 
   private ttlOf({ cookie }: SessionData): number {
-    return Math.ceil(cookie.originalMaxAge ?? this.ttl)
+    // After `cookie.expires = false`, it is `false` rather than null.
+    return Math.ceil(typeof cookie.originalMaxAge === 'number' ? cookie.originalMaxAge : this.ttl)
   }
 }
 

@@ -127,6 +127,11 @@ describe('an application on two servers', () => {
       app.use(session({ store: new CopycatStore(sessions), secret, cookie, resave: false, saveUninitialized: false }))
       app.post('/visits', ({ session: mine }, response) => void response.json((mine.visits = (mine.visits ?? 0) + 1)))
       app.get('/visits', ({ session: mine }, response) => void response.json([mine.visits, mine.cookie.maxAge! > 50_000]))
+      app.put('/visits', ({ session: mine }, response) => {
+        // The README of express-session gives this value for a cookie that lasts until the browser closes.
+        mine.cookie.expires = false as never
+        response.json((mine.visits = 1))
+      })
       app.delete('/visits', ({ session: mine }, response) => void mine.destroy(() => response.json('gone')))
       const server = app.listen(0, '127.0.0.1')
       servers.push(server)
@@ -150,5 +155,13 @@ describe('an application on two servers', () => {
     ])
     await visits(0, 'DELETE')
     expect(await visits(1)).toEqual([null, true])
+  })
+
+  it('keeps a session whose cookie has `expires = false`', async () => {
+    const first = await fetch(urls[0]!, { method: 'PUT' })
+    await first.json()
+    const headers = { cookie: first.headers.getSetCookie()[0]!.split(';')[0]! }
+    expect(await (await fetch(urls[1]!, { headers })).json()).toEqual([1, false])
+    expect(await (await fetch(urls[0]!, { method: 'POST', headers })).json()).toBe(2)
   })
 })
