@@ -1,4 +1,5 @@
 import { StateMachineExecutor } from '@copycat/executor'
+import type { LogPosition } from '@copycat/raft-types'
 import { ReplicatedState } from '@copycat/replicated-state'
 import { StateMachine } from '@copycat/state-machine'
 import type { StateMachineRuntime } from '@copycat/state-machine/runtime'
@@ -80,6 +81,7 @@ export async function recoverBackup(options: RecoverOptions): Promise<BackupStat
     const log = await member.openLog()
     if (log.lastIndex === 0)
       throw new ConfigurationError('directory', directory, 'must be the directory of a member with entries')
+    warnOfMissingEntries(member.acknowledged, log, logger)
     const runtime = runtimeOf(options.stateMachine, logger)
     const state = new ReplicatedState(runtime, { memberId, context, logger, ignoreHashesBefore }, log.lastIndex)
     await loadNewestSnapshot(state, member.snapshots.stored, log, logger)
@@ -93,6 +95,18 @@ export async function recoverBackup(options: RecoverOptions): Promise<BackupStat
   } finally {
     await member.close()
   }
+}
+
+/** A log that has lost its last file looks intact. Only the record of what the members have acknowledged shows the loss. */
+function warnOfMissingEntries(acknowledged: readonly LogPosition[], { lastIndex, lastTerm }: Log, logger: Logger): void {
+  const [newest] = acknowledged
+    .filter(({ term, index }) => term > lastTerm || (term === lastTerm && index > lastIndex))
+    .sort((a, b) => (a.term === b.term ? b.index - a.index : b.term - a.term))
+  if (newest === undefined) return
+  logger.warn(
+    `the log ends with entry ${lastIndex} of term ${lastTerm}, but a member once had entry ${newest.index} of term `
+      + `${newest.term}. The backup lacks the writes in between`,
+  )
 }
 
 /** Runs a state machine outside of a server. */

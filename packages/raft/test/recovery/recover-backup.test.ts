@@ -7,7 +7,7 @@ import { readBackup, recoverBackup } from '@copycat/raft/recovery'
 import { Storage } from '@copycat/storage'
 import { LocalNetwork, LocalTransport } from '@copycat/transport-local'
 import { silentLogger } from '@copycat/utils'
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { Diary, Write } from '../diary.ts'
 
 /** A server that is the whole cluster, with a client. */
@@ -102,6 +102,24 @@ describe('recoverBackup', () => {
     expect(await contentsOf(directory)).toEqual(before)
     await using restored = await open(join(folder, 'new'), file)
     expect(await restored.client.submit(new Write('page', 'new'))).toContain(`${saved} at`)
+  })
+
+  it('warns of acknowledged entries that the log lacks, even if the files that are left are intact', async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'copycat-salvage-'))
+    onTestFinished(() => rm(folder, { recursive: true, force: true }))
+    const [directory, file] = [join(folder, 'old'), join(folder, 'backup')]
+    {
+      await using old = await open(directory)
+      for (let count = 0; count < 5; count++) await old.client.submit(new Write('page', 'x'.repeat(20_000)))
+    }
+    const warn = vi.fn()
+    const salvaged = { directory, memberId: 1, file, logger: { ...silentLogger, warn } }
+    await recoverBackup({ ...salvaged, stateMachine: new Diary() })
+    expect(warn).not.toHaveBeenCalled()
+    const [newest] = (await contentsOf(directory)).findLast(([name]) => name.endsWith('.seg'))!
+    await rm(newest)
+    const { index } = await recoverBackup({ ...salvaged, stateMachine: new Diary() })
+    expect(warn.mock.calls.join()).toContain(`the log ends with entry ${index} `)
   })
 
   it('refuses a directory without entries', async () => {
