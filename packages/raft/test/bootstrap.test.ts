@@ -5,8 +5,8 @@ import { LocalTransport } from '@copycat/transport-local'
 import { silentLogger } from '@copycat/utils'
 import { afterEach, describe, expect, it } from 'vitest'
 import { RaftServer, type RaftServerOptions } from '@copycat/raft'
-import { checkCluster, bootstrapOf, unknownInitialMembers } from '../src/peers/handshake.ts'
-import type { Hello } from '../src/wire/hello.ts'
+import { checkCluster, checkParties, bootstrapOf, unknownInitialMembers } from '../src/peers/handshake.ts'
+import { type Hello, serverVersions } from '../src/wire/hello.ts'
 import { Cluster } from './cluster.ts'
 import { Add, Counter, Get } from './counter.ts'
 
@@ -117,11 +117,17 @@ describe('checkCluster', () => {
   })
 })
 
+it('rejects the hello of 0.4.0, whose last fields it would misread', () => {
+  const hello = helloOf({ memberId: 2, incarnation: 'b', bootstrap: undefined })
+  expect(() => checkParties(hello, 1, 2)).not.toThrow()
+  expect(() => checkParties({ ...hello, minVersion: 1, maxVersion: 1 }, 1, 2)).toThrow('member 2 speaks versions 1 to 1')
+})
+
 function helloOf(identity: Identity): Hello {
   return {
     ...identity,
-    minVersion: 1,
-    maxVersion: 1,
+    minVersion: serverVersions.min,
+    maxVersion: serverVersions.max,
     features: 0,
     to: 1,
     host: 'host',

@@ -13,7 +13,7 @@ afterEach(() => cluster?.stop())
 async function laterProgram(): Promise<URL> {
   const edits = [
     { file: 'storage/src/format-version.ts', replace: 'formatVersion = 3', by: 'formatVersion = 4' },
-    { file: 'raft/src/wire/hello.ts', replace: 'max: 1 }', by: 'max: 2 }' },
+    { file: 'raft/src/wire/hello.ts', replace: 'max: 2 }', by: 'max: 3 }' },
   ]
   return pathToFileURL(await bundle(path.resolve(import.meta.dirname, '../src/replica-process.ts'), { edits }))
 }

@@ -8,7 +8,7 @@ import { WebSocketTransport } from '@copycat/transport-ws'
 import { silentLogger } from '@copycat/utils'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { RaftServer } from '../../src/index.ts'
-import { decodeHello, encodeHello } from '../../src/wire/hello.ts'
+import { decodeHello, encodeHello, serverVersions } from '../../src/wire/hello.ts'
 import { encodeRaftMessage } from '../../src/wire/raft-message.ts'
 import { forwardedOffset, ServerMessageType } from '../../src/wire/server-message-type.ts'
 import { Add, Counter } from '../counter.ts'
@@ -179,8 +179,8 @@ async function open(transport: Transport): Promise<RaftServer> {
 /** Says hello as a server that no configuration lists, which a bootstrapped cluster answers. */
 async function acceptHandshake(connection: Connection): Promise<unknown> {
   const hello = encodeHello({
-    minVersion: 1,
-    maxVersion: 1,
+    minVersion: serverVersions.min,
+    maxVersion: serverVersions.max,
     features: 0,
     memberId: 9,
     to: 1,

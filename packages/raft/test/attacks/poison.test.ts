@@ -9,7 +9,7 @@ import {
 import type { Connection } from '@copycat/transport'
 import type { SessionId } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
-import { encodeHello } from '../../src/wire/hello.ts'
+import { encodeHello, serverVersions } from '../../src/wire/hello.ts'
 import { forwardedOffset, ServerMessageType } from '../../src/wire/server-message-type.ts'
 import { registerRaw } from '../raw-session.ts'
 import { AttackedCluster } from './attacked-cluster.ts'
@@ -111,8 +111,8 @@ function command(session: SessionId, sequence: number, payload: readonly number[
 /** Introduces a server that no configuration lists, so that its messages reach the core. */
 async function acceptHandshake(connection: Connection): Promise<void> {
   const hello = encodeHello({
-    minVersion: 1,
-    maxVersion: 1,
+    minVersion: serverVersions.min,
+    maxVersion: serverVersions.max,
     features: 0,
     memberId: 9,
     to: 1,
