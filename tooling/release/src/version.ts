@@ -8,6 +8,8 @@ const root = path.resolve(import.meta.dirname, '../../..')
 const constant = path.join(root, 'packages/raft/src/base/version.ts')
 const others = [
   'packages/docs/manual/operations/kubernetes.md',
+  'packages/examples/starters/resource/package.json',
+  'packages/examples/starters/transport/package.json',
   'packages/examples/templates/README.md',
   'packages/examples/templates/cluster/kubernetes.yaml',
 ].map((name) => path.join(root, name))
