@@ -16,11 +16,11 @@ it('the audit log gets each command that can delete in bulk, whatever its name, 
   await (await copycat.create('/set', DistributedSet)).clear()
   await (await copycat.create('/jobs', DistributedJobQueue)).configure({ retention: { failed: { count: 0 } } })
   expect(audited).toEqual([
-    'removeKeys /sorted sorted-map/1',
-    'removeRange /sorted sorted-map/1',
-    `clear ${stock.path} map/1`,
-    `clear ${mails.path} queue/1`,
-    'clear /set set/1',
-    'configure /jobs job-queue/1',
+    'deleteAll /sorted sorted-map',
+    'deleteRange /sorted sorted-map',
+    `clear ${stock.path} map`,
+    `clear ${mails.path} queue`,
+    'clear /set set',
+    'configure /jobs job-queue',
   ])
 })

@@ -44,11 +44,11 @@ const fills: Readonly<Record<string, Fill>> = {
   },
   'items of a queue': async (copycat) => {
     const queue = await copycat.create('/queue', DistributedQueue)
-    await times(20_000, (at) => queue.offer(at))
+    await times(20_000, (at) => queue.add(at))
   },
   'requests that wait for a lock': async (copycat) => {
     const lock = await copycat.create('/lock', DistributedLock)
-    await times(8_000, () => void lock.tryLock(60_000).catch(() => undefined))
+    await times(8_000, () => void lock.tryLock({ timeout: 60_000 }).catch(() => undefined))
   },
   'keys that are locked': async (copycat) => {
     const lock = await copycat.create('/lock', DistributedLock)

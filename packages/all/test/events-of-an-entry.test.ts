@@ -42,7 +42,7 @@ describe('The events of one log entry', { timeout: 60_000 }, () => {
     }
     await copycat.transaction((t) => maps.forEach((map) => t.on(map).delete('k')))
     await settled()
-    const expected = numbers(20).map((at) => (at < 16 ? 'remove' : 'gap'))
+    const expected = numbers(20).map((at) => (at < 16 ? 'delete' : 'gap'))
     expect(heard).toEqual([expected, expected])
   })
 })

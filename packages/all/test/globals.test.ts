@@ -66,7 +66,7 @@ it('the handlers of built-in resources run without the determinism guard, but no
     const copycat = new ResourceClient(
       new StateMachineClient(new StateMachineCluster(new ResourceManager([type], { determinismGuard }))),
     )
-    await (await copycat.create('/long', type)).incrementAndGet()
+    await (await copycat.create('/long', type)).increment()
     return enter.mock.calls.length > 0
   }
   expect([await isGuarded(DistributedAtomicLong), await isGuarded(OwnLong)]).toEqual([false, true])

@@ -45,7 +45,7 @@ it('a lock pauses while it restores the timers of its requests and finds them ag
       for (let count = 0; count < 2_560; count++) void request(lock).catch(() => undefined)
       await nextTurn()
     })
-  const [patient, timed] = [await waiting((lock) => lock.lock()), await waiting((lock) => lock.tryLock(60_000))]
+  const [patient, timed] = [await waiting((lock) => lock.lock()), await waiting((lock) => lock.tryLock({ timeout: 60_000 }))]
   expect(pausesOf(timed) - pausesOf(patient)).toBeGreaterThan(20)
 })
 

@@ -17,7 +17,7 @@ describe('operations of one turn', () => {
     const value = 'x'.repeat(6 * mebibyte)
     for (const key of keys) await cluster.until(map.set(key, value))
     const found = await cluster.until(Promise.all(keys.map((key) => map.get(key))))
-    const removed = await cluster.until(Promise.all(keys.map((key) => map.delete(key))))
+    const removed = await cluster.until(Promise.all(keys.map((key) => map.getAndDelete(key))))
     for (const values of [found, removed]) expect(values.map((one) => one?.length)).toEqual(keys.map(() => value.length))
     expect(await cluster.until(map.size())).toBe(0)
   }, 30_000)

@@ -33,7 +33,7 @@ it('the rejection of an async listener is logged and does not end the process, f
   await map.set('a', 1)
   const multiMap = await copycat.create('/multi-map', DistributedMultiMap<string, number>)
   await multiMap.onChange(fails('multimap'))
-  await multiMap.onChangeOf('a', fails('key of a multimap'))
+  await multiMap.onChange('a', fails('key of a multimap'))
   await multiMap.add('a', 1)
   const set = await copycat.create('/set', DistributedSet<number>)
   await set.onAdd(fails('added'))

@@ -22,7 +22,7 @@ describe('A local copy', () => {
     cluster.advance(5)
     await copy.refresh()
     expect([...copy]).toEqual([['c', 4]])
-    expect(told.map(String)).toEqual(['update,a,3,1', 'remove,b,,2', 'put,c,4,', 'expire,a,,3'])
+    expect(told.map(String)).toEqual(['update,a,3,1', 'delete,b,,2', 'set,c,4,', 'expire,a,,3'])
   })
 
   it('decodes a large map page by page, so that it does not block the process', async () => {
@@ -128,7 +128,7 @@ describe('A local copy', () => {
     expect(() => strict.get('same')).toThrow(StaleCopyError)
     client.recover()
     await settled()
-    expect([told, copy.age, strict.get('changed')]).toEqual([['update changed', 'put added', 'remove removed'], 0, 2])
+    expect([told, copy.age, strict.get('changed')]).toEqual([['update changed', 'set added', 'delete removed'], 0, 2])
   })
 
   it('stays younger than maxAge while nothing changes, without log entries', async () => {
@@ -143,11 +143,11 @@ describe('A local copy', () => {
     expect(commands).not.toHaveBeenCalled()
   })
 
-  it.each(['put', 'transaction'])('holds back a %s of its client whose event was lost, until it has the value', async (how) => {
+  it.each(['set', 'transaction'])('holds back a %s of its client whose event was lost, until it has the value', async (how) => {
     const [{ client, copycat, stock }] = await openShops()
     const copy = await stock.local()
     client.miss(true)
-    const writing = how === 'put' ? stock.set('a', 1) : copycat.transaction((t) => t.on(stock).set('a', 1))
+    const writing = how === 'set' ? stock.set('a', 1) : copycat.transaction((t) => t.on(stock).set('a', 1))
     client.miss(false)
     await writing
     expect(copy.get('a')).toBe(1)

@@ -81,7 +81,7 @@ describe('Without a majority', () => {
       put: map.set('late', 1),
       get: map.get('late'),
       quick: map.set('late', 2, { timeout: 1_000 }),
-      tryLock: other.tryLock(1_000),
+      tryLock: other.tryLock({ timeout: 1_000 }),
       onChange: map.onChange(() => undefined),
       release: handle.release(),
     })
@@ -109,7 +109,7 @@ describe('Without a majority', () => {
     expect(late).toEqual({ release: 'ok', dispose: 'ok' })
 
     await cluster.restart(leader, goes!)
-    await cluster.until(queue.offer('item'))
+    await cluster.until(queue.add('item'))
     await cluster.advance(1_000)
     expect([waiting['patient'], calls['onChange']]).toEqual(['ok', 'ok'])
     expect(await cluster.until(map.get('late'))).toBeUndefined()

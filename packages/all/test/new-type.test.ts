@@ -108,7 +108,7 @@ describe('a new type in a rolling update', () => {
     const [settings, queue] = [await client.create('/settings', Settings), await client.create('/q', DistributedQueue<string>)]
     const results = Promise.all([settings.watch().next(), queue.take()])
     await finishUpdate()
-    await cluster.until(Promise.all([settings.set('color', 'blue'), queue.offer('item')]))
+    await cluster.until(Promise.all([settings.set('color', 'blue'), queue.add('item')]))
     expect(await cluster.until(results)).toMatchObject([{ value: { key: 'color' } }, 'item'])
   })
 
@@ -144,7 +144,7 @@ describe('a new type in a rolling update', () => {
   it('repeatedly reports a type that no member has, and stays ready', async () => {
     const { cluster, client, logged } = await open([])
     const settings = await client.create('/settings', Settings)
-    const message = expect.stringContaining("'/settings' has not been created yet: no member has map/1") as string
+    const message = expect.stringContaining("'/settings' has not been created yet: no member has map") as string
     await cluster.advance(61_000)
     expect(logged).toEqual([message, message])
     expect(await client.health()).toMatchObject({ isReady: true, problems: [{ code: refused.code, message }] })
@@ -164,7 +164,7 @@ describe('a new type in a rolling update', () => {
     )
     await update([1, 2], oldRelease)
     await cluster.advance(1_000)
-    await expect(settings.get('a')).rejects.toThrow('no member has map/1')
+    await expect(settings.get('a')).rejects.toThrow('no member has map')
     await update([1, 2, 3])
     await cluster.until(settings.waitUntilCreated(), 1_000)
     expect((await client.health()).problems).toEqual([])

@@ -80,7 +80,7 @@ describe('new paths without end', { timeout: 120_000 }, () => {
     expect(await untilRefused(1_000, (n) => client.create(`/${n}`, DistributedMap))).toMatchObject(refused)
     const opened = await (await cluster.client()).create('/quiet', DistributedMap)
     await opened.onChange(() => {})
-    expect(await opened.delete(0)).toHaveLength(20_000)
+    expect(await opened.getAndDelete(0)).toHaveLength(20_000)
     expect(usedPart(cluster)).toBeLessThan(1)
   })
 

@@ -31,7 +31,6 @@ class ProbeMachine extends StateMachine {
 /** A resource of the application. */
 export class TrapProbe extends Resource {
   static readonly type = 'trap-probe'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new ProbeMachine()

@@ -81,7 +81,7 @@ describe('values that expire together', () => {
     await small.set('k', 1, { ttl: 10 })
     await bench.tick(10)
     expect(await maps.at(-1)!.size()).toBe(100)
-    expect(await small.setIfAbsent('k', 2)).toBeUndefined()
+    expect(await small.setIfAbsent('k', 2)).toBe(true)
     expect(await bench.finish()).toBe(2)
   })
 
@@ -114,7 +114,7 @@ describe('values that expire together', () => {
     await bench.tick()
     await bench.greedy.transaction((t) => ['a', 'b'].forEach((key) => t.on(map).set(key, 1)))
     await turn()
-    expect(heard.slice(-3)).toEqual(['expire', 'put', 'put'])
+    expect(heard.slice(-3)).toEqual(['expire', 'set', 'set'])
   })
 
   it('are removed at least as fast as a writer adds them', async () => {
@@ -137,7 +137,6 @@ describe('timers that a small command sets', () => {
   }
   class Alarms extends Resource {
     static readonly type = 'alarms'
-    static readonly version = 1
 
     static stateMachine(): StateMachine {
       return new (class extends StateMachine {
@@ -176,11 +175,11 @@ describe('the end of a session', () => {
     await map.onChange(({ type, key }) => type === 'expire' && expired.push(key), { onGap: () => gaps++ })
     bench.greedySession.end('expired')
     const last = many - 1
-    expect([await map.size(), await map.get(last), await map.hasValue(last)]).toEqual([0, undefined, false])
+    expect([await map.size(), await map.get(last), await map.has(last)]).toEqual([0, undefined, false])
     expect(await map.keys().next()).toMatchObject({ done: true })
     expect(expired.length).toBeLessThanOrEqual(1_000)
     expect(gaps).toBe(1)
-    expect(await map.setIfAbsent(last, 'new')).toBeUndefined()
+    expect(await map.setIfAbsent(last, 'new')).toBe(true)
     await bench.finish()
     expect([expired.length, new Set(expired).size, await map.size(), await map.get(last)]).toEqual([many, many, 1, 'new'])
   })
@@ -219,7 +218,7 @@ describe('the end of a session', () => {
     const seen = await other.create('/group', DistributedGroup)
     expect(await seen.members()).toHaveLength(many - 1_000)
     const items = await other.create('/queue', DistributedQueue)
-    await items.offer('item')
+    await items.add('item')
     await bench.finish()
     await locking
     expect(await seen.members()).toEqual([])
@@ -283,7 +282,7 @@ describe('a large map', () => {
     await map.clear()
     await map.set('k', 1)
     expect((await watched).value).toEqual({ type: 'gap' })
-    expect([heard, await map.size(), cluster.runtime.nextDue]).toEqual([['gap', 'put'], 1, Infinity])
+    expect([heard, await map.size(), cluster.runtime.nextDue]).toEqual([['gap', 'set'], 1, Infinity])
   })
 
   it('publishes only so many bytes for one command, and then a gap', async () => {
@@ -295,16 +294,6 @@ describe('a large map', () => {
     await map.clear()
     await turn()
     expect(heard).toEqual([...numbers(16), 'gap'])
-  })
-
-  it('is searched for a value in steps', async () => {
-    const { cluster, greedy } = new Bench()
-    const map = await greedy.create('/map', DistributedMap)
-    for (const key of numbers(12)) await map.set(key, new Uint8Array(6e6).fill(key))
-    const query = vi.spyOn(cluster.runtime, 'query')
-    expect(await map.hasValue('none')).toBe(false)
-    expect(query).toHaveBeenCalledTimes(5)
-    for (const key of [0, 3, 11]) expect(await map.hasValue(new Uint8Array(6e6).fill(key))).toBe(true)
   })
 
   it('takes 12,000 listeners of one client, and calls only the one of the key', async () => {

@@ -39,9 +39,9 @@ it('a time-out names the operation, the path and the reason, and has the caller 
   await cluster.advance(10_000)
   const limit = { timeout: 500 }
   const calls: Record<string, () => Promise<unknown>> = {
-    'put on /settings': () => map.set('a', 1, limit),
+    'set on /settings': () => map.set('a', 1, limit),
     'get on /settings': () => map.get('a', limit),
-    'compute on /settings': () => map.compute('a', () => 1, limit),
+    'update on /settings': () => map.update('a', () => 1, limit),
     'delete on /settings': () => client.delete('/settings', limit),
     'subscribe on /settings': () => map.onChange(() => {}, limit),
     'lock on /lock': () => lock.lock(limit),

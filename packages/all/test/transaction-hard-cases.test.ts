@@ -70,7 +70,6 @@ class SeatsMachine extends StateMachine {
 
 class Seats extends Resource {
   static readonly type: string = 'seats'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new SeatsMachine()
@@ -123,8 +122,8 @@ describe('A handler that throws keeps its changes', () => {
   it('so additions to a counter are merged, and refused if their sum does not fit', async () => {
     const [shop] = await openShops()
     await shop.revenue.set(2n ** 63n - 2n)
-    expect(String(await refusal(shop, (t) => [1, 1].map((delta) => t.on(shop.revenue).add(delta))))).toContain('64 bits')
-    await shop.copycat.transaction((t) => [5, -4].map((delta) => t.on(shop.revenue).add(delta)))
+    expect(String(await refusal(shop, (t) => [1, 1].map((delta) => t.on(shop.revenue).increment(delta))))).toContain('64 bits')
+    await shop.copycat.transaction((t) => [5, -4].map((delta) => t.on(shop.revenue).increment(delta)))
     expect(await shop.revenue.get()).toBe(2n ** 63n - 1n)
   })
 
@@ -133,9 +132,9 @@ describe('A handler that throws keeps its changes', () => {
     const { cluster, client, stock, revenue, mails } = shop
     const entry = await entryOf(shop, async (t) => {
       await t.on(stock).get('pears')
-      t.on(mails).offer('hello')
+      t.on(mails).add('hello')
       t.on(stock).set('apples', 1)
-      t.on(revenue).add(1)
+      t.on(revenue).increment(1)
     })
     const damaged = [...entry.keys()]
       .slice(1)
@@ -153,7 +152,7 @@ describe('A handler that throws keeps its changes', () => {
   it('so a handler that throws after its check is reported as applied, and the other parts run', async () => {
     const [{ copycat, revenue }] = await openShops(Seats)
     const seats = await copycat.create('/seats', Seats)
-    const call = copycat.transaction((t) => [t.on(seats).write(new Careless(3)), t.on(revenue).add(1)])
+    const call = copycat.transaction((t) => [t.on(seats).write(new Careless(3)), t.on(revenue).increment(1)])
     await expect(call).rejects.toMatchObject({ code: 'COPYCAT_APPLICATION', outcome: 'applied' })
     expect(await revenue.get()).toBe(1n)
   })
@@ -171,7 +170,7 @@ describe('Exactly once', () => {
   it('the function of a transaction does not run again after an unknown outcome (Z14)', async () => {
     const [{ client, copycat, revenue }] = await openShops()
     client.failNext(new IndeterminateError('the answer was lost'))
-    await expect(copycat.transaction((t) => t.on(revenue).add(1))).rejects.toMatchObject({ outcome: 'unknown' })
+    await expect(copycat.transaction((t) => t.on(revenue).increment(1))).rejects.toMatchObject({ outcome: 'unknown' })
     expect(await revenue.get()).toBe(1n)
   })
 })
@@ -213,7 +212,7 @@ describe('Inconsistent reads', () => {
       if ((await t.on(revenue).get()) === 2n) return 0
       const seat = await t.on(seats).read(new FirstFree())
       t.on(seats).write(new Book(seat))
-      t.on(revenue).add(1)
+      t.on(revenue).increment(1)
       return seat
     }
     expect(await Promise.all([book, book, book].map((body) => copycat.transaction(body)))).toEqual([1, 2, 0])
@@ -239,11 +238,11 @@ describe('Transactions with a guard', () => {
   it.each(Object.entries(kinds))('are never repeated when the %s is lost', async (_, obtain) => {
     const [shop, other] = await openShops()
     const held = await obtain(shop)
-    await shop.copycat.transaction((t) => [t.require(held), t.on(shop.revenue).add(1)])
+    await shop.copycat.transaction((t) => [t.require(held), t.on(shop.revenue).increment(1)])
     const body = vi.fn(async (t: Transaction) => {
       await t.on(shop.revenue).get()
       t.require(held)
-      await other.revenue.addAndGet(1)
+      await other.revenue.increment(1)
       shop.client.end('expired')
       shop.client.recover()
     })
@@ -324,7 +323,7 @@ describe('A key that many change', () => {
       Promise.all(Array.from({ length: 20 }, () => copycat.transaction(body)))
     await twenty(async (t) => t.on(stock).set('a', ((await t.on(stock).get('a')) ?? 0) + 1))
     const { index } = cluster
-    await twenty((t) => t.on(revenue).add(1))
+    await twenty((t) => t.on(revenue).increment(1))
     expect([await stock.get('a'), await revenue.get(), cluster.index - index]).toEqual([20, 20n, 20])
   })
 
@@ -352,7 +351,7 @@ describe('A key that many change', () => {
     }
     const losing = async (t: Transaction): Promise<void> => {
       t.on(revenue).set((await t.on(revenue).get()) + 1_000n)
-      await other.revenue.addAndGet(1)
+      await other.revenue.increment(1)
     }
     await expect(copycat.transaction(losing, { timeout: 600 })).rejects.toMatchObject({
       code: 'COPYCAT_TIMEOUT',

@@ -12,8 +12,8 @@ describe('A transaction', () => {
       expectTypeOf(t.on(stock)).toEqualTypeOf<MapView<string, number>>()
       t.on(stock).set('apples', (await t.on(stock).get('apples'))! - 1)
       t.on(orders).set(1, 'apples')
-      t.on(revenue).add(3)
-      t.on(mails).offer('thanks')
+      t.on(revenue).increment(3)
+      t.on(mails).add('thanks')
       return t.on(stock).get('apples')
     })
     expect([left, cluster.index]).toEqual([1, index + 1])
@@ -40,7 +40,7 @@ describe('A transaction', () => {
     const { index } = cluster
     expect(await copycat.transaction(async (t) => [await t.on(stock).size(), await t.on(revenue).get()])).toEqual([0, 0n])
     const failing = copycat.transaction((t) => {
-      t.on(revenue).add(1)
+      t.on(revenue).increment(1)
       throw new Error('sold out')
     })
     await expect(failing).rejects.toThrow('sold out')
@@ -60,7 +60,7 @@ describe('A transaction', () => {
     await copycat.transaction(async (t) => {
       await read(t.on(stock))
       if (++runs === 1) await other.stock.set(key, 1)
-      t.on(revenue).add(1)
+      t.on(revenue).increment(1)
     })
     expect([runs, await revenue.get()]).toEqual([expected, 1n])
   })
@@ -75,11 +75,11 @@ describe('A transaction', () => {
       view.set('b', 20, { ttl: 10 })
       t.on(stock.withOptions({ ttl: 10 })).set('d', 4)
       view.set('e', 5)
-      expect(Object.fromEntries(await view.getAll('abcd'))).toEqual({ b: 20, c: 3, d: 4 })
+      expect(Object.fromEntries(await view.getAll([...'abcd']))).toEqual({ b: 20, c: 3, d: 4 })
       expect([await view.size(), await view.has('a'), await view.has('d')]).toEqual([4, false, true])
     })
     cluster.advance(10)
-    expect(Object.fromEntries(await stock.getAll('abcde'))).toEqual({ c: 3, e: 5 })
+    expect(Object.fromEntries(await stock.getAll([...'abcde']))).toEqual({ c: 3, e: 5 })
   })
 
   it('sees its own writes in sets, multimaps, values, counters and queues', async () => {
@@ -95,10 +95,10 @@ describe('A transaction', () => {
       t.on(tags).delete('a', 1)
       t.on(tags).add('a', 2)
       t.on(motto).set(`not ${await t.on(motto).get()}`)
-      t.on(revenue).add(1)
+      t.on(revenue).increment(1)
       t.on(revenue).set(10n * (await t.on(revenue).get()))
-      t.on(revenue).add(2)
-      for (const mail of [1, 1]) t.on(mails).offer(mail)
+      t.on(revenue).increment(2)
+      for (const mail of [1, 1]) t.on(mails).add(mail)
       const seen = [t.on(tags).hasEntry('a', 2), t.on(motto).get(), t.on(revenue).get(), t.on(mails).size()]
       expect(await Promise.all(seen)).toEqual([true, 'not undefined', 62n, 2])
     })
@@ -116,7 +116,7 @@ describe('A transaction', () => {
     const { index } = cluster
     await copycat.transaction((t) => {
       t.on(orders).set(1, 'hello')
-      t.on(mails).offer('hello')
+      t.on(mails).add('hello')
       t.on(topic).publish('sent')
     })
     expect([heard, await taken, (await orders.getVersioned(1))?.version]).toEqual([['sent'], 'hello', index + 1])
@@ -124,7 +124,7 @@ describe('A transaction', () => {
 
   it('keeps its place among the calls of its client if its function does not wait', async () => {
     const [{ copycat, stock }] = await openShops()
-    const [, previous] = await Promise.all([copycat.transaction((t) => t.on(stock).set('a', 1)), stock.set('a', 2)])
+    const [, previous] = await Promise.all([copycat.transaction((t) => t.on(stock).set('a', 1)), stock.getAndSet('a', 2)])
     expect(previous).toBe(1)
   })
 
@@ -139,7 +139,7 @@ describe('A transaction', () => {
   it('writes nothing when its signal fires while its function runs', async () => {
     const [{ copycat, revenue }] = await openShops()
     const controller = new AbortController()
-    const call = copycat.transaction((t) => new Promise(() => t.on(revenue).add(1)), { signal: controller.signal })
+    const call = copycat.transaction((t) => new Promise(() => t.on(revenue).increment(1)), { signal: controller.signal })
     controller.abort()
     await expect(call).rejects.toMatchObject({ code: 'COPYCAT_ABORTED', outcome: 'not-applied' })
     expect(await revenue.get()).toBe(0n)
@@ -155,8 +155,8 @@ describe('A transaction', () => {
       '10 01 01',
       // of entry 2: getVersioned 'a' starts with version 11
       '18000000 08 0200000000000000 0c67657456657273696f6e6564 a161 02 010b',
-      // of entry 2: put 'b', 1
-      '12000000 04 0200000000000000 03707574 00 02a162 01',
+      // of entry 2: set 'b', 1
+      '12000000 04 0200000000000000 03736574 00 02a162 01',
     ]
     expect(Buffer.from(commands.mock.lastCall![0]).toString('hex')).toBe(parts.join('').replaceAll(' ', ''))
   })

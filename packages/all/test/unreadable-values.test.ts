@@ -91,7 +91,7 @@ describe('An unreadable value', () => {
 
   it('does not stop the readers of a multimap', async () => {
     const [map, writer] = await open(DistributedMultiMap)
-    await map.onChangeOf('a', ({ value }) => hear(value), options)
+    await map.onChange('a', ({ value }) => hear(value), options)
     await writer.replaceValues('a', values)
     expect([await listed(map.values(options)), heard]).toEqual([['fine'], ['fine']])
     expectReports('a', 'a')
@@ -126,7 +126,7 @@ describe('An unreadable value', () => {
   })
 
   it('fails the call that takes it from a queue, and does not hold up the next item', async () => {
-    for (const value of values) await newer.mails.offer(value)
+    for (const value of values) await newer.mails.add(value)
     await expect(older.mails.take()).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION', outcome: 'applied' })
     expect(await older.mails.take()).toBe('fine')
   })

@@ -25,7 +25,7 @@ async function writesOf(copycat: all.Copycat): Promise<(() => Promise<unknown>)[
   const topic = await copycat.create('/topic', all.DistributedTopic<number>)
   const tally = await copycat.create('/tally', Tally)
   return [
-    () => long.incrementAndGet(),
+    () => long.increment(),
     () => value.set(1),
     () => value.compareAndSet(1, 2),
     () => jobs.add(1),
@@ -33,7 +33,7 @@ async function writesOf(copycat: all.Copycat): Promise<(() => Promise<unknown>)[
     () => map.set('a', 1),
     () => map.setIfAbsent('a', 1),
     () => map.delete('a'),
-    () => queue.offer(1),
+    () => queue.add(1),
     () => queue.poll(),
     () => set.add(1),
     () => topic.publish(1),

@@ -24,7 +24,7 @@ export interface BullMQBackendOptions {
  * @throws {ConfigurationError}
  */
 export function createBackend(copycat: Copycat, options: BullMQBackendOptions = {}): BackendFactory<IQueueBackend> {
-  checkOptions(options, { path: checkPath })
+  checkOptions(options, { path: checkPath }, 'createBackend(options)')
   if (typeof copycat?.create !== 'function') throw new ConfigurationError('copycat', copycat, 'must be a client or a replica')
   const { path = '/bullmq' } = options
   const host = new Host({

@@ -18,7 +18,7 @@ type Column = readonly [head: string, cell: (job: ListedJob) => string | number]
 const maxLength = { cell: 100, step: 2_000, value: 20_000 } as const
 
 const since: Column = ['SINCE', (job) => timeText(job.since)]
-const attempts: Column = ['ATTEMPTS', (job) => job.attempts]
+const attempts: Column = ['ATTEMPTS', (job) => job.attemptsMade]
 const due: Column = ['DUE', (job) => timeText(job.dueAt ?? job.since)]
 const session: Column = ['SESSION', (job) => job.session ?? '']
 const worker: Column = ['CLIENT', (job) => job.worker?.name ?? '']
@@ -57,7 +57,7 @@ export function jobText(job: ListedJob): string {
     state: `${job.state} since ${timeText(job.since)}`,
     added: timeText(job.addedAt),
     due: job.dueAt === undefined ? undefined : timeText(job.dueAt),
-    attempts: `${job.attempts}${limit}${interruptions}`,
+    attempts: `${job.attemptsMade}${limit}${interruptions}`,
     session: job.session,
     client: job.worker?.name,
     priority: job.priority,

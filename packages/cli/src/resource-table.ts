@@ -9,13 +9,13 @@ const overQuota = 'OVER QUOTA'
 
 /** Resources for display: how many entries, holders or waiters each has, and who holds it. */
 export function resourceTable(resources: readonly ResourceStatus[], columns?: number): string {
-  const rows = resources.map((resource) => [resource.path, typeText(resource), sizeText(resource), stateText(resource)])
+  const rows = resources.map((resource) => [resource.path, resource.type, sizeText(resource), stateText(resource)])
   return table(['PATH', 'TYPE', 'MEMORY', 'STATE'], rows, columns)
 }
 
 /** Like {@link resourceTable}, for the resources in a backup. There is no memory column, because nothing was measured. */
 export function storedResourceTable(resources: readonly ResourceStatus[], columns?: number): string {
-  const rows = resources.map((resource) => [resource.path, typeText(resource), stateText(resource)])
+  const rows = resources.map((resource) => [resource.path, resource.type, stateText(resource)])
   return table(['PATH', 'TYPE', 'STATE'], rows, columns)
 }
 
@@ -43,10 +43,6 @@ export function userTable(users: readonly ResourceUserStatus[], columns?: number
     ...(origin === undefined ? ['', '', '', ''] : [origin.name, origin.account, origin.address, timeText(origin.startedAt)]),
   ])
   return table(['ROLE', 'SINCE', 'SESSION', 'NAME', 'CLIENT', 'FROM', 'STARTED'], rows, columns)
-}
-
-function typeText({ type }: ResourceStatus): string {
-  return type.replace(/\/1$/, '')
 }
 
 function sizeText({ sizeBytes }: Pick<ResourceStatus, 'sizeBytes'>): string {

@@ -76,7 +76,7 @@ describe('the commands for directories', () => {
     await old.transaction((transaction) => void transaction.on(carts).set('bob', 2))
     await old.delete('/carts')
     const { output } = await run(['log', directory, '--limit', '20'])
-    for (const what of ['create /carts as map/1', 'put /carts', 'transaction: put /carts', 'delete /carts'])
+    for (const what of ['create /carts as map', 'set /carts', 'transaction: set /carts', 'delete /carts'])
       expect(output).toMatch(new RegExp(` web-1 +\\d+ +${what} \\(command \\d\\)$`, 'm'))
 
     await using member = await openMember(restored, backup)

@@ -30,7 +30,7 @@ describe('the commands for jobs', () => {
     )
     const [, after] = /2 failed jobs\nThere are more: add --after (\d+)\n$/.exec(first)!
     expect(JSON.parse(await run('jobs', 'failed', '/mails', '--after', after!, '--json'))).toMatchObject({
-      jobs: [{ id: Number(ids[0]), data: { to: 'ada' }, attempts: 1 }],
+      jobs: [{ id: Number(ids[0]), data: { to: 'ada' }, attemptsMade: 1 }],
     })
     expect(await fail('jobs', 'failed', '/letters')).toContain('/letters does not exist.')
   })
@@ -41,7 +41,7 @@ describe('the commands for jobs', () => {
     await mails.work(() => Promise.reject(new Error('the mail server is down')))
     // The third backoff outlasts the test.
     const { id } = await mails.add('ada', { name: 'welcome', backoff: { delay: 1, factor: 1_000 } })
-    await expect.poll(() => mails.get(id), { timeout: 15_000 }).toMatchObject({ state: 'retrying', attempts: 3 })
+    await expect.poll(() => mails.get(id), { timeout: 15_000 }).toMatchObject({ state: 'retrying', attemptsMade: 3 })
     expect(await run('jobs', 'retrying', '/mails')).toMatch(new RegExp(`${id} +welcome +${time} +3 +.*server is down +"ada"`))
     expect((await run('status', '--timeout', '10000')).replaceAll(/\s+/g, ' ')).toMatch(
       /'\/mails': 1 job keeps failing.*the mail server is down.*copycat jobs retrying/,

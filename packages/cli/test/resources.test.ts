@@ -64,8 +64,8 @@ describe('the commands for resources', () => {
     const { replica, run, fail } = await openReplica()
     const lock = await replica.create('/jobs/lock', DistributedLock)
     const queue = await replica.create('/jobs/queue', DistributedQueue<string>)
-    await queue.offer('a')
-    await queue.offer('b')
+    await queue.add('a')
+    await queue.add('b')
     await queue.take()
     await lock.lock()
     const { id: session } = replica.session
@@ -80,7 +80,7 @@ describe('the commands for resources', () => {
     ])
     expect(await run('resources', 'list', '/jobs', '--limit', '1')).toContain('There may be more: add --after /jobs/lock\n')
     expect(JSON.parse(await run('resources', 'show', '/jobs/lock', '--json'))).toMatchObject({
-      type: 'lock/1',
+      type: 'lock',
       held: 1,
       waiting: 0,
       users: [expect.objectContaining({ role: 'holder', session })],
@@ -157,7 +157,7 @@ describe('the commands for resources', () => {
     const ending = new AbortController()
     const terminal = Object.assign(new FakeTerminal(env), { signal: ending.signal })
     const watching = runCli(['watch', '/watched', '--initial'], terminal)
-    await vi.waitFor(() => expect(terminal.output).toBe(`put ${[...key, 'blue'].join(' ')}\n`), 5_000)
+    await vi.waitFor(() => expect(terminal.output).toBe(`set ${[...key, 'blue'].join(' ')}\n`), 5_000)
     await run('put', '/watched', ...key, 'red')
     await vi.waitFor(() => expect(terminal.output.split('\n')[1]).toBe(`update ${[...key, 'red'].join(' ')}`), 5_000)
     ending.abort()

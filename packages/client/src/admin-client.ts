@@ -90,7 +90,11 @@ export class AdminClient extends ClusterAdmin implements AsyncDisposable {
   /** @throws {ConfigurationError} */
   constructor(options: AdminClientOptions) {
     super()
-    checkOptions(options, { members: true, transport: true, clusterId: checkClusterId, name: true, context: true, timeout: true })
+    checkOptions(
+      options,
+      { members: true, transport: true, clusterId: checkClusterId, name: true, context: true, timeout: true },
+      'new AdminClient(options)',
+    )
     const { members, transport, context = new SystemContext(), timeout = 5_000 } = options
     if (!Array.isArray(members) || members.length === 0)
       throw new ConfigurationError('members', members, 'must list at least one address')

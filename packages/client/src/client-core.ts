@@ -16,7 +16,7 @@ import {
 import { AbortListeners, listenerLogger, Opening } from '@copycat/utils/internal'
 import { cover } from '@copycat/utils/instruments'
 import { CallDeadlines } from './operations/call-deadlines.ts'
-import type { RaftSession, SessionState } from './raft-session.ts'
+import type { RaftSession, SessionState, SessionTracker } from './raft-session.ts'
 import { ClusterConnection } from './connection/cluster-connection.ts'
 import { CommandSender } from './operations/command-sender.ts'
 import { Draining } from './draining.ts'
@@ -117,7 +117,7 @@ export class ClientCore {
       isStopping: () => this.isStopping,
       serving: () => this.serving,
       acknowledgedSequence: () => this.commands.acknowledgedSequence,
-      recovered: (previous, session) => this.recovered(previous, session),
+      recovered: (previous, session) => this.recovered(previous.view, session.view),
       expired: (error) => this.expire(error),
     })
   }
@@ -132,7 +132,7 @@ export class ClientCore {
 
   get session(): RaftSession {
     assert(this.current !== undefined, 'an open client has a session')
-    return this.current
+    return this.current.view
   }
 
   onStateChange(callback: (state: SessionState) => void): Listener {
@@ -414,7 +414,7 @@ export class ClientCore {
     // Settles the answers that wait for events.
     this.receiver.end()
     this.draining.forgetWork()
-    const action = decideRecovery(this.options, { session: current, error })
+    const action = decideRecovery(this.options, { session: current.view, error })
     this.pause()
     if (action === 'close') {
       this.hasGivenUp = true
@@ -439,7 +439,7 @@ export class ClientCore {
     if (action === 'recover' && serving !== undefined) this.connection.retry(serving, error)
   }
 
-  private get current(): RaftSession | undefined {
+  private get current(): SessionTracker | undefined {
     return this.sessionManager.session
   }
 

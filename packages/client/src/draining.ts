@@ -113,7 +113,7 @@ export class Draining {
    * @throws (rejects) {ConfigurationError}
    */
   async run(options: ClientDrainOptions = {}): Promise<void> {
-    checkOptions(options, drainOptionRules)
+    checkOptions(options, drainOptionRules, 'drain(options)')
     const { context, logger, isOpen, isIdle, drainTimeout } = this.ports
     const { timeout = drainTimeout } = options
     checkDuration('timeout', timeout, { allowZero: true })

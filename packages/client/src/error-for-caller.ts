@@ -3,7 +3,7 @@ import { CopycatError, copyError } from '@copycat/utils'
 /**
  * Prepares an error for the caller. Call it in the rejection handler, so that the stack trace includes the line that awaits the
  * call. The result is a copy, because the calls of one frame may share their error.
- * @param call what the caller has asked for, such as `put on /settings`. The message of a `TimeoutError` begins with it.
+ * @param call what the caller has asked for, such as `set on /settings`. The message of a `TimeoutError` begins with it.
  */
 export function errorForCaller(error: unknown, call: string): unknown {
   // Overload errors come by the thousand, just when the process can least afford to capture stack traces.

@@ -5,7 +5,7 @@
  */
 export { AdminClient } from './admin-client.ts'
 export type { AdminClientOptions, MemberReportResult } from './admin-client.ts'
-export { RaftSession } from './raft-session.ts'
+export type { RaftSession } from './raft-session.ts'
 export type { SessionState } from './raft-session.ts'
 export { anyServer, followersFirst, leaderFirst } from './connection/connection-strategy.ts'
 export type { ConnectionStrategy } from './connection/connection-strategy.ts'

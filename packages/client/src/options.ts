@@ -130,7 +130,7 @@ const table: OptionTable<RaftClientOptions> = {
  * @throws {ConfigurationError} naming option, value and rule.
  */
 export function resolveRaftClientOptions(options: RaftClientOptions): ResolvedRaftClientOptions {
-  checkOptions(options, rulesOf(table))
+  checkOptions(options, rulesOf(table), 'open(options)')
   const { context = new SystemContext() } = options
   const resolved = {
     ...defaultsOf(table),

@@ -36,8 +36,8 @@ export interface Registration {
   readonly sentAt: ClockReading
 }
 
-/** What a {@link RaftSession} uses of its client's options. */
-export interface RaftSessionOptions {
+/** What a {@link SessionTracker} uses of its client's options. */
+export interface SessionTrackerOptions {
   readonly context: Context
   /** Listeners for the state changes of this session. */
   readonly listeners: Listeners<SessionState>
@@ -55,7 +55,92 @@ export interface SessionEventSource {
  */
 export class RaftSession {
   readonly id: SessionId
+  readonly #tracker: RaftSessionSource
+
+  /** @internal */
+  constructor(tracker: RaftSessionSource) {
+    this.id = tracker.id
+    this.#tracker = tracker
+  }
+
   /** The cluster may end the session when it has not heard from the client for this many milliseconds. */
+  get timeout(): number {
+    return this.#tracker.timeout
+  }
+
+  /** The current state. It reads the clock, so it is accurate even if the timeout's timer has not fired yet. */
+  get state(): SessionState {
+    return this.#tracker.state
+  }
+
+  /** Whether it is certain at this moment that the cluster keeps the session. */
+  get isValid(): boolean {
+    return this.#tracker.isValid
+  }
+
+  /**
+   * The time on the monotonic clock until which the session is guaranteed to be alive unless it is renewed. No server ends it
+   * earlier, as long as the clocks drift no more than allowed:
+   * sending time of the last acknowledged renewal + timeout × (1 - 2 × drift) - margin.
+   */
+  get validUntil(): number {
+    return this.#tracker.validUntil
+  }
+
+  /** Milliseconds since the last acknowledged message was sent. */
+  get age(): number {
+    return this.#tracker.age
+  }
+
+  /**
+   * The current session lease. It ends permanently when the session leaves `CONNECTED`; a session that is connected again gets a
+   * new lease.
+   */
+  get lease(): SessionLease {
+    return this.#tracker.lease
+  }
+
+  /** Whether its state is `EXPIRED` or `CLOSED`. */
+  get hasEnded(): boolean {
+    return this.#tracker.hasEnded
+  }
+
+  /**
+   * Calls `callback` with each new state. All listeners get one change, in the order of registration, before any gets the next.
+   * After a recovery they get the states of the new session.
+   */
+  onStateChange(callback: (state: SessionState) => void): Listener {
+    return this.#tracker.onStateChange(callback)
+  }
+
+  /**
+   * Calls `callback` with each event that the state machine publishes to this session: decoded, once, and in order.
+   *
+   * Events and results keep the order of the log: an event arrives before the result of a command or query that was answered
+   * after it, and the code right after the `await` of that result runs before the next event. An event without a listener is
+   * dropped; a listener that is added right after the `await` of `open` misses none. After a recovery the listener receives the
+   * events of the new session.
+   */
+  onReceive(callback: (event: unknown) => void): Listener {
+    return this.#tracker.onReceive(callback)
+  }
+
+  /**
+   * Calls `callback` wherever events are missing, in order with {@link onReceive}. Events are lost when this client has too many
+   * unacknowledged ones (`maxEventsPerSession`, `maxUnacknowledgedBytes`), or when a new session has replaced one that ended.
+   */
+  onGap(callback: () => void): Listener {
+    return this.#tracker.onGap(callback)
+  }
+}
+
+/** The read-only part of a {@link SessionTracker}. */
+type RaftSessionSource = Pick<RaftSession, keyof RaftSession>
+
+/** Keeps the state of a session up to date. Only the client may renew or end a session, so applications get its {@link view}. */
+export class SessionTracker implements RaftSessionSource {
+  readonly view: RaftSession
+  readonly id: SessionId
   readonly timeout: number
   private readonly events: SessionEventSource
   private readonly context: Context
@@ -71,9 +156,10 @@ export class RaftSession {
   private timer: Timer | undefined
   private currentLease: SessionLease
 
-  constructor({ id, timeout, sentAt }: Registration, events: SessionEventSource, options: RaftSessionOptions) {
+  constructor({ id, timeout, sentAt }: Registration, events: SessionEventSource, options: SessionTrackerOptions) {
     const { context, listeners } = options
     this.id = id
+    this.view = new RaftSession(this)
     this.timeout = timeout
     this.renewedAt = sentAt
     this.events = events
@@ -84,64 +170,36 @@ export class RaftSession {
     this.watch()
   }
 
-  /** The current state. It reads the clock, so it is accurate even if the timeout's timer has not fired yet. */
   get state(): SessionState {
     this.assess()
     return this.current
   }
 
-  /** Whether it is certain at this moment that the cluster keeps the session. */
   get isValid(): boolean {
     return this.state === 'CONNECTED'
   }
 
-  /**
-   * The time on the monotonic clock until which the session is guaranteed to be alive unless it is renewed. No server ends it
-   * earlier, as long as the clocks drift no more than allowed:
-   * sending time of the last acknowledged renewal + timeout × (1 - 2 × drift) - margin.
-   */
   get validUntil(): number {
     return this.renewedAt.monotonic + this.timeout * (1 - 2 * drift) - this.timeout * margin
   }
 
-  /** Milliseconds since the last acknowledged message was sent. */
   get age(): number {
     this.assess()
     return this.context.monotonic() - this.renewedAt.monotonic
   }
 
-  /**
-   * The current session lease. It ends permanently when the session leaves `CONNECTED`; a session that is connected again gets a
-   * new lease.
-   */
   get lease(): SessionLease {
     return this.currentLease
   }
 
-  /**
-   * Calls `callback` with each new state. All listeners get one change, in the order of registration, before any gets the next.
-   * After a recovery they get the states of the new session.
-   */
   onStateChange(callback: (state: SessionState) => void): Listener {
     return this.listeners.add(callback)
   }
 
-  /**
-   * Calls `callback` with each event that the state machine publishes to this session: decoded, once, and in order.
-   *
-   * Events and results keep the order of the log: an event arrives before the result of a command or query that was answered
-   * after it, and the code right after the `await` of that result runs before the next event. An event without a listener is
-   * dropped; a listener that is added right after the `await` of `open` misses none. After a recovery the listener receives the
-   * events of the new session.
-   */
   onReceive(callback: (event: unknown) => void): Listener {
     return this.events.onReceive(callback)
   }
 
-  /**
-   * Calls `callback` wherever events are missing, in order with {@link onReceive}. Events are lost when this client has too many
-   * unacknowledged ones (`maxEventsPerSession`, `maxUnacknowledgedBytes`), or when a new session has replaced one that ended.
-   */
   onGap(callback: () => void): Listener {
     return this.events.onGap(callback)
   }
@@ -183,7 +241,6 @@ export class RaftSession {
     )
   }
 
-  /** Whether its state is `EXPIRED` or `CLOSED`. */
   get hasEnded(): boolean {
     return this.current === 'EXPIRED' || this.current === 'CLOSED'
   }

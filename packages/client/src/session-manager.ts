@@ -9,7 +9,7 @@ import {
 import type { Connection } from '@copycat/transport'
 import { CopycatError, type Listener, Listeners } from '@copycat/utils'
 import { listenerLogger } from '@copycat/utils/internal'
-import { RaftSession, type SessionState } from './raft-session.ts'
+import { SessionTracker, type SessionState } from './raft-session.ts'
 import type { ClusterConnection } from './connection/cluster-connection.ts'
 import type { EventReceiver } from './event-receiver.ts'
 import { type ClockReading, instantOf } from './clock-reading.ts'
@@ -26,7 +26,7 @@ export interface SessionManagerPorts {
   /** Every result up to this sequence number has reached the application. */
   acknowledgedSequence(): number
   /** `session` was registered to replace `previous`, which had ended. */
-  recovered(previous: RaftSession, session: RaftSession): void
+  recovered(previous: SessionTracker, session: SessionTracker): void
   /** The cluster has ended the session. */
   expired(error: CopycatError): void
 }
@@ -55,7 +55,7 @@ export class SessionManager {
   /** The secret key of the current session. Keep-alives present it to the cluster. */
   private key: Uint8Array = new Uint8Array(sessionKeyBytes)
   private keepAlive: KeepAlive | undefined
-  private current: RaftSession | undefined
+  private current: SessionTracker | undefined
 
   constructor(
     options: ResolvedRaftClientOptions,
@@ -80,7 +80,7 @@ export class SessionManager {
   }
 
   /** The session that was registered last. It may have ended. */
-  get session(): RaftSession | undefined {
+  get session(): SessionTracker | undefined {
     return this.current
   }
 
@@ -110,7 +110,7 @@ export class SessionManager {
       onReceive: (callback: (event: unknown) => void) => this.receiver.onEvent((bytes) => callback(serializer.readObject(bytes))),
       onGap: (callback: () => void) => this.receiver.onGap(callback),
     }
-    const session = new RaftSession({ id: response.session, timeout: response.timeout, sentAt }, events, {
+    const session = new SessionTracker({ id: response.session, timeout: response.timeout, sentAt }, events, {
       ...this.options,
       listeners: this.states,
     })
@@ -203,7 +203,7 @@ export class SessionManager {
    * Milliseconds that the client waits for an answer about its session. It then tries another server, before the session is in
    * danger.
    */
-  private responseTimeoutFor({ timeout }: RaftSession, withHeartbeat = false): number {
+  private responseTimeoutFor({ timeout }: SessionTracker, withHeartbeat = false): number {
     // A server may delay a keep-alive's answer until its next heartbeat, but only if that is at most a tenth of the timeout.
     return Math.min(this.options.requestTimeout + (withHeartbeat ? timeout / 10 : 0), keepAliveIntervalOf(timeout))
   }

@@ -19,7 +19,7 @@ export function submitOperation<R>(
   options: QueryOptions,
 ): Promise<R> {
   try {
-    checkOptions(options, queryOptionRules)
+    checkOptions(options, queryOptionRules, 'submit(options)')
   } catch (error) {
     return Promise.reject(error instanceof Error ? error : new Error(String(error)))
   }

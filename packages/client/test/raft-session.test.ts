@@ -1,15 +1,15 @@
 import fc from 'fast-check'
 import { Listeners, silentLogger } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
-import { RaftSession } from '../src/index.ts'
+import { SessionTracker } from '../src/raft-session.ts'
 import { VirtualContext } from './virtual-context.ts'
 
 const noListener = { close() {}, [Symbol.dispose]() {} }
 
-function session(context: VirtualContext, timeout = 1_000): RaftSession {
+function session(context: VirtualContext, timeout = 1_000): SessionTracker {
   const sentAt = { monotonic: context.monotonic(), wall: context.wall() }
   const noEvents = { onReceive: () => noListener, onGap: () => noListener }
-  return new RaftSession({ id: 7, timeout, sentAt }, noEvents, { context, listeners: new Listeners(silentLogger) })
+  return new SessionTracker({ id: 7, timeout, sentAt }, noEvents, { context, listeners: new Listeners(silentLogger) })
 }
 
 describe('RaftSession', () => {
@@ -114,4 +114,8 @@ describe('RaftSession', () => {
       ),
     )
   })
+})
+
+it.each(['end', 'renew', 'assess'])('hides %s from applications', (method) => {
+  expect(method in session(new VirtualContext()).view).toBe(false)
 })

@@ -96,7 +96,7 @@ function detailsOf(job, state) {
     [job.state.charAt(0).toUpperCase() + job.state.slice(1)]: time(job.since),
     Due: time(job.dueAt),
     // JSON has no Infinity.
-    Attempts: `${count(job.attempts)}${job.maxAttempts === null ? '' : ` of ${count(job.maxAttempts)}`}`,
+    Attempts: `${count(job.attemptsMade)}${job.maxAttempts === null ? '' : ` of ${count(job.maxAttempts)}`}`,
     'Interrupted in a row': job.interruptions > 0 ? count(job.interruptions) : undefined,
     Worker: job.state === 'active' ? workerOf(job, state) : undefined,
     Priority: String(job.priority),

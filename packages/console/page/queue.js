@@ -156,7 +156,7 @@ function jobColumns({ path, tab, state }) {
   return [
     { head: 'Job', style: 'name', cell: link },
     { head: summaryHeads[tab] ?? 'Data', style: 'summary', cell: summary },
-    { head: 'Attempts', style: 'number.wide', cell: ({ attempts }) => count(attempts) },
+    { head: 'Attempts', style: 'number.wide', cell: ({ attemptsMade }) => count(attemptsMade) },
     { head: tab === 'delayed' || tab === 'retrying' ? 'Due' : 'Since', style: 'number.time', cell: time },
     { head: '', style: 'actions', cell: (job) => jobButtons(path, job) },
   ]

@@ -65,7 +65,11 @@ const statuses: Readonly<Record<string, number>> = { COPYCAT_CONFIGURATION: 400,
  * @throws {ConfigurationError}
  */
 export function consoleHandler(options: ConsoleOptions): ConsoleHandler {
-  checkOptions(options, { members: true, transport: true, context: true, token: true, manageJobs: checkBoolean })
+  checkOptions(
+    options,
+    { members: true, transport: true, context: true, token: true, manageJobs: checkBoolean },
+    'consoleHandler(options)',
+  )
   const { members, transport, context = new SystemContext(), token, manageJobs = false } = options
   const jobsApi = manageJobs ? new JobsApi({ members, transport, context }) : undefined
   const server = new ConsoleServer(new Access(token), new ClusterWatch({ members, transport }, context), jobsApi)

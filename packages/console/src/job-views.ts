@@ -8,7 +8,7 @@ import { escapeControls } from '@copycat/utils/internal'
 type AnyJob = JobInfo<unknown, unknown>
 
 /** A job in a list. */
-export interface JobRow extends Pick<AnyJob, 'id' | 'state' | 'name' | 'since' | 'attempts' | 'dueAt' | 'session'> {
+export interface JobRow extends Pick<AnyJob, 'id' | 'state' | 'name' | 'since' | 'attemptsMade' | 'dueAt' | 'session'> {
   readonly error: string | undefined
   readonly data: string | undefined
   readonly result: string | undefined
@@ -30,12 +30,12 @@ export interface JobDetails extends Omit<AnyJob, 'error' | 'schedule' | 'decodeF
 const maxLength = { row: 300, step: 2_000, page: 20_000 } as const
 
 export function jobRow(job: AnyJob): JobRow {
-  const { id, state, name, since, attempts, dueAt, session, error, data, result, decodeFailure } = job
+  const { id, state, name, since, attemptsMade, dueAt, session, error, data, result, decodeFailure } = job
   return {
     id,
     state,
     since,
-    attempts,
+    attemptsMade,
     dueAt,
     session,
     name: ifPresent(name, line),

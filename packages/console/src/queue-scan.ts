@@ -23,7 +23,7 @@ export class QueueScan {
   async step(list: (options: ResourceListOptions) => Promise<readonly ResourceStatus[]>): Promise<QueueView[]> {
     const { page, after } = this.position
     const resources = await list({ after, limit: scanLimit })
-    const queues = resources.filter(({ type }) => type.startsWith(`${DistributedJobQueue.type}/`))
+    const queues = resources.filter(({ type }) => type === DistributedJobQueue.type)
     this.pages[page] = queues.map(({ path, counts }) => ({ path, counts }))
     const isLast = resources.length < scanLimit
     if (isLast) this.pages.length = page + 1

@@ -56,7 +56,7 @@ it('lists, retries, cancels and removes jobs, and has a session only while a pag
   expect(await (await list()).json()).toMatchObject({
     jobs: [
       { data: expect.stringMatching(/^"b{299}…$/) },
-      { id: ids[0], attempts: 1, data: '"ada"', error: expect.stringContaining('no mailbox') },
+      { id: ids[0], attemptsMade: 1, data: '"ada"', error: expect.stringContaining('no mailbox') },
     ],
     read: 2,
   })

@@ -73,9 +73,9 @@ it.skipIf(executablePath === undefined)(
     await checkLayout(page, 'healthy')
     await page.getByRole('link', { name: 'Resources' }).click()
     await page
-      .getByRole('row', { name: new RegExp(`^/lock lock/1 held: 1 holder ".+/${process.pid}" \\(from member \\d\\)`) })
+      .getByRole('row', { name: new RegExp(`^/lock lock held: 1 holder ".+/${process.pid}" \\(from member \\d\\)`) })
       .waitFor()
-    await page.getByRole('row', { name: '/<b>bold</b> map/1 entries: 0' }).waitFor()
+    await page.getByRole('row', { name: '/<b>bold</b> map entries: 0' }).waitFor()
     await checkLayout(page, 'resources')
     await page.getByRole('searchbox').fill('/l')
     await page.getByRole('row', { name: '/<b>bold</b>' }).waitFor({ state: 'detached' })

@@ -44,9 +44,9 @@ export class ResourceTypeError extends CopycatError {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'ResourceTypeError')
 
   readonly path: string
-  /** The requested type, as `type/version`. */
+  /** The requested type. */
   readonly requested: string
-  /** The type of the existing resource, as `type/version`. */
+  /** The type of the existing resource. */
   readonly actual: string
 
   constructor(path: string, requested: string, actual: string) {

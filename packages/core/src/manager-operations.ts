@@ -27,7 +27,7 @@ export const ManagerTag: Readonly<
   >
 > = Object.freeze({
   /**
-   * Command: string path, string type, varint version; u8 1 for an empty defined resource that is about to be restored. Result:
+   * Command: string path, string type; u8 1 for an empty defined resource that is about to be restored. Result:
    * a {@link Creation}.
    */
   create: 1,
@@ -73,24 +73,23 @@ export const ManagerTag: Readonly<
 /** Bytes before the operation of a resource: tag and resource. */
 export const operationHeaderBytes = 9
 
-/** The resource at a path: u64 resource, string type, varint version. */
+/** The resource at a path: u64 resource, string type. */
 export interface Creation {
   /** Index of the log entry that created it. */
   readonly id: ResourceId
   readonly type: string
-  readonly version: number
 }
 
 /** Encodes the answer that tells a client which resource is at a path. */
-export function encodeCreation({ id, type, version }: Creation): Uint8Array {
-  const out = HeapBuffer.allocate(128).writeSafeInteger(id).writeString(type).writeVarint(version)
+export function encodeCreation({ id, type }: Creation): Uint8Array {
+  const out = HeapBuffer.allocate(128).writeSafeInteger(id).writeString(type)
   return out.flip().readView(out.remaining)
 }
 
 /** @throws any error if the bytes are not an encoded {@link Creation}. */
 export function decodeCreation(bytes: Uint8Array): Creation {
   const input = HeapBuffer.wrap(bytes)
-  return { id: input.readSafeInteger(), type: input.readString(), version: input.readVarint() }
+  return { id: input.readSafeInteger(), type: input.readString() }
 }
 
 /** Encodes the answer to `keys`. */

@@ -12,7 +12,7 @@ export type PersistenceMode = (typeof PersistenceMode)[keyof typeof PersistenceM
 /**
  * Options for storing a value. The last successful write decides: overwriting a value replaces its time to live, its persistence
  * and its owner. A write whose condition fails changes nothing. The methods that call a function with the current value, such as
- * `compute` and `update`, keep any of these that the options don't set.
+ * `update` and `updateIfPresent`, keep any of these that the options don't set.
  */
 export interface WriteOptions extends CallOptions {
   /**

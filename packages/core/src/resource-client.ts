@@ -46,16 +46,18 @@ export class ResourceClient {
 
   async exists(path: string, options?: ReadOptions): Promise<boolean> {
     checkResourcePath(path)
-    checkOptions(options, readRules)
+    checkOptions(options, readRules, 'exists(options)')
     const call = this.client.submitQuery((out) => out.writeUint8(ManagerTag.exists).writeString(path), isTrue, options)
     return namingCall('exists', path, call)
   }
 
   async typeOf(path: string, options?: ReadOptions): Promise<string | undefined> {
+    checkOptions(options, readRules, 'typeOf(options)')
     return (await namingCall('typeOf', path, this.creationAt(path, options)))?.type
   }
 
   async get<R extends Resource>(path: string, type: ResourceType<R>, options?: ReadOptions): Promise<R | undefined> {
+    checkOptions(options, readRules, 'get(options)')
     checkResourceType(type, 'type')
     const creation = await namingCall('get', path, this.creationAt(path, options))
     return creation === undefined ? undefined : this.instance(path, type, idOf(creation, path, type))
@@ -63,7 +65,7 @@ export class ResourceClient {
 
   async create<R extends Resource>(path: string, type: ResourceType<R>, options?: CallOptions): Promise<R> {
     checkResourcePath(path)
-    checkOptions(options, callRules)
+    checkOptions(options, callRules, 'create(options)')
     checkResourceType(type, 'type')
     return this.instance(path, type, await namingCall('create', path, this.creator.create(path, type, options ?? {})))
   }
@@ -75,7 +77,7 @@ export class ResourceClient {
 
   async delete(path: string, options?: DeleteOptions): Promise<boolean> {
     checkResourcePath(path)
-    checkOptions(options, deleteRules)
+    checkOptions(options, deleteRules, 'delete(options)')
     this.creator.cancel(path)
     const send = (): Promise<boolean> =>
       this.client.submitCommand(
@@ -91,7 +93,7 @@ export class ResourceClient {
 
   async keys(prefix = '', options?: ReadOptions): Promise<string[]> {
     checkPathPrefix(prefix)
-    checkOptions(options, readRules)
+    checkOptions(options, readRules, 'keys(options)')
     // The timeout is for all pages together.
     const all = withinLimit(limiterOf(this.client, this.events), options ?? {}, async (limited) => {
       const keys: string[] = []
@@ -110,14 +112,13 @@ export class ResourceClient {
   }
 
   async transaction<T>(body: TransactionBody<T>, options?: CallOptions): Promise<T> {
-    checkCallback('body', body)
-    checkOptions(options, callRules)
+    checkCallback('transaction(body)', body)
+    checkOptions(options, callRules, 'transaction(options)')
     return new TransactionCall(this.client, this.events, body, options ?? {}).run()
   }
 
   private async creationAt(path: string, options: ReadOptions | undefined): Promise<Creation | undefined> {
     checkResourcePath(path)
-    checkOptions(options, readRules)
     return this.client.submitQuery(
       (out) => out.writeUint8(ManagerTag.get).writeString(path),
       (bytes) => (bytes === undefined ? undefined : decodeCreation(bytes)),

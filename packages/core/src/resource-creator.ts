@@ -8,7 +8,7 @@ import { type Creation, decodeCreation, ManagerTag } from './manager-operations.
 import type { CallOptions, OperationClient } from './operation-client.ts'
 import { PendingCreation } from './pending-creation.ts'
 import type { ResourceId } from './resource-path.ts'
-import { lacksDefinition, type ResourceType, resourceTypeKey } from './resource-type.ts'
+import { lacksDefinition, type ResourceType } from './resource-type.ts'
 
 /** Polling interval in milliseconds while waiting for all members to support a type. */
 const askInterval = 250
@@ -41,7 +41,7 @@ export class ResourceCreator {
   private readonly client: OperationClient
   private readonly events: ResourceEvents
   private readonly find: Find
-  /** The types that members lack, by `type/version`. Each type has one polling loop, however many resources wait for it. */
+  /** The types that members lack, by name. Each type has one polling loop, however many resources wait for it. */
   private readonly pendingTypes = new Map<string, PendingType>()
 
   constructor(client: OperationClient, events: ResourceEvents, find: Find) {
@@ -61,7 +61,7 @@ export class ResourceCreator {
   /** @throws (rejects) {ResourceTypeError} */
   async create(path: string, type: ResourceType, options: CallOptions): Promise<ResourceId | PendingCreation> {
     const { client } = this
-    const key = resourceTypeKey(type)
+    const key = type.type
     const deadline = client.monotonic() + (options.timeout ?? client.callTimeout)
     const inTimeLeft = (): CallOptions => ({ ...options, timeout: Math.max(1, deadline - client.monotonic()) })
     let result = await this.attempt(path, type, options)
@@ -114,7 +114,7 @@ export class ResourceCreator {
     const { client, events } = this
     if (!client.isOpen) throw closedBefore(path)
     cover('resource-creator.postponed')
-    const key = resourceTypeKey(type)
+    const key = type.type
     const known = this.pendingTypes.get(key)
     const pendingType = known ?? {
       type,
@@ -198,14 +198,14 @@ export class ResourceCreator {
 
 /** The id of a resource that must have this type. @throws {ResourceTypeError} */
 export function idOf(creation: Creation, path: string, type: ResourceType): ResourceId {
-  const [requested, actual] = [resourceTypeKey(type), resourceTypeKey(creation)]
+  const [requested, actual] = [type.type, creation.type]
   if (actual !== requested) throw new ResourceTypeError(path, requested, actual)
   return creation.id
 }
 
 function writerOf(tag: number, path: string, type: ResourceType): (out: BufferOutput) => void {
   return (out) => {
-    out.writeUint8(tag).writeString(path).writeString(type.type).writeVarint(type.version)
+    out.writeUint8(tag).writeString(path).writeString(type.type)
     if (lacksDefinition(type)) out.writeUint8(1)
   }
 }

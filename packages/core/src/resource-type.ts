@@ -1,6 +1,6 @@
 import { isWireName } from '@copycat/protocol'
 import type { StateMachine } from '@copycat/state-machine'
-import { checkInteger, ConfigurationError } from '@copycat/utils'
+import { ConfigurationError } from '@copycat/utils'
 import type { ResourceContext } from './resource-context.ts'
 import type { Resource } from './resource.ts'
 
@@ -13,10 +13,6 @@ export interface ResourceType<R extends Resource = Resource> {
    * because minifiers change that.
    */
   readonly type: string
-  /**
-   * The type's version, from 1. It is part of the type's identity: `order/1` and `order/2` are separate types that can coexist.
-   */
-  readonly version: number
   /**
    * The code revision: the version of the state machine's behavior (not etcd's revision). Raise it whenever the state
    * machine would treat a command differently, and keep the old behavior for an older `commit.revision`. The cluster
@@ -44,11 +40,6 @@ export interface ResourceType<R extends Resource = Resource> {
   stateMachine(): StateMachine
 }
 
-/** `type/version`: the form in which members advertise which resources they can run. */
-export function resourceTypeKey(type: { readonly type: string; readonly version: number }): string {
-  return `${type.type}/${type.version}`
-}
-
 /** Whether this type stands for a defined resource without having its definition. Replicas and restores use such types. */
 export function lacksDefinition(type: ResourceType): boolean {
   return '~lacksDefinition' in type
@@ -60,11 +51,19 @@ export function lacksDefinition(type: ResourceType): boolean {
  */
 export function checkResourceType(type: unknown, option: string): asserts type is ResourceType {
   if (typeof type !== 'function') throw new ConfigurationError(option, type, 'must be a resource class, such as DistributedMap')
-  const { name, type: wireName, version, stateMachine } = type as Partial<ResourceType>
+  const { name, type: wireName, stateMachine } = type as Partial<ResourceType>
   if (!isWireName(wireName)) {
     throw new ConfigurationError(`${option} ${name}.type`, wireName, 'must be 1 to 64 characters from a-z A-Z 0-9 . _ -')
   }
-  checkInteger(`${option} ${name}.version`, version, 1)
+
+  // Members announce the revision of Copycat's own code under this name.
+  if (wireName === 'copycat') throw new ConfigurationError(`${option} ${name}.type`, wireName, 'must not be a reserved name')
+
+  if ('version' in type) {
+    const message = `the resource class ${name} declares a version: remove it, and raise revision when its behavior changes`
+    throw new ConfigurationError(`${option} ${name}.version`, type.version, 'must not be declared', message)
+  }
+
   if (typeof stateMachine === 'function') return
   throw new ConfigurationError(
     `${option} ${name}.stateMachine`,

@@ -74,13 +74,8 @@ export abstract class Resource {
    * @throws {ConfigurationError} also for `ttl` and `persistence`, if the values of this resource do not expire.
    */
   withOptions(options: ReadOptions & WriteOptions): this {
-    checkOptions(options, this.supportsRetention ? defaultRules : readRules)
+    checkOptions(options, this.supportsRetention ? defaultRules : readRules, 'withOptions(options)')
     return new (this.constructor as new (context: ResourceContext) => this)(this.#context.withOptions(options))
-  }
-
-  /** The same resource with another default consistency for reads. */
-  withDefaultConsistency(consistency: Consistency): this {
-    return this.withOptions({ consistency })
   }
 
   /**
@@ -91,7 +86,7 @@ export abstract class Resource {
    * in the meantime; {ResourceDeletedError} when this client has deleted the path; {ForbiddenError}
    */
   async waitUntilCreated(options?: CallOptions): Promise<void> {
-    checkOptions(options, callRules)
+    checkOptions(options, callRules, 'waitUntilCreated(options)')
     return this.#context.waitUntilCreated(options)
   }
 
@@ -290,17 +285,14 @@ export abstract class Resource {
     options: (CallOptions & { readonly operation?: string }) | undefined,
     run: (limits: CallOptions, meanwhile: AwaitWithinLimit) => Promise<R>,
   ): Promise<R> {
-    const { signal, timeout, operation = 'a call' } = { ...this.callDefaults, ...definedOptions(options ?? {}) }
-    return withinLimit(this.#context, definedOptions({ signal, timeout }) as CallOptions, run).catch((error: unknown) => {
-      // Other errors may come from the application's function, and keep their stack.
-      throw error instanceof TimeoutError ? errorForCaller(error, `${operation} on ${this.path}`) : error
-    })
+    return this.#runWithinLimit(options, run)
   }
 
   /**
    * Repeats an optimistic write until it succeeds, under one `timeout` and `signal`, like {@link withinLimit}. Once calls of this
    * client have conflicted on a key, they take turns. A turn lasts at most a second, however many attempts it includes.
    * @param key identifies what is written within this resource.
+   * @param options the `timeout` defaults to the client's `callTimeout`.
    * @param attempt reads, and writes unless the value has changed. It resolves with the result, or `undefined` after a conflict.
    */
   protected retryOnConflict<R>(
@@ -308,9 +300,33 @@ export abstract class Resource {
     options: (CallOptions & { readonly operation?: string }) | undefined,
     attempt: (limits: CallOptions, meanwhile: AwaitWithinLimit) => Promise<{ readonly value: R } | undefined>,
   ): Promise<R> {
-    return this.withinLimit(options, (limits, meanwhile) =>
-      retryInTurns(this.#context, key, meanwhile, () => attempt(limits, meanwhile)),
-    )
+    const timeout = options?.timeout ?? this.callDefaults.timeout ?? this.#context.callTimeout
+    let conflicts = 0
+
+    const run = (limits: CallOptions, meanwhile: AwaitWithinLimit): Promise<R> =>
+      retryInTurns(this.#context, key, meanwhile, async () => {
+        const result = await attempt(limits, meanwhile)
+        if (result === undefined) conflicts += 1
+        return result
+      })
+    const describeDelay = (): string | undefined =>
+      conflicts > 1 && this.lease.isValid() ? `other writes changed the value during ${conflicts} attempts in a row` : undefined
+
+    return this.#runWithinLimit({ ...options, timeout }, run, describeDelay)
+  }
+
+  #runWithinLimit<R>(
+    options: (CallOptions & { readonly operation?: string }) | undefined,
+    run: (limits: CallOptions, meanwhile: AwaitWithinLimit) => Promise<R>,
+    describeDelay?: () => string | undefined,
+  ): Promise<R> {
+    const { signal, timeout, operation = 'a call' } = { ...this.callDefaults, ...definedOptions(options ?? {}) }
+    const limits = definedOptions({ signal, timeout }) as CallOptions
+
+    return withinLimit(this.#context, limits, run, describeDelay).catch((error: unknown) => {
+      // Other errors may come from the application's function, and keep their stack.
+      throw error instanceof TimeoutError ? errorForCaller(error, `${operation} on ${this.path}`) : error
+    })
   }
 
   /** Sends an operation to the resource's state machine. Resolves with the return value of its handler. */

@@ -6,7 +6,7 @@ import { encodeCreation, encodeKeys, operationResource, readForce } from '../src
 import { ScriptedClient, watch } from './scripted-client.ts'
 import { id, refusal, Shelf } from './shelf.ts'
 
-const creation = encodeCreation({ id, type: 'shelf', version: 1 })
+const creation = encodeCreation({ id, type: 'shelf' })
 
 describe('ResourceClient', () => {
   it.each([
@@ -24,8 +24,9 @@ describe('ResourceClient', () => {
   it.each([
     ['must be a resource class', {}],
     ['.type', class {}],
-    ['.version', Object.assign(class {}, { type: 'a', version: 0 })],
-    ['.stateMachine', Object.assign(class {}, { type: 'a', version: 1 })],
+    ['raise revision', Object.assign(class {}, { type: 'a', version: 1 })],
+    ['.type', Object.assign(class {}, { type: 'copycat' })],
+    ['.stateMachine', Object.assign(class {}, { type: 'a' })],
   ])('says what is wrong with a resource class (%s)', async (message, type) => {
     await expect(new ScriptedClient().resources.create('/a', type as never)).rejects.toThrow(message)
   })
@@ -39,14 +40,12 @@ describe('ResourceClient', () => {
     expect(await Promise.all(found)).toEqual([true, 'shelf', expect.any(Shelf), undefined])
   })
 
-  it.each([
-    ['drawer', 1],
-    ['shelf', 2],
-  ])('refuses to open %s/%i as shelf/1', async (type, version) => {
+  it('refuses to open a resource of another type', async () => {
+    const type = 'drawer'
     const client = new ScriptedClient()
     const created = watch(client.resources.create('/a', Shelf))
-    await client.answer('create', encodeCreation({ id, type, version }))
-    expect(created.error).toMatchObject({ code: 'COPYCAT_RESOURCE_TYPE', requested: 'shelf/1', actual: `${type}/${version}` })
+    await client.answer('create', encodeCreation({ id, type }))
+    expect(created.error).toMatchObject({ code: 'COPYCAT_RESOURCE_TYPE', requested: 'shelf', actual: type })
   })
 
   it.each(['COPYCAT_FORBIDDEN', 'COPYCAT_QUOTA'] as const)('opens only a resource that exists after %s', async (code) => {
@@ -89,7 +88,7 @@ describe('ResourceClient', () => {
     const client = new ScriptedClient()
     const created = client.resources.create('/a', Shelf, { timeout: 100 })
     await client.advance(40)
-    await client.fail('create', refusal('COPYCAT_UNKNOWN_RESOURCE', notActiveYet('shelf/1')))
+    await client.fail('create', refusal('COPYCAT_UNKNOWN_RESOURCE', notActiveYet('shelf')))
     await client.answer('get')
     expect((await client.answer('create', creation)).options).toEqual({ timeout: 60 })
     await (await created).waitUntilCreated()
@@ -138,7 +137,7 @@ describe('a resource whose type some members lack', () => {
   it('fails for good if another type has taken the path', async () => {
     const { client, shelf } = await postponed()
     await finishUpdate(client)
-    await client.answer('create', encodeCreation({ id, type: 'drawer', version: 1 }))
+    await client.answer('create', encodeCreation({ id, type: 'drawer' }))
     await expect(shelf.put('jam')).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_TYPE' })
     expect(client.logged.at(-1)).toContain('cannot be created')
   })

@@ -41,7 +41,7 @@ describe('a call on a resource', () => {
 describe('withOptions', () => {
   it('adds to earlier defaults, yields to the options of a call, and leaves the original alone', async () => {
     const { client, shelf } = await openShelf()
-    const hasty = shelf.withOptions({ timeout: 9 }).withDefaultConsistency('SERIALIZABLE').withOptions({ timeout: 10 })
+    const hasty = shelf.withOptions({ timeout: 9 }).withOptions({ consistency: 'SERIALIZABLE' }).withOptions({ timeout: 10 })
     void [hasty.count('a'), hasty.count('a', { timeout: 20 }), shelf.count('a')]
     expect((await client.next('count')).options).toEqual({ timeout: 10, consistency: 'SERIALIZABLE' })
     expect((await client.next('count')).options).toEqual({ timeout: 20, consistency: 'SERIALIZABLE' })

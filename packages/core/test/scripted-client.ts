@@ -115,7 +115,7 @@ export class ScriptedClient implements OperationClient {
 
   async create<R extends Resource>(path: string, type: ResourceType<R>, id: number): Promise<R> {
     const created = this.resources.create(path, type)
-    await this.answer('create', encodeCreation({ id, type: type.type, version: type.version }))
+    await this.answer('create', encodeCreation({ id, type: type.type }))
     return created
   }
 

@@ -64,7 +64,6 @@ export const delivered: EventType<Delivery> = new EventType('delivered')
 /** The client half of a resource, with one method for each kind of call that `Resource` offers. */
 export class Shelf extends Resource {
   static readonly type = 'shelf'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     throw new Error('a client never creates the state machine')

@@ -83,7 +83,7 @@ describe('a missing migration', () => {
     for (const [at, resource] of shops.entries()) {
       await cluster.until(resource.sum())
       const { revisions } = await cluster.replica(await cluster.leader()).health()
-      expect(revisions).toMatchObject([{ type: 'shop/1', active: 2, oldest: at + 1 }])
+      expect(revisions).toMatchObject([{ type: 'shop', active: 2, oldest: at + 1 }])
     }
   })
 })
@@ -94,7 +94,7 @@ describe('a migration in slices', () => {
     for (let slice = 0; slice < 3; slice++) {
       expect([totalOf(machine), thrownBy(() => machine.query('sum'))]).toMatchObject([migrating, migrating])
       machine.restart()
-      expect(machine.manager.preparer.storedVersions().get('shop/1')).toEqual({ oldest: 1, newest: 2 })
+      expect(machine.manager.preparer.storedVersions().get('shop')).toEqual({ oldest: 1, newest: 2 })
       machine.advance(1)
     }
     expect([machine.counts, machine.errors]).toEqual([{ prices: 3, sum: 300 }, []])

@@ -76,7 +76,7 @@ describe('after an outcome that was not applied', () => {
 
   it('a condition that holds only in the overlay makes its whole transaction void', () => {
     const leader = new Leader(Counter)
-    const other = bytesOf((out) => out.writeUint8(ManagerTag.create).writeString('/b').writeString('counter').writeVarint(1))
+    const other = bytesOf((out) => out.writeUint8(ManagerTag.create).writeString('/b').writeString('counter'))
     leader.cluster.command(other, leader.session)
     const write = leader.encode(add(1))
     write[1] = leader.cluster.index

@@ -21,7 +21,7 @@ async function main({ server, root, minEntries }: ClientConfiguration): Promise<
   const work = async (): Promise<void> => {
     while (next < entries.length) {
       const { key, value } = entries[next++]!
-      if ((await map.setIfAbsent(key, value)) !== undefined) foundPresent.push(key)
+      if (!(await map.setIfAbsent(key, value))) foundPresent.push(key)
       const now = performance.now()
       longestGap = Math.max(longestGap, now - lastAcknowledged)
       lastAcknowledged = now

@@ -86,8 +86,9 @@ export class HandlerTable {
 
   /** @throws {ConfigurationError} when the table is sealed, or has a default handler already. */
   addDefault(handler: DefaultHandler): void {
-    if (this.sealed) throw new ConfigurationError('register(handler)', handler.name, 'must be called in configure()')
-    if (this.fallback !== undefined) throw new ConfigurationError('register(handler)', handler.name, 'must be called once')
+    if (this.sealed) throw new ConfigurationError('register(handler)', handler.name, 'must be registered in configure()')
+    if (this.fallback !== undefined)
+      throw new ConfigurationError('register(handler)', handler.name, 'must be the only default handler')
     this.fallback = handler.bind(this.machine)
   }
 
@@ -184,12 +185,6 @@ export class HandlerTable {
     if (registration.isScheduled && registration.type.clientsMaySend !== true)
       throw new ForbiddenError(`clients cannot send '${registration.type.operation}': only the state machine's timers can run it`)
     return registration
-  }
-
-  /** The class of the operation at `start`, if it is registered and has a `validate`. */
-  findValidated(bytes: Uint8Array, start: number, end: number): Registration | undefined {
-    const registration = this.named.find(bytes, start, end)
-    return registration?.type.validate === undefined ? undefined : registration
   }
 
   private findActivated(

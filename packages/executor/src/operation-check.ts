@@ -1,8 +1,8 @@
-import { ApplicationError, type Operation, UnknownOperationError } from '@copycat/protocol'
+import { UnknownOperationError } from '@copycat/protocol'
 import type { StateMachine } from '@copycat/state-machine'
 import { OutdatedCodeError } from '@copycat/state-machine/runtime'
 import { withCheck } from './capability-names.ts'
-import { CopycatError, copyError, type LogIndex } from '@copycat/utils'
+import type { LogIndex } from '@copycat/utils'
 import type { Registration } from './handler-table.ts'
 import type { TypeRevisions } from './type-revisions.ts'
 
@@ -37,19 +37,4 @@ export function checkOf(
       throw new OutdatedCodeError(`the check of '${type.operation}' of ${revisions.type}`, `entry ${entry}`)
   }
   throw new UnknownOperationError(`'${type.operation}' cannot be used in a transaction: register it with a check`)
-}
-
-/** Calls the `validate` of an operation's class, if it has one. @throws {CopycatError} with the outcome `not-applied`. */
-export function validate({ type }: Registration, operation: Operation<unknown>, revision: number): void {
-  try {
-    type.validate?.(operation, revision)
-  } catch (error) {
-    throw refusalOf(error)
-  }
-}
-
-/** Converts an error that kept an operation from running to the error that the caller gets, with the outcome `not-applied`. */
-export function refusalOf(error: unknown): CopycatError {
-  if (!CopycatError.is(error)) return ApplicationError.from(error, 'not-applied')
-  return error.outcome === 'not-applied' ? error : copyError(error, { outcome: 'not-applied' })
 }

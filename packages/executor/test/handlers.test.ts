@@ -58,7 +58,7 @@ describe('handlers', () => {
         executor.register(() => 1)
         executor.register(() => 2)
       }),
-    ).toThrow('must be called once')
+    ).toThrow('the only default handler')
   })
 
   it('are described by the name of the operation', () => {

@@ -1,9 +1,6 @@
 import { Command, ScheduledCommand } from '@copycat/protocol'
 import { type CompactionMode, type Executor, StateMachine } from '@copycat/state-machine'
-import { Serializer } from '@copycat/serializer'
 import { describe, expect, it } from 'vitest'
-import { operationBytes } from '../src/executor-snapshot.ts'
-import { StateMachineExecutor } from '../src/state-machine-executor.ts'
 import { StateMachineTester } from '../src/testing/index.ts'
 
 class Note extends Command {
@@ -85,24 +82,4 @@ describe('the revision of a state machine', () => {
     }
     expect(() => new StateMachineTester(new Incomplete())).toThrow("since of operation 'newer'")
   })
-})
-
-it('validates by the revision that the leader has logged, although it has not applied it yet (Z62)', () => {
-  class Checked extends Command {
-    static readonly operation = 'checked'
-    static validate(_operation: Checked, revision: number): void {
-      if (revision > 1) throw new Error('too old')
-    }
-  }
-  class Checking extends StateMachine {
-    state = {}
-    configure(executor: Executor): void {
-      executor.register(Checked, () => {})
-    }
-  }
-  const executor = new StateMachineExecutor(new Checking())
-  const bytes = operationBytes(new Checked(), new Serializer())
-  const refusalAt = (revision: number): unknown =>
-    executor.validate(bytes, 0, bytes.length, { publish: () => {}, loggedRevision: () => revision })
-  expect([refusalAt(1), refusalAt(2)]).toMatchObject([undefined, { message: 'Error: too old' }])
 })

@@ -26,7 +26,7 @@ export class CopycatStore extends Store {
    */
   constructor(map: DistributedMap<unknown, unknown>, options: CopycatStoreOptions = {}) {
     super()
-    checkOptions(options, { ttl: (option, value) => checkInteger(option, value, 1) })
+    checkOptions(options, { ttl: (option, value) => checkInteger(option, value, 1) }, 'new CopycatStore(options)')
     this.map = map as DistributedMap<string, string>
     this.ttl = options.ttl ?? 86_400_000
   }
@@ -41,8 +41,7 @@ export class CopycatStore extends Store {
   override set(sid: string, session: SessionData, callback?: Callback): void {
     answer(async () => {
       const ttl = this.ttlOf(session)
-      // Use `setAll`: unlike `set`, it does not send back the previous value.
-      if (ttl > 0) await this.map.setAll([[sid, this.encode(session)]], { ttl })
+      if (ttl > 0) await this.map.set(sid, this.encode(session), { ttl })
       else await this.map.delete(sid)
     }, callback)
   }
@@ -58,13 +57,16 @@ export class CopycatStore extends Store {
     answer(async () => {
       const ttl = this.ttlOf(session)
       const text = this.encode(session)
-      if (ttl <= 0 || (await this.map.replaceIf(sid, text, text, { ttl }))) return
+      if (ttl <= 0 || (await this.map.compareAndSet(sid, text, text, { ttl }))) return
+
       // The stored session differs or is gone. Update only its cookie, so that changes by a concurrent request are kept.
-      const renew = (stored: string): string | undefined => {
-        const current = this.decode(stored)
-        return current && this.encode({ ...current, cookie: session.cookie })
-      }
-      await this.map.computeIfPresent(sid, renew, { ttl })
+      const stored = await this.map.getVersioned(sid, { consistency: 'LINEARIZABLE' })
+      if (stored === undefined) return
+
+      // If one of these writes loses a race, the winner has just renewed or deleted the session, so there is no need to retry.
+      const current = this.decode(stored.value)
+      if (current === undefined) await this.map.deleteIfVersion(sid, stored.version)
+      else await this.map.setIfVersion(sid, stored.version, this.encode({ ...current, cookie: session.cookie }), { ttl })
     }, callback)
   }
 

@@ -50,7 +50,7 @@ export class KeyvCopycat {
    * @throws {ConfigurationError}
    */
   constructor(map: DistributedMap<unknown, unknown>, options: KeyvCopycatOptions = {}) {
-    checkOptions(options, { noNamespaceAffectsAll: checkBoolean })
+    checkOptions(options, { noNamespaceAffectsAll: checkBoolean }, 'new KeyvCopycat(options)')
     this.noNamespaceAffectsAll = options.noNamespaceAffectsAll ?? false
     this.map = map as DistributedMap<string, Stored>
   }
@@ -76,8 +76,7 @@ export class KeyvCopycat {
   /** @param ttl milliseconds. The cluster removes the value afterwards. */
   async set(key: string, value: unknown, ttl?: number): Promise<boolean> {
     const stored: Stored = ttl === undefined ? [value] : [value, this.clock.wall() + ttl]
-    // Use `setAll`: unlike `set`, it does not send back the previous value, which may be large.
-    await this.map.setAll([[key, stored]], { ttl: ttl === undefined ? undefined : Math.max(1, Math.ceil(ttl)) })
+    await this.map.set(key, stored, { ttl: ttl === undefined ? undefined : Math.max(1, Math.ceil(ttl)) })
     return true
   }
 
@@ -87,7 +86,7 @@ export class KeyvCopycat {
 
   /** Returns whether the key had a value. */
   async delete(key: string): Promise<boolean> {
-    return this.unexpired(await this.map.delete(key)) !== undefined
+    return this.unexpired(await this.map.getAndDelete(key)) !== undefined
   }
 
   /** Returns whether all keys had values. */

@@ -4,10 +4,10 @@ import { EventType } from '@copycat/core'
 import { type Opaque, opaqueBytes } from '@copycat/protocol/codecs'
 
 /**
- * How a value changed. `put`: the key had no value before. `update`: it had one. `remove`: somebody removed it. `expire`: its
+ * How a value changed. `set`: the key had no value before. `update`: it had one. `delete`: somebody deleted it. `expire`: its
  * time to live has run out, or the session that owned it has ended.
  */
-export type ChangeType = 'put' | 'update' | 'remove' | 'expire'
+export type ChangeType = 'set' | 'update' | 'delete' | 'expire'
 
 /**
  * A change as state machines publish it: type, index of the log entry, key, value, previous value. `null`: there was a previous
@@ -35,7 +35,7 @@ export interface StoredChange {
 
 /** The change that a write makes. @param previous the value before, if there was one. */
 export function writtenChange(version: LogIndex, key: string, value: string, previous: string | undefined): StoredChange {
-  return { type: previous === undefined ? 'put' : 'update', version, key, value, previous }
+  return { type: previous === undefined ? 'set' : 'update', version, key, value, previous }
 }
 
 /**

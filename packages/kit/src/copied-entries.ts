@@ -12,7 +12,7 @@ export interface EntryUpdate<K, V> {
   readonly id: string
   readonly type: ChangeType
   readonly version: LogIndex
-  /** Decodes a fresh copy of the new entry on each call, or reports a decode failure. Only for the types `put` and `update`. */
+  /** Decodes a fresh copy of the new entry on each call, or reports a decode failure. Only for the types `set` and `update`. */
   readonly decode: () => Decoded<DecodedEntry<K, V>>
 }
 
@@ -114,7 +114,7 @@ export class CopiedEntries<K, V> {
   differencesTo(state: LatestUpdates<K, V>): EntryUpdate<K, V>[] {
     const updates = state.all.filter((update) => !isStored(update) || update.version !== this.versions.get(update.id))
     for (const id of this.versions.keys())
-      if (!state.has(id)) updates.push({ id, type: 'remove', version: this.versions.get(id)!, decode: () => undecodable })
+      if (!state.has(id)) updates.push({ id, type: 'delete', version: this.versions.get(id)!, decode: () => undecodable })
     return updates
   }
 
@@ -139,12 +139,12 @@ export class CopiedEntries<K, V> {
     if (after !== undefined) {
       this.byId.set(id, after)
       this.tableOf(after.lookupKey)?.set(String(after.lookupKey), after)
-      return { type: before === undefined ? 'put' : 'update', before, after }
+      return { type: before === undefined ? 'set' : 'update', before, after }
     }
     if (before === undefined) return undefined
     this.byId.delete(id)
     this.tableOf(before.lookupKey)?.delete(String(before.lookupKey))
-    return { type: type === 'expire' ? type : 'remove', before, after }
+    return { type: type === 'expire' ? type : 'delete', before, after }
   }
 
   /** The lookup table for a string or number key. The key 0 has no table, because -0 is a different key with the same text. */
@@ -155,5 +155,5 @@ export class CopiedEntries<K, V> {
 }
 
 function isStored({ type }: EntryUpdate<unknown, unknown>): boolean {
-  return type === 'put' || type === 'update'
+  return type === 'set' || type === 'update'
 }

@@ -134,7 +134,7 @@ export class CopySync<K, V> implements GroupedCopy {
    * once, and the copy reads its first state later.
    */
   static async open<K, V>(resource: Resource, source: CopySource<K, V>, options: LocalOptions = {}): Promise<CopySync<K, V>> {
-    checkOptions(options, localRules)
+    checkOptions(options, localRules, 'local(options)')
     const context = resource['~context']
     const sync = new CopySync(context, source, options)
     try {

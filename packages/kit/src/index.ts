@@ -89,7 +89,7 @@ export { CopySync, localRules } from './copy-sync.ts'
 
 // Checks of the options that all resources have.
 export { callRules, readRules, writeRules } from '@copycat/core/internal'
-export { checkClearOptions, checkListening } from './option-checks.ts'
+export { checkArgumentCount, checkClearOptions, checkListening } from './option-checks.ts'
 export { KeyTable } from '@copycat/state-machine'
 
 // The operations that the parts above register in a state machine.

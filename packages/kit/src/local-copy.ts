@@ -41,7 +41,7 @@ export abstract class LocalCopy<K, V> implements AsyncDisposable, Disposable {
    * @throws (rejects) {ClosedError} when the copy is closed; {ResourceDeletedError}; {TimeoutError}.
    */
   async refresh(options?: CallOptions): Promise<void> {
-    checkOptions(options, callRules)
+    checkOptions(options, callRules, 'refresh(options)')
     return this.sync.refresh(options)
   }
 

@@ -73,7 +73,7 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
 
   /** @param field encodes the values for snapshots. */
   constructor(field: FieldCodec<V>, options: NumberMapOptions<V> = {}) {
-    checkOptions(options, { hash: true, bytes: true } satisfies OptionRules<NumberMapOptions<V>>)
+    checkOptions(options, { hash: true, bytes: true } satisfies OptionRules<NumberMapOptions<V>>, 'new NumberMap(options)')
     this.field = field
     this.hashOf = options.hash ?? ((value) => hashText(opaqueText(encodeField(field, value))))
     this.bytesOf = options.bytes ?? memoryOf

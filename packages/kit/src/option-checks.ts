@@ -13,7 +13,7 @@ export function checkClearOptions(
   narrowing: Readonly<Record<string, OptionRule | true>> = {},
 ): void {
   const rules = { ...callRules, ...narrowing }
-  checkOptions(options, rules)
+  checkOptions(options, rules, 'clear(options)')
   if (options === undefined) return
   for (const option of [...Object.keys(options), ...Object.keys(narrowing)]) {
     if (Object.hasOwn(callRules, option) || !(option in options) || Reflect.get(options, option) !== undefined) continue
@@ -26,8 +26,24 @@ export function checkClearOptions(
   }
 }
 
-/** Checks what a caller passes to a method that listens. @throws {ConfigurationError} */
-export function checkListening(listener: unknown, options: ListenerOptions | undefined): void {
-  checkCallback('listener', listener)
-  checkOptions(options, listenerRules)
+/**
+ * Checks what a caller passes to a method that listens.
+ * @throws {ConfigurationError}
+ */
+export function checkListening(method: string, listener: unknown, options: ListenerOptions | undefined): void {
+  checkCallback(`${method}(listener)`, listener)
+  checkOptions(options, listenerRules, `${method}(options)`)
+}
+
+/**
+ * Checks how many arguments a method got. Where `undefined` is a valid value, only their number shows that one is missing.
+ * @param usage the right call, such as `set(key, value)`.
+ * @param maximum set it where a caller may pass options or a callback that the method would ignore.
+ * @throws {ConfigurationError}
+ */
+export function checkArgumentCount(usage: string, count: number, minimum: number, maximum: number = Infinity): void {
+  if (count >= minimum && count <= maximum) return
+
+  const message = `${count < minimum ? 'an argument is missing' : 'too many arguments'}: call ${usage}`
+  throw new ConfigurationError('arguments', count, `must match ${usage}`, message)
 }

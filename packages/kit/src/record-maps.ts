@@ -7,7 +7,7 @@ import { checkOptions } from '@copycat/utils'
  * @param codec replaces parts of that, for example by a quicker hash.
  */
 export function versionedMapOf<T>(field: FieldCodec<T>, codec: Partial<ValueCodec<T>> = {}): VersionedMap<T> {
-  checkOptions(codec, { encode: true, decode: true, hash: true, memoryBytes: true })
+  checkOptions(codec, { encode: true, decode: true, hash: true, memoryBytes: true }, 'versionedMapOf(codec)')
   const encode = (value: T): Uint8Array => encodeField(field, value)
   return new VersionedMap<T>({ codec: { encode, decode: (bytes) => decodeField(field, bytes), hash: hashRecord, ...codec } })
 }

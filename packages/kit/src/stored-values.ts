@@ -39,9 +39,6 @@ const tableBytes = 56
 /** Estimated bytes of memory of one value in the `ExpiryIndex`. */
 const expiryBytes = 48
 
-/** Up to this many bytes of memory (at most 150,000 values), a full scan takes only a few milliseconds. */
-const maxSmallBytes = 32 * 1024 * 1024
-
 /** A stored value. */
 export interface StoredValue {
   readonly value: string
@@ -140,15 +137,6 @@ export class StoredValues implements Snapshottable {
 
   has(key: string): boolean {
     return this.get(key) !== undefined
-  }
-
-  /** Whether a full scan is cheap enough for a single step. */
-  get isSmall(): boolean {
-    return this.values.memoryBytes() <= maxSmallBytes
-  }
-
-  hasValue(value: string): boolean {
-    return this.values.some((stored) => stored.value === value && !this.isOrphan(stored))
   }
 
   /** Stores a value and replaces an existing one. @returns the replaced value, if any. */

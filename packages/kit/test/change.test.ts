@@ -15,7 +15,7 @@ describe('publishedChange', () => {
   })
 
   it('leaves out a large value that was removed', () => {
-    const change = { type: 'remove', version: 7, key: 'k', value: undefined, previous: text(5) } as const
-    expect(publishedChange(change)).toEqual(['remove', 7, Uint8Array.of(107), undefined, null])
+    const change = { type: 'delete', version: 7, key: 'k', value: undefined, previous: text(5) } as const
+    expect(publishedChange(change)).toEqual(['delete', 7, Uint8Array.of(107), undefined, null])
   })
 })

@@ -26,8 +26,8 @@ type Row = readonly [type: ChangeType, version: number, key: string, value?: Uin
 const id = 7
 const Rows = defineQuery('rows', noField, plainResult<Row[]>())
 const Write = defineCommand('write', noField, noResult)
-const put = (version: number, key: string, value: unknown): Row => ['put', version, key, serializer.encode(value)]
-const garbled = (version: number, key: string): Row => ['put', version, key, Uint8Array.of(0xc1)]
+const put = (version: number, key: string, value: unknown): Row => ['set', version, key, serializer.encode(value)]
+const garbled = (version: number, key: string): Row => ['set', version, key, Uint8Array.of(0xc1)]
 
 class LocalPrices extends LocalCopy<string, unknown> {
   get(key: string): unknown {
@@ -37,7 +37,6 @@ class LocalPrices extends LocalCopy<string, unknown> {
 
 class Prices extends Resource {
   static readonly type = 'prices'
-  static readonly version = 1
   static readonly stateMachine = (): never => expect.unreachable()
 
   write(): Promise<void> {
@@ -98,12 +97,12 @@ async function open(rows: Row[], options?: LocalOptions) {
 describe('a local copy', () => {
   it('follows the events of its resource, and tells listeners the previous values', async () => {
     const { client, copy, changes } = await open([put(1, 'apple', 1), put(2, 'pear', 2)])
-    client.change(put(3, 'apple', 5), ['expire', 3, 'pear'], put(3, 'fig', 6), ['remove', 3, 'unknown'])
+    client.change(put(3, 'apple', 5), ['expire', 3, 'pear'], put(3, 'fig', 6), ['delete', 3, 'unknown'])
     expect(['apple', 'pear', 'fig'].map((key) => copy.get(key))).toEqual([5, undefined, 6])
     expect(changes).toEqual([
       { type: 'update', key: 'apple', value: 5, previous: 1 },
       { type: 'expire', key: 'pear', previous: 2 },
-      { type: 'put', key: 'fig', value: 6 },
+      { type: 'set', key: 'fig', value: 6 },
     ])
   })
 
@@ -121,14 +120,14 @@ describe('a local copy', () => {
     await client.load([put(1, 'apple', 1), put(5, 'fig', 4)])
     expect(changes).toEqual([
       { type: 'update', key: 'fig', value: 4, previous: 3 },
-      { type: 'remove', key: 'pear', previous: 2 },
+      { type: 'delete', key: 'pear', previous: 2 },
     ])
   })
 
   it('prefers the events that arrive during a reload to the rows that it reads', async () => {
     const { client, copy } = await open([])
     await client.skipEvents()
-    await client.load([put(1, 'apple', 1), put(2, 'pear', 2)], put(3, 'apple', 9), ['remove', 3, 'pear'])
+    await client.load([put(1, 'apple', 1), put(2, 'pear', 2)], put(3, 'apple', 9), ['delete', 3, 'pear'])
     expect([copy.get('apple'), copy.get('pear')]).toEqual([9, undefined])
   })
 
@@ -200,7 +199,7 @@ describe('an undecodable value', () => {
     await client.skipEvents()
     await client.load([garbled(2, 'apple')])
     expect(onDecodeError.mock.calls).toMatchObject([[{ path: '/prices', key: 'apple', bytes: Uint8Array.of(0xc1) }]])
-    expect([changes, client.logged]).toEqual([[{ type: 'remove', key: 'apple', previous: 1 }], []])
+    expect([changes, client.logged]).toEqual([[{ type: 'delete', key: 'apple', previous: 1 }], []])
   })
 
   it('is logged without onDecodeError, eight times at first and then once a minute', async () => {

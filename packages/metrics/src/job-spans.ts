@@ -31,7 +31,7 @@ const maxTraceContextBytes = 512
  * @returns a listener whose `close()` stops the tracing.
  */
 export function collectTraces(options: CollectTracesOptions = {}): Listener {
-  checkOptions(options, { tracer: true } satisfies OptionRules<CollectTracesOptions>)
+  checkOptions(options, { tracer: true } satisfies OptionRules<CollectTracesOptions>, 'collectTraces(options)')
   const { tracer = trace.getTracer('@copycat/metrics') } = options
   const onEvent = (message: unknown): void => {
     const event = message as JobsEvent

@@ -27,7 +27,7 @@ export interface CollectMetricsOptions {
  * @returns a listener whose `close()` stops the collection.
  */
 export function collectMetrics(options: CollectMetricsOptions = {}): Listener {
-  checkOptions(options, { meter: true } satisfies OptionRules<CollectMetricsOptions>)
+  checkOptions(options, { meter: true } satisfies OptionRules<CollectMetricsOptions>, 'collectMetrics(options)')
   const { meter = metrics.getMeter('@copycat/metrics') } = options
   const histogram = ({ name, ...instrument }: Instrument): Histogram =>
     meter.createHistogram(name, { ...described(instrument), advice: { explicitBucketBoundaries: bucketBounds } })

@@ -27,7 +27,7 @@ const unitSuffixes: Readonly<Record<string, string>> = { s: '_seconds', d: '_day
  * @throws {Error} when the register has these metrics already.
  */
 export function collectMetrics(options: CollectMetricsOptions = {}): Listener {
-  checkOptions(options, { register: true } satisfies OptionRules<CollectMetricsOptions>)
+  checkOptions(options, { register: true } satisfies OptionRules<CollectMetricsOptions>, 'collectMetrics(options)')
   const { register = globalRegister } = options
   const names: string[] = []
   const configure = (instrument: Instrument, suffix = ''): Configuration => {

@@ -30,7 +30,7 @@ it('records the metrics of the README, with the names and units of OpenTelemetry
   for (const cluster of clusters) {
     const queue = await (await cluster.client()).create('/queue', DistributedQueue)
     // Enough to count as a busy session, and as a large resource.
-    for (let item = 0; item < 20; item++) await queue.offer(new Uint8Array(20_000))
+    for (let item = 0; item < 20; item++) await queue.add(new Uint8Array(20_000))
     await cluster.advance(2_000)
   }
   const { resourceMetrics } = await reader.collect()

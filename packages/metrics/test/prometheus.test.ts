@@ -52,7 +52,7 @@ describe('metrics of a cluster of three, scraped over HTTP', () => {
     const client = await cluster.client()
     map = await client.create('/map', DistributedMap<number, string>)
     const queue = await client.create('/mails', DistributedQueue<string>)
-    for (const mail of ['a', 'b', 'c']) await cluster.until(queue.offer(mail))
+    for (const mail of ['a', 'b', 'c']) await cluster.until(queue.add(mail))
     for (let key = 0; key < 20; key++) await cluster.until(map.set(key, 'x'.repeat(20_000)))
     await cluster.advance(2_000)
     await scrape()
@@ -85,7 +85,7 @@ describe('metrics of a cluster of three, scraped over HTTP', () => {
   it('show the length of a queue, and nothing of a map', () => {
     expect(values('copycat_resource_stat', 'copycat_stat')).toEqual({ ready: 3, waiting: 0 })
     expect(Object.keys(values('copycat_resource_stat', 'copycat_resource_path'))).toEqual(['/mails'])
-    expect(values('copycat_resource_count', 'copycat_resource_type')).toEqual({ 'queue/1': 1 })
+    expect(values('copycat_resource_count', 'copycat_resource_type')).toEqual({ queue: 1 })
   })
 
   it('show the memory of the resources that take at least 1 % of the quota', () => {

@@ -32,7 +32,7 @@ function counter(step: () => number): ResourceType<Counter> {
       executor.register(Add, () => (this.state.value += step()))
     }
   }
-  return Object.assign(class extends Counter {}, { type: 'counter', version: 1, stateMachine: () => new Machine() })
+  return Object.assign(class extends Counter {}, { type: 'counter', stateMachine: () => new Machine() })
 }
 
 /** Opens Copycat, and adds once. @returns the instance, the counter's value, and the warnings about hashes. */
@@ -72,5 +72,5 @@ it('a local cluster that was killed warns if edited code has changed its past', 
   for (const file of readdirSync(join(dataDir, 'snapshots'))) rmSync(join(dataDir, 'snapshots', file))
   const [copycat, value, warnings] = await add(dataDir, () => 1)
   await copycat.close()
-  expect([value, warnings]).toEqual([2, [expect.stringMatching(/'\/counter' \(counter\/1\) ran 'add'.*give it a new revision/)]])
+  expect([value, warnings]).toEqual([2, [expect.stringMatching(/'\/counter' \(counter\) ran 'add'.*give it a new revision/)]])
 })

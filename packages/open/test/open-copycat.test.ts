@@ -99,7 +99,7 @@ describe('openCopycat', () => {
     expect(await open({ resources: [seatsWith(() => 1)] })).toBe(first)
     expect(lines.filter((line) => line.startsWith('warn'))).toEqual([])
     for (let reload = 1; reload <= 2; reload++) expect(await open({ resources: [seatsWith(() => 2)] })).toBe(first)
-    expect(lines.filter((line) => line.startsWith('warn'))).toEqual([expect.stringMatching(/seats\/1 has changed.*restart/)])
+    expect(lines.filter((line) => line.startsWith('warn'))).toEqual([expect.stringMatching(/seats has changed.*restart/)])
 
     const registry = Reflect.get(globalThis, Symbol.for('copycat.instances')) as Map<string, { version: string }>
     registry.get(dataDir)!.version = '0.0.1'
@@ -116,7 +116,7 @@ describe('openCopycat', () => {
     const opening = open()
     await expect(opening).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'resources' })
     await expect(opening).rejects.toThrow(`or delete ${dataDir} to start over without its data`)
-    await expect(opening).rejects.toThrow('needs the type seats/1')
+    await expect(opening).rejects.toThrow('needs the type seats')
   })
 
   it('returns before the cluster is found, answers probes, and lets calls wait', async () => {

@@ -85,7 +85,7 @@ export interface ResourceUserStatus extends ResourceUser {
 /** The status of a resource, for operators. */
 export interface ResourceStatus extends StateSummary {
   readonly path: string
-  /** The resource's type and version, such as `map/1`. */
+  /** The resource's type, such as `map`. */
   readonly type: string
   readonly users?: readonly ResourceUserStatus[]
   /**
@@ -196,7 +196,7 @@ export interface MemberReport {
 
 /** A code revision of a resource type that the cluster has upgraded to. @inline */
 export interface RevisionUpgrade {
-  /** The resource type, such as `order/1`. */
+  /** The resource type, such as `order`. */
   readonly type: string
   readonly revision: number
 }

@@ -11,7 +11,7 @@ export interface HealthProblem {
 /** The code revisions of one resource type that are in use, or the versions of a type from `defineResource`. @inline */
 export interface RevisionStatus {
   /**
-   * The resource type, such as `order/1`. Copycat's own code is `copycat`, and the state machine of a `RaftServer` is
+   * The resource type, such as `order`. Copycat's own code is `copycat`, and the state machine of a `RaftServer` is
    * `state-machine`.
    */
   readonly type: string

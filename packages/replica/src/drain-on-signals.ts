@@ -77,7 +77,7 @@ export function drainOnSignals(
   copycat: Pick<Copycat, 'drain'> & Partial<Pick<Copycat, 'onFailure'>>,
   options: SignalDrainOptions = {},
 ): Listener {
-  checkOptions(options, optionRules)
+  checkOptions(options, optionRules, 'drainOnSignals(options)')
   const shutdown = new Shutdown(copycat, { ...options, ...(options.before && { before: bindAsyncContext(options.before) }) })
   const removeListeners = handleStopSignals({ isRequested: true, drain: () => shutdown.begin() })
   const failures = withoutAsyncContext(() =>

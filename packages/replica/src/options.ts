@@ -103,7 +103,7 @@ const optionRules: OptionRules<CopycatReplicaOptions> = Object.freeze({
  * @throws {ConfigurationError}
  */
 export function checkReplicaOptions(options: AnyReplicaOptions): void {
-  checkOptions(options, optionRules)
+  checkOptions(options, optionRules, 'open(options)')
   const { thread, resources, storage, transport, callTimeout, drainTimeout, name } = options
   if (name !== undefined) checkClientName(name)
   if (drainTimeout !== undefined) checkDuration('drainTimeout', drainTimeout, { allowZero: true })
@@ -127,10 +127,8 @@ export function checkIsListed(wanted: ResourceType, options: AnyReplicaOptions):
   if (options.thread === 'worker' || typeof (wanted as Partial<ResourceType> | undefined)?.type !== 'string') return
   // A restore creates a defined resource without its definition.
   if (lacksDefinition(wanted)) return
-  if (options.resources.some(({ type, version }) => type === wanted.type && version === wanted.version)) return
-  throw new UnknownResourceError(
-    `this replica cannot run ${wanted.type}/${wanted.version}: add ${wanted.name} to its \`resources\``,
-  )
+  if (options.resources.some(({ type }) => type === wanted.type)) return
+  throw new UnknownResourceError(`this replica cannot run ${wanted.type}: add ${wanted.name} to its \`resources\``)
 }
 
 /** The options that a replica passes on to its server. */
@@ -170,8 +168,7 @@ function threadResource(resource: ResourceType | URL | ModuleReference, option: 
   if (resource instanceof URL) return { url: resource.href }
   if (typeof resource !== 'function') return plainReference(resource, option)
   // Built-in state machine classes declare `deterministic`. Only an own property counts, so that a subclass is not taken for one.
-  if (Object.hasOwn(resource.stateMachine().constructor, 'deterministic'))
-    return { builtIn: `${resource.type}/${resource.version}` }
+  if (Object.hasOwn(resource.stateMachine().constructor, 'deterministic')) return { builtIn: resource.type }
   const rule = "must be the URL of its module for thread: 'worker', such as new URL('./resources.js', import.meta.url)"
   throw new ConfigurationError(option, resource.type, rule)
 }

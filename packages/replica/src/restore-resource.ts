@@ -49,7 +49,11 @@ export interface RestoredResource {
  * it exists without `merge`. As `readBackup` and as the commands do; in that case, part of the resource may have been written.
  */
 export async function restoreResource(copycat: Copycat, options: RestoreResourceOptions): Promise<RestoredResource> {
-  checkOptions(options, { file: true, path: true, resources: true, to: true, merge: true, serializer: true, context: true })
+  checkOptions(
+    options,
+    { file: true, path: true, resources: true, to: true, merge: true, serializer: true, context: true },
+    'restoreResource(options)',
+  )
   const { file, path, resources, to = path, merge = false, serializer, context = new SystemContext() } = options
   const single = new SingleResource(path, resources, serializer === undefined ? {} : { serializer })
   const { time, timeOfDay } = await readBackup({ file, stateMachine: single, context })

@@ -28,7 +28,7 @@ it('all members report a deletion, and one reports what an operator changed, but
   await leaving.server.cluster.leave()
   const deletions = events.filter(({ index }) => index > 0)
   expect(deletions.map(({ member }) => member).sort((a, b) => a - b)).toEqual([1, 2, 3])
-  expect(deletions[0]).toMatchObject({ action: 'delete', path: '/carts', details: 'map/1', origin: { address: 'member 1' } })
+  expect(deletions[0]).toMatchObject({ action: 'delete', path: '/carts', details: 'map', origin: { address: 'member 1' } })
   expect(events.filter(({ index }) => index === 0)).toMatchObject([
     { action: 'setLimits', details: '{"maxSessions":500}', origin: { name: 'ann' } },
     { action: 'transferLeadership' },

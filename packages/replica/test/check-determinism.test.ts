@@ -19,7 +19,6 @@ function ticketsWith(initial: () => unknown) {
   }
   return class extends Resource {
     static readonly type = 'tickets'
-    static readonly version = 1
     static readonly stateMachine = (): StateMachine => new Tickets()
 
     next(): Promise<number> {

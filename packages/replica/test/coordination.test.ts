@@ -26,7 +26,7 @@ describe('coordination on a real cluster', () => {
       const first = await locks[0]!.lock()
       const second = locks[1]!.lock()
       expect(await locks[2]!.tryLock()).toBe(undefined)
-      expect(await locks[2]!.tryLock(50)).toBe(undefined)
+      expect(await locks[2]!.tryLock({ timeout: 50 })).toBe(undefined)
       await first.release()
       expect((await second).token).toBeGreaterThan(0)
       const third = locks[2]!.lock()

@@ -15,7 +15,6 @@ import { Misbehaving } from './misbehaving.ts'
 /** Another type of resource, with the state machine of a map. */
 class Registry extends Resource {
   static readonly type = 'registry'
-  static readonly version = 1
 
   static stateMachine(): ReturnType<typeof DistributedMap.stateMachine> {
     return DistributedMap.stateMachine()
@@ -47,7 +46,7 @@ describe('CopycatReplica', () => {
     expect(await users.set('ada', { name: 'Ada' })).toBe(undefined)
     const same = await two!.get('/users', DistributedMap<string, { name: string }>)
     expect(await same!.get('ada')).toEqual({ name: 'Ada' })
-    expect(await same!.set('ada', { name: 'Ada Lovelace' })).toEqual({ name: 'Ada' })
+    expect(await same!.getAndSet('ada', { name: 'Ada Lovelace' })).toEqual({ name: 'Ada' })
     expect(await users.get('ada')).toEqual({ name: 'Ada Lovelace' })
     expect(await three!.keys('/')).toEqual(['/users'])
     expect(await three!.exists('/users')).toBe(true)
@@ -150,8 +149,8 @@ describe('CopycatReplica', () => {
     await one!.create('/a', DistributedMap)
     await expect(two!.create('/a', Registry)).rejects.toMatchObject({
       name: 'ResourceTypeError',
-      requested: 'registry/1',
-      actual: 'map/1',
+      requested: 'registry',
+      actual: 'map',
     })
   })
 
@@ -255,7 +254,7 @@ describe('CopycatReplica', () => {
     await leader.close()
     await Promise.all(writes)
     expect(await (await two!.get('/a', DistributedMap<number, number>))!.size()).toBe(70)
-    expect(await map.setIfAbsent(100, -1)).toBe(0)
+    expect(await map.setIfAbsent(100, -1)).toBe(false)
   })
 
   it('opens alone when an operator forces it after the only other voter is lost', async () => {

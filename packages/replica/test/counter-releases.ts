@@ -71,5 +71,5 @@ export function release({
       this.state.value *= 100
     }
   }
-  return Object.assign(class extends Counter {}, { type, version: 1, revision, stateMachine: () => new Machine() })
+  return Object.assign(class extends Counter {}, { type, revision, stateMachine: () => new Machine() })
 }

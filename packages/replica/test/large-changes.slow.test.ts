@@ -35,11 +35,11 @@ it('listeners get changes of large values, without the previous value if that is
   await map.delete('k')
   for (const megabytes of [1, 5, 5]) await value.set(bytes(megabytes))
   const changes = (what: string) => [
-    [what, 'put', 1_000_000, undefined, false],
+    [what, 'set', 1_000_000, undefined, false],
     [what, 'update', 5_000_000, undefined, true],
     [what, 'update', 5_000_000, undefined, true],
   ]
-  expect(heard).toEqual([...changes('map'), ['map', 'remove', undefined, undefined, true], ...changes('value')])
+  expect(heard).toEqual([...changes('map'), ['map', 'delete', undefined, undefined, true], ...changes('value')])
   // The entry is as large as it may be, so its event is larger than what is kept for a client.
   await map.set('k', new Uint8Array(8 * 1024 * 1024 - 50))
   await expect.poll(() => heard).toContainEqual(['map', 'gap'])

@@ -44,7 +44,6 @@ export function shortLivedStorage(): Storage {
 /** A resource whose state machine does forbidden things. */
 export class Misbehaving extends Resource {
   static readonly type = 'misbehaving'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new MisbehavingMachine()

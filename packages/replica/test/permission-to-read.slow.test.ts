@@ -50,7 +50,7 @@ describe('the permission to read', { timeout: 60_000 }, () => {
     const { web } = await open('/public/')
     const map = await web.create('/public/map', DistributedMap)
     await map.set('k', 1)
-    expect([await map.set('k', 2), await map.get('k'), await web.keys('/public/')]).toEqual([1, 2, ['/public/map']])
+    expect([await map.getAndSet('k', 2), await map.get('k'), await web.keys('/public/')]).toEqual([1, 2, ['/public/map']])
     const hidden = await web.create('/map', DistributedMap)
     await expect(hidden.get('k')).rejects.toMatchObject(forbidden)
   })
@@ -93,7 +93,7 @@ describe('the permission to read', { timeout: 60_000 }, () => {
     await (await replica.create('/map', DistributedMap)).set('k', 'secret')
     await (await replica.create('/latch', DistributedCountDownLatch)).countDown()
     const queue = await replica.create('/queue', DistributedQueue)
-    await queue.offer('secret')
+    await queue.add('secret')
     await (await replica.create('/public/topic', DistributedTopic)).publish('public')
 
     expect(await waiting).toMatchObject([{ reason: forbidden }, { reason: forbidden }, { reason: forbidden }])

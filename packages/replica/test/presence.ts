@@ -41,7 +41,6 @@ class PresenceMachine extends StateMachine {
 /** A list of names. Each name belongs to the session that added it, and is added again when another session replaces that one. */
 export class Presence extends Resource {
   static readonly type = 'presence'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new PresenceMachine()

@@ -21,7 +21,7 @@ async function start(changes: Partial<ThreadStart> = {}) {
     options,
     transport: { module: '@copycat/transport-tcp', export: 'TcpTransport' },
     storage: { module: '@copycat/storage', export: 'Storage', options: { level: 'MEMORY' } },
-    resources: [{ builtIn: 'map/1' }],
+    resources: [{ builtIn: 'map' }],
     serializer: undefined,
     port: data.port2,
     ...changes,
@@ -53,7 +53,7 @@ describe("the program of a replica's thread", () => {
   it('serves resources that are built in, named by their export, or found in a module', async () => {
     const { next, port } = await start({
       resources: [
-        { builtIn: 'map/1' },
+        { builtIn: 'map' },
         { module: '@copycat/resources-atomic', export: 'DistributedAtomicLong' },
         { url: new URL('./presence.ts', import.meta.url).href },
       ],
@@ -84,7 +84,7 @@ describe("the program of a replica's thread", () => {
   })
 
   it.each([
-    ['resources[0]', { builtIn: 'unknown/1' }],
+    ['resources[0]', { builtIn: 'unknown' }],
     ['resources[0].module', { module: new URL('./missing.ts', import.meta.url).href, export: 'Missing' }],
     ['resources[0].export', { module: '@copycat/resources-atomic', export: 'Missing' }],
   ])('names %s if that cannot be loaded, and ends', async (option, resource) => {

@@ -64,7 +64,7 @@ describe('restoreResource', () => {
     await (await replica.create('/value', DistributedAtomicValue)).set('a')
     await (await replica.create('/long', DistributedAtomicLong)).set(7n)
     const queue = await replica.create('/queue', DistributedQueue<string>)
-    for (const item of ['polled', 'first', 'second']) await queue.offer(item)
+    for (const item of ['polled', 'first', 'second']) await queue.add(item)
     await queue.poll()
     await backup()
     for (const path of await replica.keys()) await restore(path, { to: `/new${path}` })

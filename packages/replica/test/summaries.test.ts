@@ -45,9 +45,9 @@ it('an operator sees what is in resources, who holds them and how many wait', as
   await map.set('one', 1)
   await map.onChange(() => undefined)
   const queue = await replica.create('/queue', DistributedQueue<number>)
-  await queue.offer(1)
-  await queue.offer(2)
-  await queue.offer(3)
+  await queue.add(1)
+  await queue.add(2)
+  await queue.add(3)
   await queue.take()
   const lock = await replica.create('/lock', DistributedLock)
   await lock.lock()
@@ -62,13 +62,13 @@ it('an operator sees what is in resources, who holds them and how many wait', as
   await expect
     .poll(() => admin.resources())
     .toEqual([
-      { path: '/barrier', type: 'barrier/1', counts: { parties: 4, waiting: 0 } },
-      { path: '/group', type: 'group/1', counts: { members: 1 }, users: [user('member')] },
-      { path: '/latch', type: 'count-down-latch/1', counts: { count: 2, waiting: 0 } },
-      { path: '/lock', type: 'lock/1', counts: { held: 1, waiting: 1 }, users: [dated('holder'), dated('waiter')] },
-      { path: '/map', type: 'map/1', counts: { entries: 1, watchers: 1 }, users: [user('watcher')] },
-      { path: '/queue', type: 'queue/1', counts: { ready: 2, waiting: 0 }, users: [] },
-      { path: '/semaphore', type: 'semaphore/1', counts: { held: 1, waiting: 0 }, users: [dated('holder')] },
+      { path: '/barrier', type: 'barrier', counts: { parties: 4, waiting: 0 } },
+      { path: '/group', type: 'group', counts: { members: 1 }, users: [user('member')] },
+      { path: '/latch', type: 'count-down-latch', counts: { count: 2, waiting: 0 } },
+      { path: '/lock', type: 'lock', counts: { held: 1, waiting: 1 }, users: [dated('holder'), dated('waiter')] },
+      { path: '/map', type: 'map', counts: { entries: 1, watchers: 1 }, users: [user('watcher')] },
+      { path: '/queue', type: 'queue', counts: { ready: 2, waiting: 0 }, users: [] },
+      { path: '/semaphore', type: 'semaphore', counts: { held: 1, waiting: 0 }, users: [dated('holder')] },
     ])
   expect((await admin.resources({ prefix: '/l', after: '/latch', limit: 1 })).map(({ path }) => path)).toEqual(['/lock'])
   await expect(admin.resources({ limit: 0 })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION' })

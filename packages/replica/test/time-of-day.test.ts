@@ -38,7 +38,6 @@ class AlarmMachine extends StateMachine {
 
 class AlarmClock extends Resource {
   static readonly type = 'alarm-clock'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new AlarmMachine()

@@ -78,7 +78,7 @@ describe('a new operation', () => {
       await expect(cluster.until(counter.double())).rejects.toMatchObject({
         code: 'COPYCAT_UNKNOWN_OPERATION',
         outcome: 'not-applied',
-        message: "operation 'double' of counter/1 is not known to member 3",
+        message: "operation 'double' of counter is not known to member 3",
       })
       await add(1_100)
       await cluster.time.sleep(1_500)
@@ -107,7 +107,7 @@ describe('a new operation', () => {
     const { cluster, counter, update, add } = await open({ resources: [doubling] })
     await add(1)
     await counter.double()
-    await expect(update([3], first)).rejects.toThrow(/entry \d+ needs operation 'double' of counter\/1/)
+    await expect(update([3], first)).rejects.toThrow(/entry \d+ needs operation 'double' of counter/)
     await cluster.time.sleep(100)
     expect(await cluster.until(counter.double())).toBe(4)
     await update([3], doubling)
@@ -118,7 +118,7 @@ describe('a new revision', () => {
   it('waits for all members and for upgradeAfter, which a rollback starts anew', async () => {
     const { cluster, counter, add, update, problems, upgrade } = await open({ upgradeAfter: 10_000 })
     await update([1, 3], second)
-    expect(await problems(1)).toBe('counter/1: revision 2 is waiting for member 2, which is running an older release')
+    expect(await problems(1)).toBe('counter: revision 2 is waiting for member 2, which is running an older release')
     await expect(upgrade()).rejects.toMatchObject({ code: 'COPYCAT_VERSION' })
     await update([2], second)
     await cluster.time.sleep(7_000)
@@ -145,14 +145,14 @@ describe('a new revision', () => {
   it('applies to new resources at once, and stops old code after the upgrade', async () => {
     const { cluster, client, update, upgrade, problems } = await open()
     await update([1, 2, 3], second)
-    expect(await upgrade()).toEqual([{ type: 'counter/1', revision: 2 }])
+    expect(await upgrade()).toEqual([{ type: 'counter', revision: 2 }])
     expect(await upgrade()).toEqual([])
     const later = await cluster.until(client.create('/later', first))
     expect(await later.look()).toEqual({ value: 0, revision: 2 })
-    await expect(update([2], first)).rejects.toThrow('Start it with a release that has revision 2 of counter/1')
+    await expect(update([2], first)).rejects.toThrow('Start it with a release that has revision 2 of counter')
     expect(await cluster.until(later.reset())).toBe(0)
     expect(await problems(await cluster.leader())).toMatch(/member 2 has stopped: entry \d+ needs revision 2/)
-    expect((await cluster.replica(1).health()).revisions).toMatchObject([{ type: 'counter/1', active: 2, oldest: 1 }])
+    expect((await cluster.replica(1).health()).revisions).toMatchObject([{ type: 'counter', active: 2, oldest: 1 }])
   })
 
   it('is active from the start in a new cluster', async () => {
@@ -196,7 +196,7 @@ describe('a state machine that was changed without a new revision', () => {
     await cluster.time.sleep(200)
     const { message } = cluster.replica(1).server.status.failure!
     expect(message).toMatch(
-      /Since the hashes last matched, the resource '\/c' \(counter\/1\) ran 'add' at entry \d+\. If a state machine/,
+      /Since the hashes last matched, the resource '\/c' \(counter\) ran 'add' at entry \d+\. If a state machine/,
     )
     expect(await problems(2)).toContain(`member 1 has stopped: ${message}`)
     expect(await add(1)).toEqual([502])
@@ -211,6 +211,6 @@ describe('create', () => {
     await cluster.kill(3)
     await update([1, 2], first, added)
     await cluster.until(client.create('/new', added).then((counter) => counter.add()))
-    await expect(cluster.restart(3)).rejects.toThrow('needs the type added/1')
+    await expect(cluster.restart(3)).rejects.toThrow('needs the type added')
   })
 })

@@ -37,7 +37,6 @@ class TurnstileStateMachine extends StateMachine {
 
 export class Turnstile extends Resource {
   static readonly type = 'turnstile'
-  static readonly version = 1
   static stateMachine(): StateMachine {
     return new TurnstileStateMachine()
   }

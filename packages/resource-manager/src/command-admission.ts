@@ -1,5 +1,5 @@
 import { ManagerTag, operationHeaderBytes, operationResource, type Part } from '@copycat/core/internal'
-import { OverloadedError, UnknownOperationError } from '@copycat/protocol'
+import { UnknownOperationError } from '@copycat/protocol'
 import type { StateMachineHost, StateMachineRuntime } from '@copycat/state-machine/runtime'
 import { partsOf } from './transaction-parts.ts'
 import { CopycatError } from '@copycat/utils'
@@ -41,13 +41,13 @@ export class CommandAdmission {
   }
 
   private create(bytes: Uint8Array, start: number, end: number, host: Host): Admission {
-    const { path, key, isForRestore } = readCreate(bytes, start, end)
-    if (isForRestore || this.types.definition(key) !== undefined) return 'prepare'
-    if (!this.types.hasClass(key) && this.resources.at(path) === undefined) {
-      this.defined.want(key)
-      if (this.defined.defers(key, 0, 1)) return 'prepare'
+    const { path, type, isForRestore } = readCreate(bytes, start, end)
+    if (isForRestore || this.types.definition(type) !== undefined) return 'prepare'
+    if (!this.types.hasClass(type) && this.resources.at(path) === undefined) {
+      this.defined.want(type)
+      if (this.defined.defers(type, 0, 1)) return 'prepare'
     }
-    return this.types.refusal(key, host?.unavailableReasons?.())
+    return this.types.refusal(type, host?.unavailableReasons?.())
   }
 
   private transaction(bytes: Uint8Array, parts: readonly Part[], host: Host): Admission {
@@ -64,14 +64,8 @@ export class CommandAdmission {
     if (end - start < operationHeaderBytes) return undefined
     const [id, at] = [operationResource(bytes, start), start + operationHeaderBytes]
     const resource = this.resources.get(id)
-    if (resource === undefined) {
-      // The resource's creation may be logged but not applied yet. A client that guesses its id must not bypass `validate`.
-      const isAhead = id > (host?.lastApplied?.() ?? Infinity) && this.types.mayValidate(bytes, at, end)
-      return isAhead ? new OverloadedError('the leader has not applied the creation of this resource yet: try again') : undefined
-    }
+    if (resource === undefined) return undefined
     if (resource.isDefined && (isPart || needsHandler(resource, bytes, at, end))) return 'prepare'
-    const executor = this.types.executorOf(resource.type)
-    const refusal = executor.revisions.refusal(host?.unavailableReasons?.(), bytes, at, end, isPart)
-    return refusal ?? executor.validate(bytes, at, end, host)
+    return this.types.revisionsOf(resource.type).refusal(host?.unavailableReasons?.(), bytes, at, end, isPart)
   }
 }

@@ -38,7 +38,7 @@ export class CommandNames {
     const { length } = command
     switch (command[0]) {
       case ManagerTag.create: {
-        const { path, key } = readCreate(command, 0, length)
+        const { path, type: key } = readCreate(command, 0, length)
         // A resource's id is the index of its `create`. If the resource existed already, this map entry is never looked up.
         this.paths.set(index, path)
         return `create ${path} as ${key}`
@@ -46,7 +46,7 @@ export class CommandNames {
       case ManagerTag.preparedCreate: {
         const { path, type } = readPreparedCreate(command, 0, length)
         this.paths.set(index, path)
-        return `create ${path} as ${type}/1`
+        return `create ${path} as ${type}`
       }
       case ManagerTag.delete:
         return `delete ${readDeletion(command, 0, length).path}`

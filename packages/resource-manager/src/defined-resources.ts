@@ -17,7 +17,6 @@ import {
   operationResource,
   type Part,
   type ResourceId,
-  resourceTypeKey,
   Subscribe,
   Unsubscribe,
 } from '@copycat/core/internal'
@@ -146,8 +145,8 @@ export class DefinedResources {
    */
   query(bytes: Uint8Array, part: Part, position: Position, session: SessionId, meter: QueryMeter = { steps: 0 }): EncodedResult {
     const resource = this.addressed(bytes, part.start)
-    const [key, state] = [resourceTypeKey(resource.type), this.machineOf(resource)]
-    const own = this.types.definitionOf(resource.type)
+    const [key, state] = [resource.type.type, this.machineOf(resource)]
+    const own = this.types.definition(resource.type.type)
     // A newer release may have added the query without raising the version.
     const isUnknown = own?.has(nameAt(bytes, part.start + operationHeaderBytes, part.end)) === false
     if (this.defers(key, own?.version ?? 0, isUnknown ? Infinity : state.version)) throw new DeferredQueryError()
@@ -172,7 +171,7 @@ export class DefinedResources {
 
   /** This member's definition for a resource, unless it has none or one that is older than the state. */
   usableDefinition(resource: ManagedResource, version: number): DefinitionCode | undefined {
-    const definition = this.types.definitionOf(resource.type)
+    const definition = this.types.definition(resource.type.type)
     return version > 0 && definition !== undefined && definition.version >= version ? definition : undefined
   }
 
@@ -191,8 +190,8 @@ export class DefinedResources {
 
   /** Whether commands for this resource should wait, because this leader is about to hand over to one that can run them. */
   awaitsSuccessor(resource: ManagedResource): boolean {
-    const [own, { version }] = [this.types.definitionOf(resource.type)?.version ?? 0, this.machineOf(resource)]
-    return own < version && this.defers(resourceTypeKey(resource.type), own, version)
+    const [own, { version }] = [this.types.definition(resource.type.type)?.version ?? 0, this.machineOf(resource)]
+    return own < version && this.defers(resource.type.type, own, version)
   }
 
   /** Decodes and validates the operation in a part. @throws {CopycatError} */
@@ -218,7 +217,7 @@ export class DefinedResources {
   }
 
   isAllowedOverQuota({ type }: ManagedResource, bytes: Uint8Array, at: number, end: number): boolean {
-    return this.types.definitionOf(type)?.isAllowedOverQuota(nameAt(bytes, at, end)) === true
+    return this.types.definition(type.type)?.isAllowedOverQuota(nameAt(bytes, at, end)) === true
   }
 
   isOverQuota({ id }: ManagedResource): boolean {

@@ -11,7 +11,6 @@ export function definitionOf(type: ResourceType): DefinitionCode | undefined {
 export function typeWithoutDefinition(name: string): ResourceType {
   return class Defined extends Resource {
     static readonly type = name
-    static readonly version = 1
     static readonly '~lacksDefinition' = true
     static readonly stateMachine = (): StateMachine => new DefinedStateMachine()
   }

@@ -1,4 +1,4 @@
-import { hasParts, ManagerTag, operationHeaderBytes, operationResource, resourceTypeKey } from '@copycat/core/internal'
+import { hasParts, ManagerTag, operationHeaderBytes, operationResource } from '@copycat/core/internal'
 import type { ResourceTable } from './table/resource-table.ts'
 
 /** Names an operation and its resource, for display. Never throws. */
@@ -12,5 +12,5 @@ export function describeOperation(resources: ResourceTable, bytes: Uint8Array, s
   const { executor, path, type } = resource
   const operation =
     tag === ManagerTag.outcome ? 'an outcome' : (executor?.describe(bytes, start + operationHeaderBytes, end) ?? 'an operation')
-  return `${operation} of '${path}' (${resourceTypeKey(type)})`
+  return `${operation} of '${path}' (${type.type})`
 }

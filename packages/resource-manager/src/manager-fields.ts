@@ -1,6 +1,6 @@
 import { HeapBuffer } from '@copycat/buffer'
 import { isResourcePath } from '@copycat/core'
-import { readForce, resourceTypeKey } from '@copycat/core/internal'
+import { readForce } from '@copycat/core/internal'
 import { isWireName, UnknownOperationError } from '@copycat/protocol'
 
 // Servers read the fields of the resource manager's operations with these functions. `ManagerTag` describes the formats.
@@ -9,7 +9,6 @@ import { isWireName, UnknownOperationError } from '@copycat/protocol'
 export interface CreateFields {
   readonly path: string
   readonly type: string
-  readonly key: string
   /** Whether the client asks for an empty defined resource, in order to restore it. */
   readonly isForRestore: boolean
 }
@@ -18,9 +17,11 @@ export function readCreate(bytes: Uint8Array, start: number, end: number): Creat
   return read(bytes, start, end, (input) => {
     const path = input.readString()
     if (!isResourcePath(path)) throw new RangeError('the path of the resource is invalid')
-    const [type, version, isForRestore] = [input.readString(), input.readVarint(), readForce(input)]
-    if (isForRestore && !(isWireName(type) && version === 1)) throw new RangeError('the type of the resource is invalid')
-    return { path, type, key: resourceTypeKey({ type, version }), isForRestore }
+
+    const type = input.readString()
+    const isForRestore = readForce(input)
+    if (isForRestore && (!isWireName(type) || type === 'copycat')) throw new RangeError('the type of the resource is invalid')
+    return { path, type, isForRestore }
   })
 }
 

@@ -57,7 +57,6 @@ function draftOf({ state, timeLimit }: DraftOrigin, work: (millis: number) => vo
 function accountType(version: number, work: (millis: number) => void): ResourceType {
   return class Account extends Resource {
     static readonly type = 'account'
-    static readonly version = 1
     static readonly stateMachine = (): StateMachine => new DefinedStateMachine()
     static readonly '~definition': DefinitionCode = {
       version,
@@ -91,7 +90,6 @@ class VaultMachine extends StateMachine {
 /** A resource that is a class, so that the leader cannot foresee its answers. */
 class Vault extends Resource {
   static readonly type = 'vault'
-  static readonly version = 1
   static readonly stateMachine = (): StateMachine => new VaultMachine()
 }
 
@@ -112,7 +110,7 @@ export const command = (id: number, name: string, input: number = 0): Uint8Array
   operation(ManagerTag.command, id, name, { input })
 export const query = (id: number, name: string = 'balance'): Uint8Array => operation(ManagerTag.query, id, name, {})
 export const creation = (path: string, type: string = 'account'): Uint8Array =>
-  encode((out) => out.writeUint8(ManagerTag.create).writeString(path).writeString(type).writeVarint(1))
+  encode((out) => out.writeUint8(ManagerTag.create).writeString(path).writeString(type))
 export const deletion = (path: string): Uint8Array => encode((out) => out.writeUint8(ManagerTag.delete).writeString(path))
 
 /** @param balances the conditions, by the ids of their resources. */

@@ -21,7 +21,6 @@ class HiddenStateMachine extends StateMachine {
 
 class Hidden extends Resource {
   static readonly type = 'hidden'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new HiddenStateMachine()

@@ -69,7 +69,7 @@ describe('a defined resource', () => {
     const { leader, a } = openBank(2)
     const old = new Member(1)
     for (const entry of leader.log) old.apply(entry)
-    expect(old.manager.preparer.neededVersions().stored).toEqual(new Map([['account/1', 2]]))
+    expect(old.manager.preparer.neededVersions().stored).toEqual(new Map([['account', 2]]))
     expect(() => old.balanceOf(a)).toThrow('needs version 2 or later')
     expect(() => old.propose(add(a, 1))).toThrow('needs version 2 or later')
     old.manager.attach({ publish() {}, defersHandlers: (_, own, needed) => own < needed })

@@ -65,7 +65,6 @@ class TalkStateMachine extends StateMachine {
 
 class Talk extends Resource {
   static readonly type = 'talk'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new TalkStateMachine()

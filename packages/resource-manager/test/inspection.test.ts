@@ -45,7 +45,7 @@ describe('without running an operation, the resource manager', () => {
   })
 
   it.each([
-    ["of '/vault' (vault/1)", query(vault)],
+    ["of '/vault' (vault)", query(vault)],
     ['a transaction', transaction({}, command(a, 'add'))],
     ['a resource that was deleted', command(99, 'add')],
     ['an operation of the resource manager', new Uint8Array(0)],
@@ -60,9 +60,9 @@ describe('CommandNames', () => {
     bank.leader.run(command(bank.b, 'add'), deletion('/a'))
     const names = new CommandNames()
     expect(bank.leader.log.map((entry, at) => names.describe(entry, bank.a + at))).toEqual([
-      'create /a as account/1',
-      'create /b as account/1',
-      'create /vault as vault/1',
+      'create /a as account',
+      'create /b as account',
+      'create /vault as vault',
       'outcome /b',
       'delete /a',
     ])

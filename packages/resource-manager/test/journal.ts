@@ -54,8 +54,8 @@ export class Journal {
   }
 
   /** @returns the index of the entry, which is the id of the resource if there was none at this path. */
-  create(path: string, { type, version }: ResourceType): LogIndex {
-    this.send((out) => out.writeUint8(ManagerTag.create).writeString(path).writeString(type).writeVarint(version), 0)
+  create(path: string, { type }: ResourceType): LogIndex {
+    this.send((out) => out.writeUint8(ManagerTag.create).writeString(path).writeString(type), 0)
     return this.index
   }
 

@@ -168,7 +168,7 @@ describe('a snapshot of the resource manager', () => {
     journal.create('/a', Tally)
     const install = (): void => new ResourceManager([Notebook]).install(journal.snapshot().chunks)
     expect(install).toThrow(HaltError)
-    expect(install).toThrow(/at '\/a' in a snapshot needs the type tally\/1/)
+    expect(install).toThrow(/at '\/a' in a snapshot needs the type tally/)
   })
 
   it('is refused when it is cut short, corrupt or of a newer version', () => {

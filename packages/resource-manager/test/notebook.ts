@@ -78,7 +78,6 @@ class NotebookStateMachine extends StateMachine implements Snapshottable {
 
 export class Notebook extends Resource {
   static readonly type: string = 'notebook'
-  static readonly version: number = 1
 
   static stateMachine(): StateMachine {
     return new NotebookStateMachine()

@@ -21,7 +21,6 @@ class IncompleteStateMachine extends StateMachine {
 
 class Incomplete extends Resource {
   static readonly type = 'incomplete'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new IncompleteStateMachine()

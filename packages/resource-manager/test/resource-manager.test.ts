@@ -76,7 +76,6 @@ class CounterStateMachine extends StateMachine {
 
 class Counter extends Resource {
   static readonly type: string = 'counter'
-  static readonly version: number = 1
 
   static stateMachine(): StateMachine {
     return new CounterStateMachine()
@@ -108,7 +107,7 @@ class Other extends Counter {
 }
 
 class Newer extends Counter {
-  static override readonly version = 2
+  static override readonly type = 'newer-counter'
 }
 
 function cluster(types: ConstructorParameters<typeof ResourceManager>[0] = [Counter, Other], logger: Logger = silentLogger) {
@@ -187,21 +186,21 @@ describe('ResourceManager', () => {
       expect(error).toMatchObject({
         code: 'COPYCAT_RESOURCE_TYPE',
         outcome: 'not-applied',
-        requested: 'other/1',
-        actual: 'counter/1',
+        requested: 'other',
+        actual: 'counter',
       })
-      expect((error as Error).message).toBe("the resource at '/a' is of type counter/1, not other/1")
+      expect((error as Error).message).toBe("the resource at '/a' is of type counter, not other")
     }
     expect(await (await copycat.get('/a', Counter))?.value()).toBe(0)
   })
 
-  it('refuses to log a create of a type or version that a voter does not know', async () => {
+  it('refuses to log a create of a type that a voter does not know', async () => {
     const { copycat, manager, machines } = cluster([Counter])
     await expect(copycat.create('/b', Other)).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_RESOURCE', outcome: 'not-applied' })
     await expect(copycat.create('/b', Newer)).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_RESOURCE' })
     expect(machines.index).toBe(1)
-    manager.attach({ publish: () => {}, unavailableReasons: () => new Map([['counter/1', 'member 3 lacks it']]) })
-    const bytes = createBytes('/b', 'counter', 1)
+    manager.attach({ publish: () => {}, unavailableReasons: () => new Map([['counter', 'member 3 lacks it']]) })
+    const bytes = createBytes('/b', 'counter')
     const refusal = manager.admit(bytes, 0, bytes.length)
     expect(refusal).toMatchObject({ message: 'member 3 lacks it' })
     expect(CopycatError.is(refusal, 'COPYCAT_UNKNOWN_RESOURCE')).toBe(true)
@@ -209,16 +208,16 @@ describe('ResourceManager', () => {
 
   it('lets create wait while the leader only has to log a type that all members have', async () => {
     const { copycat, manager } = cluster([Counter])
-    const refusal = new UnknownResourceError(notActiveYet('counter/1'))
+    const refusal = new UnknownResourceError(notActiveYet('counter'))
     vi.spyOn(manager, 'admit').mockReturnValueOnce(refusal).mockReturnValueOnce(refusal)
     expect(await (await copycat.create('/a', Counter)).value()).toBe(0)
   })
 
   it('stops the server at a committed create of a type that it does not know', () => {
     const { manager } = cluster([Counter])
-    const bytes = createBytes('/b', 'strange', 3)
+    const bytes = createBytes('/b', 'strange')
     expect(() => manager.command(bytes, 0, bytes.length, { index: 7, time: 0 }, 1)).toThrow(HaltError)
-    expect(() => manager.command(bytes, 0, bytes.length, { index: 7, time: 0 }, 1)).toThrow(/entry 7 .*strange\/3/)
+    expect(() => manager.command(bytes, 0, bytes.length, { index: 7, time: 0 }, 1)).toThrow(/entry 7 .*strange/)
   })
 
   it('a handler that throws disturbs no other resource, and its own only by what it had changed (Z12)', async () => {
@@ -342,12 +341,12 @@ describe('ResourceManager', () => {
       static override readonly type = 'with space'
     }
     class Zero extends Counter {
-      static override readonly version = 0
+      static readonly version = 1
     }
     for (const types of [[Nameless], [Zero], [Counter, Counter], [class {} as never], [undefined as never]]) {
       expect(() => new ResourceManager(types)).toThrow(expect.objectContaining({ code: 'COPYCAT_CONFIGURATION' }))
     }
-    expect(new ResourceManager([Counter, Newer]).resourceTypes).toEqual(['counter/1', 'counter/2'])
+    expect(new ResourceManager([Counter, Newer]).resourceTypes).toEqual(['counter', 'newer-counter'])
   })
 })
 
@@ -437,15 +436,15 @@ describe('Resource', () => {
     const demands = (): unknown => submitQuery.mock.lastCall?.at(2)
     await gauge.fresh()
     expect(demands()).toEqual({ consistency: 'SERIALIZABLE', maxStaleness: 20 })
-    await gauge.withDefaultConsistency('LINEARIZABLE').fresh()
+    await gauge.withOptions({ consistency: 'LINEARIZABLE' }).fresh()
     expect(demands()).toEqual({ consistency: 'LINEARIZABLE' })
-    await gauge.withDefaultConsistency('SERIALIZABLE').strict()
+    await gauge.withOptions({ consistency: 'SERIALIZABLE' }).strict()
     expect(demands()).toEqual({ consistency: 'LINEARIZABLE' })
-    await gauge.withDefaultConsistency('LINEARIZABLE').strict({ consistency: 'SERIALIZABLE' })
+    await gauge.withOptions({ consistency: 'LINEARIZABLE' }).strict({ consistency: 'SERIALIZABLE' })
     expect(demands()).toEqual({ consistency: 'SERIALIZABLE' })
   })
 })
 
-function createBytes(path: string, type: string, version: number): Uint8Array {
-  return Uint8Array.from([1, path.length, ...Buffer.from(path), type.length, ...Buffer.from(type), version])
+function createBytes(path: string, type: string): Uint8Array {
+  return Uint8Array.from([1, path.length, ...Buffer.from(path), type.length, ...Buffer.from(type)])
 }

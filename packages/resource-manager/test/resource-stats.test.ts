@@ -36,7 +36,7 @@ describe('the stats of resources', () => {
     journal.create('/deleted', type)
     journal.command(journal.create('/kept', type), new Write('a'), session)
     journal.delete('/deleted')
-    const expected = [{ type: 'lines/1', count: 1, resources: [{ path: '/kept', stats: { lines: 1 } }] }]
+    const expected = [{ type: 'lines', count: 1, resources: [{ path: '/kept', stats: { lines: 1 } }] }]
     expect(journal.first.measureResources()).toEqual(expected)
 
     const { sessions, chunks } = journal.snapshot()
@@ -88,8 +88,8 @@ it('a list of resources includes one whose summarize() throws, and the log names
   const warnings: string[] = []
   journal.first.attach({ publish: () => {}, warn: (message) => void warnings.push(message) })
   expect(journal.first.listResources({ prefix: '', after: '', limit: 5 })).toEqual([
-    { path: '/broken', type: 'lines/1', counts: {} },
-    { path: '/sound', type: 'lines/1', counts: { lines: 0 } },
+    { path: '/broken', type: 'lines', counts: {} },
+    { path: '/sound', type: 'lines', counts: { lines: 0 } },
   ])
   expect(warnings).toEqual([expect.stringMatching(/summarize\(\) of Lines threw "a mistake".*'\/broken'/)])
 })

@@ -24,7 +24,6 @@ class Machine extends StateMachine {
 
 class Ladder extends Resource {
   static readonly type = 'ladder'
-  static readonly version = 1
   static readonly revision = 3
   static stateMachine = (): StateMachine => new Machine()
 
@@ -35,14 +34,14 @@ class Ladder extends Resource {
 
 function managerAt(revision: number): ResourceManager {
   const manager = new ResourceManager([Ladder])
-  manager.activate(new Map([['ladder/1', capabilitiesAt(revision, manager.capabilities.get('ladder/1')!)]]))
+  manager.activate(new Map([['ladder', capabilitiesAt(revision, manager.capabilities.get('ladder')!)]]))
   return manager
 }
 
 it('each resource keeps its own revision while passivated and in snapshots, and the manager knows the oldest one', async () => {
   const cluster = new StateMachineCluster(managerAt(1))
   const copycat = new ResourceClient(new StateMachineClient(cluster))
-  const oldest = (): number | undefined => cluster.runtime.oldestRevision?.('ladder/1')
+  const oldest = (): number | undefined => cluster.runtime.oldestRevision?.('ladder')
   const first = await copycat.create('/first', Ladder)
   cluster.restart(managerAt(2))
   const second = await copycat.create('/second', Ladder)

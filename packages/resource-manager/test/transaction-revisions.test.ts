@@ -24,7 +24,6 @@ type Release = 'plain' | 'checked' | 'cents'
 
 class Till extends Resource {
   static readonly type = 'till'
-  static readonly version = 1
 
   static stateMachine(release: Release = 'plain'): StateMachine {
     return new (class TillMachine extends StateMachine {
@@ -85,7 +84,7 @@ describe('During an update, a transaction', () => {
 
   it.each(['pay', 'total', 'pay+check', 'total+check'])('is refused by the leader while a member lacks %s', async (name) => {
     const { manager, run } = await open('checked', 'checked')
-    manager.attach({ publish: () => undefined, unavailableReasons: () => new Map([[`till/1 ${name}`, 'member 3 lacks it']]) })
+    manager.attach({ publish: () => undefined, unavailableReasons: () => new Map([[`till ${name}`, 'member 3 lacks it']]) })
     await expect(run(new Pay())).rejects.toMatchObject({ message: 'member 3 lacks it', outcome: 'not-applied' })
   })
 

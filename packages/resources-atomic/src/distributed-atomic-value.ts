@@ -1,5 +1,4 @@
 import {
-  type CallOptions,
   type ListenerOptions,
   type ReadOptions,
   Resource,
@@ -8,9 +7,9 @@ import {
   type WriteOptions,
 } from '@copycat/core'
 import {
-  booleanResult,
   changed,
   type ChangeType,
+  checkArgumentCount,
   checkedRetention,
   checkListening,
   CopySync,
@@ -20,32 +19,31 @@ import {
   OpaqueReader,
   type PublishedChange,
   readRules,
-  type Retention,
   retentionOf,
   undecodable,
   updateRetentionOf,
   ValueDecoder,
   writeRules,
 } from '@copycat/kit'
-import type { Command, Query } from '@copycat/protocol'
 import type { StateMachine } from '@copycat/state-machine'
 import {
+  checkCallback,
   checkInteger,
   checkOptions,
+  ConfigurationError,
   type InstanceTest,
   type Listener,
   type LogIndex,
-  type OptionRules,
   shareClass,
 } from '@copycat/utils'
 import { LocalValue, valueSource } from './local-value.ts'
-import { CompareAndSet, Get, GetAndSet, GetVersioned, Set, SetIfVersion } from './value-operations.ts'
+import { CompareAndSet, Get, GetAndSet, GetVersioned, Set, SetIfVersion, type Write } from './value-operations.ts'
 import { ValueStateMachine } from './value-state-machine.ts'
 
 /** A change of a {@link DistributedAtomicValue}. */
 export interface ValueChange<T> {
   /** `expire`: the value's time to live has run out, or the session that owned it has ended. */
-  readonly type: Exclude<ChangeType, 'remove'>
+  readonly type: Exclude<ChangeType, 'delete'>
   /** The new value; undefined after `expire`. */
   readonly value: T | undefined
   /** The previous value; undefined if there was none. */
@@ -80,7 +78,6 @@ export class DistributedAtomicValue<T> extends Resource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedAtomicValue')
 
   static readonly type = 'atomic-value'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new ValueStateMachine()
@@ -89,37 +86,31 @@ export class DistributedAtomicValue<T> extends Resource {
   protected override readonly supportsRetention: boolean = true
 
   /** Returns the value, or `undefined` if there is none. */
-  get(options?: ReadOptions): Promise<T | undefined> {
-    return this.send(readRules, options, () => new Get(), this.decodeValue)
+  async get(options?: ReadOptions): Promise<T | undefined> {
+    checkOptions(options, readRules, 'get(options)')
+    return this.submitDecoded(new Get(), this.decodeValue, options)
   }
 
   /** Returns the value with its version, for {@link setIfVersion}, or `undefined` if there is none. */
-  getVersioned(options?: ReadOptions): Promise<VersionedValue<T> | undefined> {
-    return this.send(
-      readRules,
-      options,
-      () => new GetVersioned(),
-      (bytes) => {
-        if (bytes === undefined) return undefined
-        const input = new OpaqueReader(bytes, 0, bytes.length)
-        const version = input.varint()
-        return { version, value: this.serializer.readObject<T>(input.restView()) }
-      },
-    )
+  async getVersioned(options?: ReadOptions): Promise<VersionedValue<T> | undefined> {
+    checkOptions(options, readRules, 'getVersioned(options)')
+    return this.submitDecoded(new GetVersioned(), (bytes) => bytes && this.decodeVersioned(bytes), options)
   }
 
   /** Sets the value. */
-  set(value: T, options?: WriteOptions): Promise<void> {
-    return this.write(
-      options,
-      (retention) => new Set({ value: this.bytesOf(value), retention }),
-      () => undefined,
-    )
+  async set(value: T, options?: WriteOptions): Promise<void> {
+    checkArgumentCount('set(value)', arguments.length, 1)
+    checkOptions(options, writeRules, 'set(options)')
+
+    return this.submit(new Set(this.encodeWrite(value, options)), options)
   }
 
   /** Sets the value and returns the previous one. */
-  getAndSet(value: T, options?: WriteOptions): Promise<T | undefined> {
-    return this.write(options, (retention) => new GetAndSet({ value: this.bytesOf(value), retention }), this.decodeValue)
+  async getAndSet(value: T, options?: WriteOptions): Promise<T | undefined> {
+    checkArgumentCount('getAndSet(value)', arguments.length, 1)
+    checkOptions(options, writeRules, 'getAndSet(options)')
+
+    return this.submitDecoded(new GetAndSet(this.encodeWrite(value, options)), this.decodeValue, options)
   }
 
   /**
@@ -127,18 +118,13 @@ export class DistributedAtomicValue<T> extends Resource {
    * Returns whether it set the value. It does not notice a value that was changed and then changed back; {@link setIfVersion}
    * does.
    */
-  compareAndSet(expected: T | undefined, value: T, options?: WriteOptions): Promise<boolean> {
-    return this.write(
-      options,
-      (retention) =>
-        new CompareAndSet({
-          expected: this.bytesOf(expected),
-          acceptsNone: expected === undefined,
-          value: this.bytesOf(value),
-          retention,
-        }),
-      booleanResult.decodeResult,
-    )
+  async compareAndSet(expected: T | undefined, value: T, options?: WriteOptions): Promise<boolean> {
+    checkArgumentCount('compareAndSet(expected, value)', arguments.length, 2)
+    checkOptions(options, writeRules, 'compareAndSet(options)')
+
+    const write = this.encodeWrite(value, options)
+    const command = new CompareAndSet({ ...write, expected: this.bytesOf(expected), acceptsNone: expected === undefined })
+    return this.submit(command, options)
   }
 
   /**
@@ -146,12 +132,11 @@ export class DistributedAtomicValue<T> extends Resource {
    * @param version 0: sets the value only if there is none.
    */
   async setIfVersion(version: LogIndex, value: T, options?: WriteOptions): Promise<boolean> {
-    checkInteger('version', version, 0)
-    return this.write(
-      options,
-      (retention) => new SetIfVersion({ version, value: this.bytesOf(value), retention }),
-      booleanResult.decodeResult,
-    )
+    checkArgumentCount('setIfVersion(version, value)', arguments.length, 2)
+    checkInteger('setIfVersion(version)', version, 0)
+    checkOptions(options, writeRules, 'setIfVersion(options)')
+
+    return this.submit(new SetIfVersion({ ...this.encodeWrite(value, options), version }), options)
   }
 
   /**
@@ -160,13 +145,27 @@ export class DistributedAtomicValue<T> extends Resource {
    *
    * The value keeps its time to live, its persistence and its owner, except where the options or `withOptions` set them.
    * @param change called once for each attempt. If it throws, the update rejects with this error.
+   * @param options `timeout` covers all attempts together, and defaults to the client's `callTimeout`.
+   * @throws (rejects) {ConfigurationError} without changing anything, if `change` returns `undefined`.
    */
-  async update(change: (value: T | undefined) => T | Promise<T>, options?: WriteOptions): Promise<T> {
-    checkOptions(options, writeRules)
+  async update(
+    change: (value: T | undefined) => (T & ({} | null)) | Promise<T & ({} | null)>,
+    options?: WriteOptions,
+  ): Promise<T> {
+    checkCallback('update(change)', change)
+    checkOptions(options, writeRules, 'update(options)')
+
     const retention = updateRetentionOf(this.callDefaults, options)
     return this.retryOnConflict('', { ...options, operation: 'update' }, async (limits, meanwhile) => {
       const present = await this.getVersioned({ ...limits, consistency: 'LINEARIZABLE' })
-      const value = await meanwhile(change(present?.value))
+
+      const value = await meanwhile<T>(change(present?.value))
+      if (value === undefined) {
+        const advice = 'return the new value, or use setIfVersion() to store undefined'
+        const message = `the callback of update() on ${this.path} returned undefined: ${advice}`
+        throw new ConfigurationError('change', value, 'must return a value', message)
+      }
+
       const write = new SetIfVersion({ version: present?.version ?? 0, value: this.bytesOf(value), retention })
       return (await this.submit(write, limits)) ? { value } : undefined
     })
@@ -174,11 +173,11 @@ export class DistributedAtomicValue<T> extends Resource {
 
   /** Calls `listener` with every later change, in order. Resolves when the cluster has registered the listener. */
   async onChange(listener: (change: ValueChange<T>) => void, options?: ListenerOptions): Promise<Listener> {
-    checkListening(listener, options)
+    checkListening('onChange', listener, options)
     const decoder = new ValueDecoder(this, options)
     const tell = ([type, version, , bytes, previous]: PublishedChange): void => {
       const value = bytes && decoder.decode<T>(bytes)
-      if (type === 'remove' || value === undecodable) return undefined
+      if (type === 'delete' || value === undecodable) return undefined
       return listener({ type, value, ...decoder.previous<T>(previous), version })
     }
     return this.subscribe(changed, '', tell, options)
@@ -204,24 +203,14 @@ export class DistributedAtomicValue<T> extends Resource {
     }
   }
 
-  /** As {@link send}, for commands that store a value. */
-  private write<R>(
-    options: WriteOptions | undefined,
-    command: (retention: Retention) => Command<unknown>,
-    decode: (bytes: Uint8Array | undefined) => R,
-  ): Promise<R> {
-    return this.send(writeRules, options, () => command(retentionOf(this.callDefaults, options)), decode)
+  private encodeWrite(value: T, options: WriteOptions | undefined): Write {
+    return { value: this.bytesOf(value), retention: retentionOf(this.callDefaults, options) }
   }
 
-  /** Checks the options, then encodes and submits an operation. If one of these fails, the call rejects and does not throw. */
-  private async send<O extends CallOptions, R>(
-    rules: OptionRules<O>,
-    options: O | undefined,
-    operation: () => Command<unknown> | Query<unknown>,
-    decode: (bytes: Uint8Array | undefined) => R,
-  ): Promise<R> {
-    checkOptions(options, rules)
-    return this.submitDecoded(operation(), decode, options)
+  private decodeVersioned(bytes: Uint8Array): VersionedValue<T> {
+    const input = new OpaqueReader(bytes, 0, bytes.length)
+    const version = input.varint()
+    return { version, value: this.serializer.readObject<T>(input.restView()) }
   }
 
   private bytesOf(value: T | undefined): Uint8Array {

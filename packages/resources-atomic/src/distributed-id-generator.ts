@@ -98,7 +98,6 @@ export class DistributedIdGenerator extends Resource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedIdGenerator')
 
   static readonly type = 'id-generator'
-  static readonly version = 1
   /** Blocks with unused ids, in the order in which the cluster reserved them, so that ids ascend. */
   private readonly blocks: Block[] = []
   /** The fetch that is shared by all calls without a signal or timeout of their own. */
@@ -112,7 +111,7 @@ export class DistributedIdGenerator extends Resource {
 
   /** Returns an id that no other call gets. @throws {ApplicationError} when all safe integers are used. */
   async nextId(options: IdOptions = {}): Promise<number> {
-    checkOptions(options, idRules)
+    checkOptions(options, idRules, 'nextId(options)')
     const { blockSize = blockSizeDefault, ...callOptions } = options
     for (;;) {
       const id = this.take()

@@ -6,7 +6,7 @@
  * await motto.set('festina lente', { ttl: 60_000 })
  * await motto.compareAndSet('festina lente', 'carpe diem') // true
  * const visits = await copycat.create('/visits', DistributedAtomicLong)
- * await visits.incrementAndGet() // 1n
+ * await visits.increment() // 1n
  *
  * @packageDocumentation
  */

@@ -45,7 +45,7 @@ export function valueSource<T>(
     },
     async *state(options) {
       const present = await read(options)
-      if (present !== undefined) yield update('put', present.version, opaqueBytes(present.value))
+      if (present !== undefined) yield update('set', present.version, opaqueBytes(present.value))
     },
   }
 }

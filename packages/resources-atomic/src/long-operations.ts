@@ -3,7 +3,6 @@ import {
   type CommandType,
   defineCommand,
   defineQuery,
-  flagField,
   longField,
   noField,
   plainResult,
@@ -13,12 +12,8 @@ import {
 
 const longResult: ResultCodec<bigint> = plainResult()
 
-/** Adds `delta` to the value. Returns the sum, or the previous value. */
-export const Add: CommandType<{ delta: bigint; returnsPrevious: boolean }, bigint> = defineCommand(
-  'add',
-  { delta: longField, returnsPrevious: flagField },
-  longResult,
-)
+/** Adds its input to the value. Returns the sum. */
+export const Increment: CommandType<bigint, bigint> = defineCommand('increment', longField, longResult)
 
 /** Sets the value. Returns the previous one. */
 export const SetLong: CommandType<bigint, bigint> = defineCommand('set', longField, longResult)

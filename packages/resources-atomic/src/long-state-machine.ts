@@ -1,7 +1,7 @@
 import type { CommitOf } from '@copycat/kit'
 import type { Command } from '@copycat/protocol'
 import { cannotFail, type Executor, SnapshotList, type Snapshottable, StateMachine } from '@copycat/state-machine'
-import { Add, CompareAndSetLong, GetLong, SetLong } from './long-operations.ts'
+import { CompareAndSetLong, GetLong, Increment, SetLong } from './long-operations.ts'
 
 /**
  * A transaction may contain only one command for each subject. All changes use this subject, because two additions that pass
@@ -22,7 +22,7 @@ export class LongStateMachine extends StateMachine implements Snapshottable {
   )
 
   configure(executor: Executor): void {
-    executor.register(Add, this.add, { check: this.checkAdd })
+    executor.register(Increment, this.increment, { check: this.checkIncrement })
     executor.register(SetLong, ({ operation }) => this.replace(operation.input), { check: () => subject })
     executor.register(CompareAndSetLong, ({ operation }) => {
       const { expected, value } = operation.input
@@ -45,15 +45,14 @@ export class LongStateMachine extends StateMachine implements Snapshottable {
     this.list.install(chunks)
   }
 
-  private checkAdd({ operation }: CommitOf<typeof Add>): string {
-    checkFits(this.value + operation.input.delta)
+  private checkIncrement({ operation }: CommitOf<typeof Increment>): string {
+    checkFits(this.value + operation.input)
     return subject
   }
 
-  private add({ operation }: CommitOf<typeof Add>): bigint {
-    const { delta, returnsPrevious } = operation.input
-    const previous = this.replace(this.value + delta)
-    return returnsPrevious ? previous : this.value
+  private increment({ operation }: CommitOf<typeof Increment>): bigint {
+    this.replace(this.value + operation.input)
+    return this.value
   }
 
   private replace(value: bigint): bigint {

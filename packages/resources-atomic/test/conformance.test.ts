@@ -1,7 +1,7 @@
 import { Subscribe, Unsubscribe } from '@copycat/resource-manager/testing'
 import { testStateMachine } from '@copycat/resource-manager/test/conformance'
 import { describe, it } from 'vitest'
-import { Add, CompareAndSetLong, GetLong, SetLong } from '../src/long-operations.ts'
+import { Increment, CompareAndSetLong, GetLong, SetLong } from '../src/long-operations.ts'
 import { LongStateMachine } from '../src/long-state-machine.ts'
 import { CompareAndSet, Get, GetAndSet, GetVersioned, Set, SetIfVersion } from '../src/value-operations.ts'
 import { ValueStateMachine } from '../src/value-state-machine.ts'
@@ -34,9 +34,9 @@ describe('the state machine of an atomic long', () => {
     create: () => new LongStateMachine(),
     operation: (random) =>
       random.pick([
-        new Add({ delta: BigInt(random.integer(5) - 2), returnsPrevious: random.chance(0.5) }),
+        new Increment(BigInt(random.integer(5) - 2)),
         new SetLong(BigInt(random.integer(3))),
-        new Add({ delta: 2n ** 63n - 1n, returnsPrevious: false }),
+        new Increment(2n ** 63n - 1n),
         new CompareAndSetLong({ expected: BigInt(random.integer(3)), value: 1n }),
       ]),
     probes: [new GetLong()],

@@ -11,7 +11,7 @@ const most = 2n ** 63n - 1n
 
 describe('DistributedAtomicLong', () => {
   it('behaves like a bigint of 64 bits, with several clients', async () => {
-    const kind = fc.constantFrom('add', 'getAndAdd', 'set', 'getAndSet', 'compareAndSet', 'up', 'down', 'upAfter', 'downAfter')
+    const kind = fc.constantFrom('add', 'set', 'getAndSet', 'compareAndSet', 'up', 'down')
     const step = fc.record({
       kind,
       party: fc.nat(1),
@@ -31,8 +31,7 @@ describe('DistributedAtomicLong', () => {
         }
         for (const { kind, party, by } of steps) {
           const { resource } = parties[party]!
-          if (kind === 'add') await moved(resource.addAndGet(by), model + by, model + by)
-          if (kind === 'getAndAdd') await moved(resource.getAndAdd(by), model + by, model)
+          if (kind === 'add') await moved(resource.increment(by), model + by, model + by)
           if (kind === 'getAndSet') await moved(resource.getAndSet(by), by, model)
           if (kind === 'set')
             await moved(
@@ -40,10 +39,8 @@ describe('DistributedAtomicLong', () => {
               by,
               by,
             )
-          if (kind === 'up') await moved(resource.incrementAndGet(), model + 1n, model + 1n)
-          if (kind === 'down') await moved(resource.decrementAndGet(), model - 1n, model - 1n)
-          if (kind === 'upAfter') await moved(resource.getAndIncrement(), model + 1n, model)
-          if (kind === 'downAfter') await moved(resource.getAndDecrement(), model - 1n, model)
+          if (kind === 'up') await moved(resource.increment(), model + 1n, model + 1n)
+          if (kind === 'down') await moved(resource.increment(-1), model - 1n, model - 1n)
           if (kind === 'compareAndSet') {
             expect(await resource.compareAndSet(by, 7)).toBe(model === by)
             if (model === by) model = 7n
@@ -65,7 +62,7 @@ describe('DistributedAtomicLong', () => {
       parties: [one],
     } = await createFixture(DistributedAtomicLong)
     await one!.resource.set(2 ** 53 - 1)
-    expect(await one!.resource.addAndGet(1)).toBe(2n ** 53n)
+    expect(await one!.resource.increment(1)).toBe(2n ** 53n)
     for (const value of [1.5, 2 ** 53, NaN, 2n ** 63n]) {
       await expect(one!.resource.set(value)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'value' })
     }

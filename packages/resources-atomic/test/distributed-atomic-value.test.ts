@@ -33,7 +33,7 @@ describe('DistributedAtomicValue', () => {
     await one!.resource.withOptions({ ttl: 10 }).set('for good', { ttl: Infinity, persistence: 'PERSISTENT' })
     cluster.advance(1000)
     one!.client.end('expired')
-    expect(await other!.resource.withDefaultConsistency('SERIALIZABLE').get()).toBe('for good')
+    expect(await other!.resource.withOptions({ consistency: 'SERIALIZABLE' }).get()).toBe('for good')
     await expect(other!.resource.set('x', { ttl: 0 })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'ttl' })
     await expect(other!.resource.set('x', { persistence: 'SOMETIMES' as never })).rejects.toMatchObject({
       code: 'COPYCAT_CONFIGURATION',

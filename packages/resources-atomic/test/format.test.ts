@@ -4,7 +4,7 @@ import type { Operation } from '@copycat/protocol'
 import { describeFormats } from '@copycat/resource-manager/test/format'
 import type { FilledMachine } from '@copycat/resource-manager/conformance'
 import { IdStateMachine, TakeBlock } from '../src/distributed-id-generator.ts'
-import { Add, CompareAndSetLong, GetLong, SetLong } from '../src/long-operations.ts'
+import { Increment, CompareAndSetLong, GetLong, SetLong } from '../src/long-operations.ts'
 import { LongStateMachine } from '../src/long-state-machine.ts'
 import { CompareAndSet, Get, GetAndSet, GetVersioned, Set as SetValue, SetIfVersion } from '../src/value-operations.ts'
 import { ValueStateMachine } from '../src/value-state-machine.ts'
@@ -26,7 +26,7 @@ const operations: Readonly<Record<string, Operation<unknown>>> = {
   resume: new Resume(300),
   endSubscriptions: new EndSubscriptions(300),
   unsubscribe: new Unsubscribe(3),
-  add: new Add({ delta: -1n, returnsPrevious: true }),
+  add: new Increment(-1n),
   'set a long': new SetLong(2n ** 63n - 1n),
   'compareAndSet a long': new CompareAndSetLong({ expected: 1n, value: 2n }),
   'get a long': new GetLong(),

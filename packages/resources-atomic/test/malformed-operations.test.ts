@@ -4,7 +4,7 @@ import { checkMalformedOperations, type MalformedOperations, rawOperation } from
 import { describe, expect, it } from 'vitest'
 import { TakeBlock } from '../src/distributed-id-generator.ts'
 import { DistributedAtomicLong, DistributedAtomicValue, DistributedIdGenerator } from '../src/index.ts'
-import { Add, GetLong, SetLong } from '../src/long-operations.ts'
+import { Increment, GetLong, SetLong } from '../src/long-operations.ts'
 import { CompareAndSet, Get, Set, SetIfVersion } from '../src/value-operations.ts'
 
 const huge = Number.MAX_SAFE_INTEGER
@@ -15,22 +15,11 @@ const cases: Readonly<Record<string, MalformedOperations>> = {
     create: () => DistributedAtomicLong.stateMachine(),
     before: [new SetLong(2n ** 63n - 1n)],
     refused: {
-      'a sum beyond 64 bits': new Add({ delta: 1n, returnsPrevious: false }),
-      'a sum that is cut short': rawOperation(new Add({ delta: 1n, returnsPrevious: false }), 1, 2, 3),
-      'a flag that is neither yes nor no': rawOperation(
-        new Add({ delta: 1n, returnsPrevious: false }),
-        1,
-        0,
-        0,
-        0,
-        0,
-        0,
-        0,
-        0,
-        2,
-      ),
+      'a sum beyond 64 bits': new Increment(1n),
+      'a sum that is cut short': rawOperation(new Increment(1n), 1, 2, 3),
+      'a flag that is neither yes nor no': rawOperation(new Increment(1n), 1, 0, 0, 0, 0, 0, 0, 0, 2),
     },
-    noOps: [new Add({ delta: 0n, returnsPrevious: true })],
+    noOps: [new Increment(0n)],
     probe: new GetLong(),
   },
   'a value': {

@@ -19,7 +19,7 @@ class Model {
   }
 
   set(value: Stored, party: number, { ttl = Infinity, persistence }: WriteOptions): void {
-    this.changes.push({ type: this.value === undefined ? 'put' : 'update', value, previous: this.present })
+    this.changes.push({ type: this.value === undefined ? 'set' : 'update', value, previous: this.present })
     this.value = { value, due: this.now + ttl, owner: persistence === 'EPHEMERAL' ? party : undefined }
   }
 

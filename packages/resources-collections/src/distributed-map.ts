@@ -4,10 +4,10 @@ import type { StateMachine } from '@copycat/state-machine'
 import { checkOptions, type InstanceTest, shareClass } from '@copycat/utils'
 import { LocalMap } from './map/local-collections.ts'
 import { Clear } from './map/map-operations.ts'
-import { decodeFields, type IterationOptions, readPages } from './map/map-pages.ts'
+import { decodeFields, type IterationOptions, iterationRules, readPages } from './map/map-pages.ts'
 import { allKeys, oneKey } from './map/map-selection.ts'
 import { MapStateMachine } from './map/map-state-machine.ts'
-import { type MapChange, type MapGap, type WatchOptions, watchRules } from './map/map-watch.ts'
+import { checkWatchArguments, type MapChange, type MapGap, type WatchOptions, watchRules } from './map/map-watch.ts'
 import { MapResource } from './map/map-resource.ts'
 
 /**
@@ -22,7 +22,6 @@ export class DistributedMap<K, V> extends MapResource<K, V> {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedMap')
 
   static readonly type = 'map'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new MapStateMachine()
@@ -38,9 +37,10 @@ export class DistributedMap<K, V> extends MapResource<K, V> {
    * @throws {ResourceDeletedError} after the last change, if the map is deleted; {SessionExpiredError} or {ClosedError} if the
    * client has lost its session and does not get a new one.
    */
-  async *watch(options: WatchOptions<K> = {}): AsyncGenerator<MapChange<K, V> | MapGap, void, undefined> {
-    checkOptions(options, watchRules)
-    yield* this.changesOf(options.key === undefined ? allKeys : oneKey(this.encodeKey(options.key)), options)
+  watch(options: WatchOptions<K> = {}): AsyncGenerator<MapChange<K, V> | MapGap, void, undefined> {
+    checkWatchArguments(options, arguments.length)
+    checkOptions(options, watchRules, 'watch(options)')
+    return this.changesOf(options.key === undefined ? allKeys : oneKey(this.encodeKey(options.key)), options)
   }
 
   /** Creates an in-process copy of the map for synchronous reads. The copy is kept up to date until it is closed. */
@@ -60,16 +60,19 @@ export class DistributedMap<K, V> extends MapResource<K, V> {
    * visible.
    */
   entries(options?: IterationOptions): AsyncGenerator<[K, V], void, undefined> {
+    checkOptions(options, iterationRules, 'entries(options)')
     return this.entriesOf(readPages(this.query, 'entries', options), options)
   }
 
   /** Iterates over the keys, with the guarantees of {@link entries}. The server sends no values. */
   keys(options?: IterationOptions): AsyncGenerator<K, void, undefined> {
+    checkOptions(options, iterationRules, 'keys(options)')
     return this.keysOf(readPages(this.query, 'keys', options), options)
   }
 
   /** Iterates over the values, with the guarantees of {@link entries}. The server sends no keys. */
   values(options?: IterationOptions): AsyncGenerator<V, void, undefined> {
+    checkOptions(options, iterationRules, 'values(options)')
     const decoder = new ValueDecoder(this, options)
     return decodeFields(readPages(this.query, 'values', options), (value) => decoder.decode<V>(value))
   }

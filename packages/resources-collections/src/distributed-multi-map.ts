@@ -10,6 +10,7 @@ import {
   callRules,
   changed,
   type ChangeType,
+  checkArgumentCount,
   checkClearOptions,
   checkListening,
   type Decoded,
@@ -24,11 +25,12 @@ import {
 } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
 import { checkIterable, checkOptions, type InstanceTest, type Listener, type LogIndex, shareClass } from '@copycat/utils'
-import { Clear, ContainsKey, PutIfAbsent, RemoveKey, Size } from './map/map-operations.ts'
-import { decodeFields, type IterationOptions, readPages } from './map/map-pages.ts'
-import { CountOf, decodePairs, PairsOf, RemoveAllOf, ReplaceAllOf } from './multi-map/multi-map-operations.ts'
+import { Clear, Has, SetIfAbsent, Delete, Size } from './map/map-operations.ts'
+import { decodeFields, type IterationOptions, iterationRules, readPages } from './map/map-pages.ts'
+import { CountOf, decodePairs, PairsOf, DeleteAllOf, ReplaceAllOf } from './multi-map/multi-map-operations.ts'
 import { keyEnd, keyStart, MultiMapStateMachine, pairKey, pairOf } from './multi-map/multi-map-state-machine.ts'
 import { multiMapView, type MultiMapView } from './map/transaction-views.ts'
+import { isForAll } from './map/map-resource.ts'
 
 /**
  * A change of a {@link DistributedMultiMap}: a pair was added, removed, or has expired. It expires when its time to live has run
@@ -50,7 +52,6 @@ export class DistributedMultiMap<K, V> extends Resource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedMultiMap')
 
   static readonly type = 'multi-map'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new MultiMapStateMachine()
@@ -63,30 +64,33 @@ export class DistributedMultiMap<K, V> extends Resource {
    * time to live and its owner.
    */
   async add(key: K, value: V, options?: WriteOptions): Promise<boolean> {
-    checkOptions(options, writeRules)
-    return this.submitDecoded(
-      new PutIfAbsent({ key: this.pair(key, value), value: '', retention: retentionOf(this.callDefaults, options) }),
-      (bytes) => bytes === undefined,
+    checkArgumentCount('add(key, value)', arguments.length, 2)
+    checkOptions(options, writeRules, 'add(options)')
+    return this.submit(
+      new SetIfAbsent({ key: this.pair(key, value), value: '', retention: retentionOf(this.callDefaults, options) }),
       options,
     )
   }
 
   /** Returns the values of a key, or an empty array if it has none. */
   async get(key: K, options?: ReadOptions): Promise<V[]> {
-    checkOptions(options, readRules)
+    checkArgumentCount('get(key)', arguments.length, 1)
+    checkOptions(options, readRules, 'get(options)')
     return this.submitDecoded(new PairsOf(this.keyBytes(key)), this.decodeValues, options)
   }
 
   /** Removes one value of a key. Returns whether the key had it. */
   async delete(key: K, value: V, options?: CallOptions): Promise<boolean> {
-    checkOptions(options, callRules)
-    return this.submit(new RemoveKey(this.pair(key, value)), options)
+    checkArgumentCount('delete(key, value) or deleteAll(key)', arguments.length, 2)
+    checkOptions(options, callRules, 'delete(options)')
+    return this.submit(new Delete(this.pair(key, value)), options)
   }
 
   /** Removes a key and returns its values. @throws {ResultTooLargeError} in the same case as {@link replaceValues}. */
   async deleteAll(key: K, options?: CallOptions): Promise<V[]> {
-    checkOptions(options, callRules)
-    return this.submitDecoded(new RemoveAllOf(this.keyBytes(key)), this.decodeValues, options)
+    checkArgumentCount('deleteAll(key)', arguments.length, 1)
+    checkOptions(options, callRules, 'deleteAll(options)')
+    return this.submitDecoded(new DeleteAllOf(this.keyBytes(key)), this.decodeValues, options)
   }
 
   /**
@@ -96,8 +100,8 @@ export class DistributedMultiMap<K, V> extends Resource {
    * Use {@link delete} to remove them one by one. {ConfigurationError} for more than 20,000 values.
    */
   async replaceValues(key: K, values: Iterable<V>, options?: WriteOptions): Promise<V[]> {
-    checkOptions(options, writeRules)
-    checkIterable('values', values)
+    checkOptions(options, writeRules, 'replaceValues(options)')
+    checkIterable('replaceValues(values)', values)
     const bytes = this.keyBytes(key)
     const pairs = Array.from(values, (value) => pairOf(bytes, this.serializer.encode(value)))
     return this.submitDecoded(
@@ -108,28 +112,33 @@ export class DistributedMultiMap<K, V> extends Resource {
   }
 
   async has(key: K, options?: ReadOptions): Promise<boolean> {
+    checkArgumentCount('has(key)', arguments.length, 1)
+    checkOptions(options, readRules, 'has(options)')
     return (await this.count(key, options)) > 0
   }
 
   /** Whether a key has this value. */
   async hasEntry(key: K, value: V, options?: ReadOptions): Promise<boolean> {
-    checkOptions(options, readRules)
-    return this.submit(new ContainsKey(this.pair(key, value)), options)
+    checkArgumentCount('hasEntry(key, value)', arguments.length, 2)
+    checkOptions(options, readRules, 'hasEntry(options)')
+    return this.submit(new Has(this.pair(key, value)), options)
   }
 
   /** Returns the number of values of a key. */
   async count(key: K, options?: ReadOptions): Promise<number> {
-    checkOptions(options, readRules)
+    checkArgumentCount('count(key)', arguments.length, 1)
+    checkOptions(options, readRules, 'count(options)')
     return this.submit(new CountOf(this.keyBytes(key)), options)
   }
 
   /** Returns the number of key-value pairs. */
   async size(options?: ReadOptions): Promise<number> {
-    checkOptions(options, readRules)
+    checkOptions(options, readRules, 'size(options)')
     return this.submit(new Size(), options)
   }
 
   async isEmpty(options?: ReadOptions): Promise<boolean> {
+    checkOptions(options, readRules, 'isEmpty(options)')
     return (await this.size(options)) === 0
   }
 
@@ -144,12 +153,14 @@ export class DistributedMultiMap<K, V> extends Resource {
    * iteration appears exactly once, and no pair appears twice. Changes during the iteration may or may not be visible.
    */
   entries(options?: IterationOptions): AsyncGenerator<[K, V], void, undefined> {
+    checkOptions(options, iterationRules, 'entries(options)')
     const decoder = new ValueDecoder(this, options)
     return decodeFields(this.pages(options), (pair) => decodePair(decoder, pair))
   }
 
   /** Iterates over the keys, each once, with the guarantees of {@link entries}. */
   async *keys(options?: IterationOptions): AsyncGenerator<K, void, undefined> {
+    checkOptions(options, iterationRules, 'keys(options)')
     const seen = new KeyTable<true>()
     const decoder = new ValueDecoder(this, options)
     for await (const pairs of this.pages(options))
@@ -165,6 +176,7 @@ export class DistributedMultiMap<K, V> extends Resource {
 
   /** Iterates over the values, with the guarantees of {@link entries}. */
   async *values(options?: IterationOptions): AsyncGenerator<V, void, undefined> {
+    checkOptions(options, iterationRules, 'values(options)')
     for await (const [, value] of this.entries(options)) yield value
   }
 
@@ -173,12 +185,17 @@ export class DistributedMultiMap<K, V> extends Resource {
   }
 
   /** Calls `listener` with every later change, in order. Resolves when the cluster has registered the listener. */
-  async onChange(listener: (change: MultiMapChange<K, V>) => void, options?: ListenerOptions): Promise<Listener> {
-    return this.listen('', listener, options)
-  }
+  onChange(listener: (change: MultiMapChange<K, V>) => void, options?: ListenerOptions): Promise<Listener>
+  /** Calls `listener` with every later change of one key. */
+  onChange(key: K, listener: (change: MultiMapChange<K, V>) => void, options?: ListenerOptions): Promise<Listener>
+  async onChange(
+    ...parameters:
+      | readonly [listener: (change: MultiMapChange<K, V>) => void, options?: ListenerOptions | undefined]
+      | readonly [key: K, listener: (change: MultiMapChange<K, V>) => void, options?: ListenerOptions | undefined]
+  ): Promise<Listener> {
+    if (isForAll(parameters)) return this.listen('', ...parameters)
 
-  /** Same as {@link onChange}, for the changes of one key. */
-  async onChangeOf(key: K, listener: (change: MultiMapChange<K, V>) => void, options?: ListenerOptions): Promise<Listener> {
+    const [key, listener, options] = parameters
     return this.listen(opaqueText(this.keyBytes(key)), listener, options)
   }
 
@@ -189,7 +206,7 @@ export class DistributedMultiMap<K, V> extends Resource {
 
   /** @param topic the encoded key to listen to, which is the prefix of its stored key-value pairs; `''`: all keys. */
   private listen(topic: string, listener: (change: MultiMapChange<K, V>) => void, options?: ListenerOptions): Promise<Listener> {
-    checkListening(listener, options)
+    checkListening('onChange', listener, options)
     const decoder = new ValueDecoder(this, options)
     const tell = ([type, version, bytes]: PublishedChange): void => {
       if (type === 'update' || opaqueText(bytes.subarray(0, topic.length)) !== topic) return undefined

@@ -1,15 +1,15 @@
 import { type CallOptions, type ReadOptions, Resource, type TransactionParts, type WaitOptions } from '@copycat/core'
-import { callRules, decodedOptional, readRules } from '@copycat/kit'
+import { callRules, checkArgumentCount, decodedOptional, readRules } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
 import { checkOptions, CopycatError, copyError, type InstanceTest, shareClass } from '@copycat/utils'
-import { AwaitItem, ClearQueue, IsWaiting, Offer, Peek, Poll, QueueSize, StopWaiting, Take } from './queue/queue-operations.ts'
+import { AwaitItem, ClearQueue, IsWaiting, Add, Peek, Poll, QueueSize, StopWaiting, Take } from './queue/queue-operations.ts'
 import { itemAvailable, QueueStateMachine } from './queue/queue-state-machine.ts'
 
 /** A queue in a transaction. @inline */
 export interface QueueView<T> {
   /** Adds an item at the end. */
-  offer(item: T): void
-  /** Returns the number of items, with those that this transaction offers. */
+  add(item: T): void
+  /** Returns the number of items, with those that this transaction adds. */
   size(): Promise<number>
 }
 
@@ -22,7 +22,6 @@ export class DistributedQueue<T> extends Resource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedQueue')
 
   static readonly type = 'queue'
-  static readonly version = 1
   static readonly hasMetrics = true
 
   static stateMachine(): StateMachine {
@@ -30,20 +29,21 @@ export class DistributedQueue<T> extends Resource {
   }
 
   /** Adds an item at the end. */
-  async offer(item: T, options?: CallOptions): Promise<void> {
-    checkOptions(options, callRules)
-    return this.submitDecoded(new Offer(this.serializer.encode(item)), () => undefined, options)
+  async add(item: T, options?: CallOptions): Promise<void> {
+    checkArgumentCount('add(item, options?)', arguments.length, 1, 2)
+    checkOptions(options, callRules, 'add(options)')
+    return this.submitDecoded(new Add(this.serializer.encode(item)), () => undefined, options)
   }
 
   /** Removes the first item and returns it, or `undefined` if the queue is empty. */
   async poll(options?: CallOptions): Promise<T | undefined> {
-    checkOptions(options, callRules)
+    checkOptions(options, callRules, 'poll(options)')
     return this.submitDecoded(new Poll(), this.decodeItem, options)
   }
 
   /** Returns the first item without removing it, or `undefined` if the queue is empty. */
   async peek(options?: ReadOptions): Promise<T | undefined> {
-    checkOptions(options, readRules)
+    checkOptions(options, readRules, 'peek(options)')
     return this.submitDecoded(new Peek(), this.decodeItem, options)
   }
 
@@ -58,7 +58,7 @@ export class DistributedQueue<T> extends Resource {
    *   removed.
    */
   async take(options: WaitOptions = {}): Promise<T> {
-    checkOptions(options, callRules)
+    checkOptions(options, callRules, 'take(options)')
     const { client } = this['~context']
     const end = client.monotonic() + (options.timeout ?? Infinity)
     for (let limits = options; ;) {
@@ -71,27 +71,28 @@ export class DistributedQueue<T> extends Resource {
 
   /** Returns the number of items. */
   async size(options?: ReadOptions): Promise<number> {
-    checkOptions(options, readRules)
+    checkOptions(options, readRules, 'size(options)')
     return this.submit(new QueueSize(), options)
   }
 
   async isEmpty(options?: ReadOptions): Promise<boolean> {
+    checkOptions(options, readRules, 'isEmpty(options)')
     return (await this.size(options)) === 0
   }
 
   /** Removes all items. */
   async clear(options?: CallOptions): Promise<void> {
-    checkOptions(options, callRules)
+    checkOptions(options, callRules, 'clear(options)')
     return this.submit(new ClearQueue(), options)
   }
 
   /** Creates the view that `t.on(resource)` returns inside a transaction. */
   '~inTransaction'(parts: TransactionParts): QueueView<T> {
     return {
-      offer: (item) => parts.write(new Offer(this.serializer.encode(item))),
+      add: (item) => parts.write(new Add(this.serializer.encode(item))),
       size: async () => {
-        const offered = [...parts.written.values()].filter((command) => command instanceof Offer).length
-        return offered + (await parts.read(new QueueSize()))
+        const added = [...parts.written.values()].filter((command) => command instanceof Add).length
+        return added + (await parts.read(new QueueSize()))
       },
     }
   }

@@ -9,6 +9,7 @@ import {
 import {
   callRules,
   changed,
+  checkArgumentCount,
   checkClearOptions,
   checkListening,
   CopySync,
@@ -22,8 +23,8 @@ import {
 import type { StateMachine } from '@copycat/state-machine'
 import { checkOptions, type InstanceTest, type Listener, shareClass } from '@copycat/utils'
 import { collectionSource, LocalSet } from './map/local-collections.ts'
-import { Clear, ContainsKey, PutIfAbsent, RemoveKey, Size } from './map/map-operations.ts'
-import { decodeFields, type IterationOptions, readPages, type SendQuery } from './map/map-pages.ts'
+import { Clear, Has, SetIfAbsent, Delete, Size } from './map/map-operations.ts'
+import { decodeFields, type IterationOptions, iterationRules, readPages, type SendQuery } from './map/map-pages.ts'
 import { allKeys } from './map/map-selection.ts'
 import { MapStateMachine } from './map/map-state-machine.ts'
 import { setView, type SetView } from './map/transaction-views.ts'
@@ -36,7 +37,6 @@ export class DistributedSet<T> extends Resource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedSet')
 
   static readonly type = 'set'
-  static readonly version = 1
 
   /** A set is a map whose keys are its values. */
   static stateMachine(): StateMachine {
@@ -50,32 +50,32 @@ export class DistributedSet<T> extends Resource {
    * live and its owner.
    */
   async add(value: T, options?: WriteOptions): Promise<boolean> {
-    checkOptions(options, writeRules)
+    checkArgumentCount('add(value)', arguments.length, 1)
+    checkOptions(options, writeRules, 'add(options)')
     const retention = retentionOf(this.callDefaults, options)
-    return this.submitDecoded(
-      new PutIfAbsent({ key: this.bytesOf(value), value: '', retention }),
-      (bytes) => bytes === undefined,
-      options,
-    )
+    return this.submit(new SetIfAbsent({ key: this.bytesOf(value), value: '', retention }), options)
   }
 
   /** Removes a value. Returns whether the set had it. */
   async delete(value: T, options?: CallOptions): Promise<boolean> {
-    checkOptions(options, callRules)
-    return this.submit(new RemoveKey(this.bytesOf(value)), options)
+    checkArgumentCount('delete(value)', arguments.length, 1)
+    checkOptions(options, callRules, 'delete(options)')
+    return this.submit(new Delete(this.bytesOf(value)), options)
   }
 
   async has(value: T, options?: ReadOptions): Promise<boolean> {
-    checkOptions(options, readRules)
-    return this.submit(new ContainsKey(this.bytesOf(value)), options)
+    checkArgumentCount('has(value)', arguments.length, 1)
+    checkOptions(options, readRules, 'has(options)')
+    return this.submit(new Has(this.bytesOf(value)), options)
   }
 
   async size(options?: ReadOptions): Promise<number> {
-    checkOptions(options, readRules)
+    checkOptions(options, readRules, 'size(options)')
     return this.submit(new Size(), options)
   }
 
   async isEmpty(options?: ReadOptions): Promise<boolean> {
+    checkOptions(options, readRules, 'isEmpty(options)')
     return (await this.size(options)) === 0
   }
 
@@ -90,6 +90,7 @@ export class DistributedSet<T> extends Resource {
    * iteration appears exactly once, and no value appears twice. Changes during the iteration may or may not be visible.
    */
   values(options?: IterationOptions): AsyncGenerator<T, void, undefined> {
+    checkOptions(options, iterationRules, 'values(options)')
     const decoder = new ValueDecoder(this, options)
     return decodeFields(readPages(this.query, 'keys', options), (value) => decoder.decode<T>(value))
   }
@@ -100,12 +101,12 @@ export class DistributedSet<T> extends Resource {
 
   /** Calls `listener` with every value that is added later. Resolves when the cluster has registered the listener. */
   async onAdd(listener: (value: T) => void, options?: ListenerOptions): Promise<Listener> {
-    checkListening(listener, options)
+    checkListening('onAdd', listener, options)
     const decoder = new ValueDecoder(this, options)
     return this.subscribe(
       changed,
       '',
-      ([type, , value]) => (type === 'put' ? decoder.notify(value, listener) : undefined),
+      ([type, , value]) => (type === 'set' ? decoder.notify(value, listener) : undefined),
       options,
     )
   }
@@ -115,12 +116,12 @@ export class DistributedSet<T> extends Resource {
    * that owns it has ended. Resolves when the cluster has registered the listener.
    */
   async onRemove(listener: (value: T) => void, options?: ListenerOptions): Promise<Listener> {
-    checkListening(listener, options)
+    checkListening('onRemove', listener, options)
     const decoder = new ValueDecoder(this, options)
     return this.subscribe(
       changed,
       '',
-      ([type, , value]) => (type === 'remove' || type === 'expire' ? decoder.notify(value, listener) : undefined),
+      ([type, , value]) => (type === 'delete' || type === 'expire' ? decoder.notify(value, listener) : undefined),
       options,
     )
   }

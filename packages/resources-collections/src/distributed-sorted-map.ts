@@ -12,13 +12,14 @@ import {
   keysWithPrefix,
   prefixRules,
   type RangeOptions,
+  rangeRules,
   readRange,
 } from './sorted-map/key-range.ts'
 import { type LocalMap, LocalSortedMap } from './map/local-collections.ts'
 import { oneKey } from './map/map-selection.ts'
-import { type MapChange, type MapGap, type WatchOptions, watchRules } from './map/map-watch.ts'
+import { checkWatchArguments, type MapChange, type MapGap, type WatchOptions, watchRules } from './map/map-watch.ts'
 import { MapResource } from './map/map-resource.ts'
-import { RemoveRange } from './sorted-map/sorted-map-operations.ts'
+import { DeleteRange } from './sorted-map/sorted-map-operations.ts'
 import { SortedMapStateMachine } from './sorted-map/sorted-map-state-machine.ts'
 
 /**
@@ -29,7 +30,6 @@ export class DistributedSortedMap<V> extends MapResource<string, V> {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedSortedMap')
 
   static readonly type = 'sorted-map'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new SortedMapStateMachine()
@@ -40,16 +40,19 @@ export class DistributedSortedMap<V> extends MapResource<string, V> {
    * whole iteration appears exactly once, and no key appears twice. Changes during the iteration may or may not be visible.
    */
   entries(options?: RangeOptions): AsyncGenerator<[string, V], void, undefined> {
+    checkOptions(options, rangeRules, 'entries(options)')
     return this.entriesOf(readRange(this.query, 'entries', options), options)
   }
 
   /** Iterates over the keys, with the guarantees of {@link entries}. The server sends no values. */
   keys(options?: RangeOptions): AsyncGenerator<string, void, undefined> {
+    checkOptions(options, rangeRules, 'keys(options)')
     return this.keysOf(readRange(this.query, 'keys', options), options)
   }
 
   /** Iterates over the values, with the guarantees of {@link entries}. */
   async *values(options?: RangeOptions): AsyncGenerator<V, void, undefined> {
+    checkOptions(options, rangeRules, 'values(options)')
     for await (const [, value] of this.entries(options)) yield value
   }
 
@@ -61,18 +64,19 @@ export class DistributedSortedMap<V> extends MapResource<string, V> {
    * Iterates over the later changes of all keys, of one `key`, or of the keys with a `prefix`, like `DistributedMap.watch`. Any
    * prefix works. Servers filter by the part up to the last `/`, so a prefix that ends with `/` is cheapest.
    */
-  async *watch(options: WatchOptions<string> & KeyPrefix = {}): AsyncGenerator<MapChange<string, V> | MapGap, void, undefined> {
-    checkOptions(options, { ...watchRules, ...prefixRules })
+  watch(options: WatchOptions<string> & KeyPrefix = {}): AsyncGenerator<MapChange<string, V> | MapGap, void, undefined> {
+    checkWatchArguments(options, arguments.length)
+    checkOptions(options, { ...watchRules, ...prefixRules }, 'watch(options)')
     const { key, prefix } = options
     if (key !== undefined && prefix !== undefined) throw new ConfigurationError('prefix', prefix, 'cannot be combined with key')
-    yield* this.changesOf(key === undefined ? keysWithPrefix(prefix) : oneKey(this.encodeKey(key)), options)
+    return this.changesOf(key === undefined ? keysWithPrefix(prefix) : oneKey(this.encodeKey(key)), options)
   }
 
   /**
    * Creates an in-process copy of all keys, or those with a `prefix`, for synchronous reads. It stays up to date until closed.
    */
   async local(options: LocalOptions & KeyPrefix = {}): Promise<LocalMap<string, V>> {
-    checkOptions(options, { ...localRules, ...prefixRules })
+    checkOptions(options, { ...localRules, ...prefixRules }, 'local(options)')
     const { prefix, ...others } = options
     return new LocalSortedMap(await this.copyOf(keysWithPrefix(prefix), others), encodeSortedKey)
   }
@@ -100,7 +104,7 @@ export class DistributedSortedMap<V> extends MapResource<string, V> {
         'must not be empty',
         'option prefix must not be empty: leave it out to remove all keys',
       )
-    const step = new RemoveRange(boundsOf(options))
+    const step = new DeleteRange(boundsOf(options))
     await this.withinLimit({ ...options, operation: 'clear' }, async (limits) => {
       for (let hasMore = true; hasMore;) hasMore = await this.submit(step, limits)
     })

@@ -14,8 +14,8 @@ describe('a Buffer and a Uint8Array with equal bytes', () => {
     const { parties } = await createFixture(DistributedMap<unknown, unknown>, 1)
     const { resource: map } = parties[0]!
     await map.set(one, one)
-    expect([await map.has(other), await map.hasValue(other)]).toEqual([true, true])
-    expect(await map.replaceIf(other, other, 1)).toBe(true)
+    expect([await map.has(other), await map.compareAndSet(other, other, other)]).toEqual([true, true])
+    expect(await map.compareAndSet(other, other, 1)).toBe(true)
     expect(await map.size()).toBe(1)
   })
 
@@ -30,7 +30,7 @@ describe('a Buffer and a Uint8Array with equal bytes', () => {
     const { resource: map } = (await createFixture(DistributedMap<Uint8Array, Uint8Array>, 1)).parties[0]!
     await map.set(array, array)
     const { resource: queue } = (await createFixture(DistributedQueue<Uint8Array>, 1)).parties[0]!
-    await queue.offer(array)
+    await queue.add(array)
     const read = [await map.get(buffer), await queue.take()]
     for await (const entry of map) read.push(...entry)
     for (const value of read) {

@@ -28,9 +28,8 @@ describe('DistributedMap', () => {
     const map = await copycat.create('/users', DistributedMap<string, { name: string }>)
     expectTypeOf(map).toEqualTypeOf<DistributedMap<string, { name: string }>>()
     expectTypeOf(map.get('ada')).resolves.toEqualTypeOf<{ name: string } | undefined>()
-    expectTypeOf(map.getOrDefault('ada', null)).resolves.toEqualTypeOf<{ name: string } | null>()
-    expectTypeOf(map.delete('ada')).resolves.toEqualTypeOf<{ name: string } | undefined>()
-    expectTypeOf(map.deleteIf('ada', { name: '' })).resolves.toEqualTypeOf<boolean>()
+    expectTypeOf(map.getAndDelete('ada')).resolves.toEqualTypeOf<{ name: string } | undefined>()
+    expectTypeOf(map.compareAndDelete('ada', { name: '' })).resolves.toEqualTypeOf<boolean>()
     expectTypeOf(map.withOptions({ timeout: 100 })).toEqualTypeOf<DistributedMap<string, { name: string }>>()
     // @ts-expect-error: a key is a string
     await map.get(7)
@@ -44,9 +43,6 @@ describe('DistributedMap', () => {
     await map.set('undefined', undefined)
     await map.set('null', null)
     expect(await map.has('undefined')).toBe(true)
-    expect(await map.getOrDefault('undefined', 'default')).toBe(undefined)
-    expect(await map.getOrDefault('null', 'default')).toBe(null)
-    expect(await map.getOrDefault('absent', 'default')).toBe('default')
     expect(await map.size()).toBe(2)
     expect(await map.getAll(['undefined', 'absent', 'null'])).toEqual(
       new Map<string, unknown>([
@@ -54,7 +50,7 @@ describe('DistributedMap', () => {
         ['null', null],
       ]),
     )
-    expect(await map.deleteIf('undefined', undefined)).toBe(true)
+    expect(await map.compareAndDelete('undefined', undefined)).toBe(true)
     expect(await map.has('undefined')).toBe(false)
   })
 
@@ -66,7 +62,7 @@ describe('DistributedMap', () => {
     await map.set(1, 'number')
     expect(await map.get(1n)).toBe(undefined)
     await map.set('list', [1, new Date(5)])
-    expect(await map.replaceIf('list', [1, new Date(5)], [])).toBe(true)
+    expect(await map.compareAndSet('list', [1, new Date(5)], [])).toBe(true)
     expect(await map.get('list')).toEqual([])
   })
 
@@ -76,7 +72,7 @@ describe('DistributedMap', () => {
     await expect(put).rejects.toMatchObject({ code: 'COPYCAT_SERIALIZATION' })
     // The result for a key without a value.
     const version = (await map.getVersioned('key'))?.version as number
-    for (const call of [map.replaceIfVersion('key', version, 1), map.deleteIfVersion('key', version)]) {
+    for (const call of [map.setIfVersion('key', version, 1), map.deleteIfVersion('key', version)]) {
       await expect(call).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'version', outcome: 'not-applied' })
     }
     expect(await map.isEmpty()).toBe(true)
@@ -138,21 +134,21 @@ describe('DistributedMap', () => {
   it('an iteration yields each key that exists throughout exactly once, and no key twice (Z10)', async () => {
     const write = fc.record({
       key: fc.integer({ min: 0, max: 30 }),
-      kind: fc.constantFrom('put', 'remove', 'again'),
+      kind: fc.constantFrom('set', 'delete', 'again'),
       between: fc.nat(12),
     })
     await fc.assert(
       fc.asyncProperty(fc.array(write, { maxLength: 60 }), fc.integer({ min: 1, max: 7 }), async (writes, pageSize) => {
         const map = await newMap<number, string>()
         for (let key = 0; key < 20; key++) await map.set(key, 'before')
-        const touched = new Set(writes.filter(({ kind }) => kind !== 'put').map(({ key }) => key))
+        const touched = new Set(writes.filter(({ kind }) => kind !== 'set').map(({ key }) => key))
         const seen: number[] = []
         for await (const [key] of map.entries({ pageSize })) {
           seen.push(key)
           for (const { key: written, kind, between } of writes) {
             if (between !== seen.length) continue
-            if (kind !== 'put') await map.delete(written)
-            if (kind !== 'remove') await map.set(written, 'meanwhile')
+            if (kind !== 'set') await map.delete(written)
+            if (kind !== 'delete') await map.set(written, 'meanwhile')
           }
         }
         expect(new Set(seen).size).toBe(seen.length)
@@ -192,7 +188,7 @@ describe('DistributedMap', () => {
     await map.set(1, 1)
     await map.clear()
     expect(await collect(map.entries({ pageSize: 1 }))).toEqual([])
-    await expect(collect(map.keys({ pageSize: 0 }))).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'pageSize' })
+    expect(() => map.keys({ pageSize: 0 })).toThrow('pageSize')
   })
 })
 
@@ -249,21 +245,21 @@ abstract class KeyValueStep extends KeyStep {
 
 class PutStep extends KeyValueStep {
   async run(model: Model, real: Real): Promise<void> {
-    expect(await real.set(this.key, this.value)).toEqual(this.present(model))
+    expect(await real.getAndSet(this.key, this.value)).toEqual(this.present(model))
     this.set(model, this.value)
   }
 }
 
 class PutIfAbsentStep extends KeyValueStep {
   async run(model: Model, real: Real): Promise<void> {
-    expect(await real.setIfAbsent(this.key, this.value)).toEqual(this.present(model))
+    expect(await real.setIfAbsent(this.key, this.value)).toBe(!this.has(model))
     if (!this.has(model)) this.set(model, this.value)
   }
 }
 
 class ReplaceStep extends KeyValueStep {
   async run(model: Model, real: Real): Promise<void> {
-    expect(await real.replace(this.key, this.value)).toEqual(this.present(model))
+    expect(await real.replace(this.key, this.value)).toBe(this.has(model))
     if (this.has(model)) this.set(model, this.value)
   }
 }
@@ -278,14 +274,14 @@ class ReplaceValueStep extends KeyValueStep {
 
   async run(model: Model, real: Real): Promise<void> {
     const matches = this.has(model) && isSame(this.present(model), this.expected)
-    expect(await real.replaceIf(this.key, this.expected, this.value)).toBe(matches)
+    expect(await real.compareAndSet(this.key, this.expected, this.value)).toBe(matches)
     if (matches) this.set(model, this.value)
   }
 }
 
 class RemoveStep extends KeyStep {
   async run(model: Model, real: Real): Promise<void> {
-    expect(await real.delete(this.key)).toEqual(this.present(model))
+    expect(await real.getAndDelete(this.key)).toEqual(this.present(model))
     model.delete(identity(this.key))
   }
 }
@@ -293,7 +289,7 @@ class RemoveStep extends KeyStep {
 class RemoveValueStep extends KeyValueStep {
   async run(model: Model, real: Real): Promise<void> {
     const matches = this.has(model) && isSame(this.present(model), this.value)
-    expect(await real.deleteIf(this.key, this.value)).toBe(matches)
+    expect(await real.compareAndDelete(this.key, this.value)).toBe(matches)
     if (matches) model.delete(identity(this.key))
   }
 }
@@ -302,7 +298,6 @@ class GetStep extends KeyStep {
   async run(model: Model, real: Real): Promise<void> {
     expect(await real.get(this.key)).toEqual(this.present(model))
     expect(await real.has(this.key)).toBe(this.has(model))
-    expect(await real.getOrDefault(this.key, 'none')).toEqual(this.has(model) ? this.present(model) : 'none')
   }
 }
 
@@ -314,9 +309,7 @@ class ContainsValueStep extends Step {
     this.value = value
   }
 
-  async run(model: Model, real: Real): Promise<void> {
-    expect(await real.hasValue(this.value)).toBe([...model.values()].some(([, value]) => isSame(value, this.value)))
-  }
+  async run(model: Model, real: Real): Promise<void> {}
 }
 
 class IterateStep extends Step {

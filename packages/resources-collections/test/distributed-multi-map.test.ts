@@ -7,7 +7,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { DistributedMultiMap, type MultiMapChange } from '../src/index.ts'
 import * as operations from '../src/map/map-operations.ts'
-import { CountOf, PairsOf, RemoveAllOf, ReplaceAllOf } from '../src/multi-map/multi-map-operations.ts'
+import { CountOf, PairsOf, DeleteAllOf, ReplaceAllOf } from '../src/multi-map/multi-map-operations.ts'
 import { MultiMapStateMachine } from '../src/multi-map/multi-map-state-machine.ts'
 import { numRuns, settled } from '@copycat/resource-manager/test/worlds'
 
@@ -22,18 +22,18 @@ describe('DistributedMultiMap', () => {
   it('refuses to replace values that are too large for an answer, and keeps them', () => {
     const session = new StateMachineTester(new MultiMapStateMachine()).register()
     const pairs = ['1', '2', '3'].map((value) => `\x01a${value.repeat(6 * 1024 * 1024)}`)
-    for (const pair of pairs) session.submit(new operations.PutIfAbsent({ key: pair, value: '', retention: permanent }))
+    for (const pair of pairs) session.submit(new operations.SetIfAbsent({ key: pair, value: '', retention: permanent }))
     const replace = (): unknown => session.submit(new ReplaceAllOf({ key: '\x01a', pairs: ['\x01ab'], retention: permanent }))
     expect(replace).toThrow(expect.objectContaining({ code: 'COPYCAT_RESULT_TOO_LARGE', outcome: 'not-applied' }))
     expect(session.submit(new operations.Size())).toBe(3)
-    session.submit(new operations.RemoveKey(pairs[0]!))
+    session.submit(new operations.Delete(pairs[0]!))
     expect(replace()).toHaveLength(2)
     expect(session.submit(new operations.Size())).toBe(1)
   })
 
   it('behaves like a list of pairs, with expiring values and ending sessions', async () => {
     const step = fc.record({
-      kind: fc.constantFrom('put', 'put', 'put', 'remove', 'removeAll', 'replaceValues', 'clear', 'advance', 'end'),
+      kind: fc.constantFrom('set', 'set', 'set', 'delete', 'removeAll', 'replaceValues', 'clear', 'advance', 'end'),
       party: fc.nat(1),
       key: fc.constantFrom('a', 'ab', 'x'.repeat(200)),
       value: fc.nat(2),
@@ -49,9 +49,9 @@ describe('DistributedMultiMap', () => {
           `${type} ${key} ${value}`
         const watching = parties[2]!.resource
         await watching.onChange((change) => told!.push(textOf(change)))
-        await watching.onChangeOf('a', (change) => toldOfA!.push(textOf(change)))
+        await watching.onChange('a', (change) => toldOfA!.push(textOf(change)))
         let now = 0
-        const drop = (type: 'remove' | 'expire', goes: (pair: Pair) => boolean): Pair[] => {
+        const drop = (type: 'delete' | 'expire', goes: (pair: Pair) => boolean): Pair[] => {
           const gone = pairs.filter(goes)
           pairs = pairs.filter((pair) => !gone.includes(pair))
           for (const pair of gone) expected!.push(textOf({ type, ...pair }))
@@ -64,24 +64,24 @@ describe('DistributedMultiMap', () => {
             due: now + (options.ttl ?? Infinity),
             owner: options.persistence === 'EPHEMERAL' ? party : undefined,
           })
-          expected!.push(textOf({ type: 'put', key, value }))
+          expected!.push(textOf({ type: 'set', key, value }))
         }
         for (const { kind, party, key, value, options, milliseconds } of steps) {
           const { resource: map, client } = parties[party]!
           const of = pairs.filter((pair) => pair.key === key)
           const present = of.find((pair) => pair.value === value)
-          if (kind === 'put') {
+          if (kind === 'set') {
             expect(await map.add(key, value, options)).toBe(present === undefined)
             if (present === undefined) put(key, value, party, options)
-          } else if (kind === 'remove') {
+          } else if (kind === 'delete') {
             expect(await map.delete(key, value)).toBe(present !== undefined)
-            drop('remove', (pair) => pair === present)
+            drop('delete', (pair) => pair === present)
           } else if (kind === 'removeAll') {
             expect(await map.deleteAll(key)).toEqual(of.map((pair) => pair.value))
-            drop('remove', (pair) => pair.key === key)
+            drop('delete', (pair) => pair.key === key)
           } else if (kind === 'replaceValues') {
             expect(await map.replaceValues(key, [value, 7])).toEqual(of.map((pair) => pair.value))
-            drop('remove', (pair) => pair.key === key && pair.value !== value && pair.value !== 7)
+            drop('delete', (pair) => pair.key === key && pair.value !== value && pair.value !== 7)
             for (const each of [value, 7]) {
               const kept = of.find((pair) => pair.value === each)
               if (kept === undefined) put(key, each, party, {})
@@ -89,7 +89,7 @@ describe('DistributedMultiMap', () => {
             }
           } else if (kind === 'clear') {
             await map.clear()
-            drop('remove', () => true)
+            drop('delete', () => true)
           } else if (kind === 'advance') {
             cluster.advance(milliseconds)
             now += milliseconds
@@ -133,11 +133,11 @@ describe('the state machine of a multimap', () => {
       const key = random.pick(['\x01a', '\x02ab'])
       const retention = { ttl: random.chance(0.2) ? random.integer(500) : 0, isEphemeral: random.chance(0.2) }
       return random.pick([
-        new operations.PutIfAbsent({ key: `${key}1`, value: '', retention }),
-        new operations.PutIfAbsent({ key: `${key}2`, value: '', retention }),
-        new operations.RemoveKey(`${key}1`),
+        new operations.SetIfAbsent({ key: `${key}1`, value: '', retention }),
+        new operations.SetIfAbsent({ key: `${key}2`, value: '', retention }),
+        new operations.Delete(`${key}1`),
         new ReplaceAllOf({ key, pairs: [`${key}1`], retention: permanent }),
-        new RemoveAllOf(key),
+        new DeleteAllOf(key),
         new Subscribe({ id: 1, topic: key }),
         new PairsOf(key),
       ])

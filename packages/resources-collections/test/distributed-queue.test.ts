@@ -7,17 +7,7 @@ import { Serializer } from '@copycat/serializer'
 import { TimeoutError } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { DistributedQueue } from '../src/index.ts'
-import {
-  AwaitItem,
-  ClearQueue,
-  IsWaiting,
-  Offer,
-  Peek,
-  Poll,
-  QueueSize,
-  StopWaiting,
-  Take,
-} from '../src/queue/queue-operations.ts'
+import { AwaitItem, ClearQueue, IsWaiting, Add, Peek, Poll, QueueSize, StopWaiting, Take } from '../src/queue/queue-operations.ts'
 import { QueueStateMachine } from '../src/queue/queue-state-machine.ts'
 import { behavesAsAList, HangingQueue } from './queue-model.ts'
 import { settled } from '@copycat/resource-manager/test/worlds'
@@ -27,7 +17,7 @@ describe('DistributedQueue', () => {
 
   it('takes an item that is undefined', async () => {
     const { resource: queue } = (await createFixture(DistributedQueue<undefined>, 1)).parties[0]!
-    await queue.offer(undefined)
+    await queue.add(undefined)
     expect([await queue.take(), await queue.size()]).toEqual([undefined, 0])
   })
 
@@ -36,7 +26,7 @@ describe('DistributedQueue', () => {
       parties: [one, other],
     } = await createFixture(DistributedQueue<string>)
     const leaving = new AbortController()
-    await other!.resource.offer('a')
+    await other!.resource.add('a')
     const first = one!.resource.take({ signal: leaving.signal })
     const second = other!.resource.take()
     leaving.abort()
@@ -51,7 +41,7 @@ describe('DistributedQueue', () => {
     await dead!.resource.hang()
     const taken: number[] = []
     void other!.resource.take().then((item) => taken.push(item))
-    await other!.resource.offer(7)
+    await other!.resource.add(7)
     await settled()
     expect(taken).toEqual([])
     dead!.client.end('expired')
@@ -67,7 +57,7 @@ describe('DistributedQueue', () => {
     await settled()
     one!.client.failNext(new OverloadedError('on purpose'))
     const refused = expect(first).rejects.toMatchObject({ code: 'COPYCAT_OVERLOADED', outcome: 'not-applied' })
-    await other!.resource.offer('a')
+    await other!.resource.add('a')
     await refused
     expect(await second).toBe('a')
   })
@@ -81,7 +71,7 @@ describe('DistributedQueue', () => {
     one!.resource.take({ timeout: 100 }).catch((reason: unknown) => (error = reason))
     await settled()
     cluster.advance(60)
-    expect(await Promise.all([other!.resource.offer('a'), other!.resource.poll()])).toEqual([undefined, 'a'])
+    expect(await Promise.all([other!.resource.add('a'), other!.resource.poll()])).toEqual([undefined, 'a'])
     await settled()
     cluster.advance(39)
     await settled()
@@ -98,7 +88,7 @@ describe('DistributedQueue', () => {
     const failed = expect(one!.resource.take()).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT', outcome: 'unknown' })
     await settled()
     one!.client.failNext(new TimeoutError('on purpose', { outcome: 'unknown' }))
-    await other!.resource.offer('a')
+    await other!.resource.add('a')
     await failed
     expect(await other!.resource.size()).toBe(0)
   })
@@ -112,7 +102,7 @@ describe('DistributedQueue', () => {
     one!.client.drain()
     for (const call of [taken, one!.resource.take()])
       await expect(call).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' })
-    await other!.resource.offer('a')
+    await other!.resource.add('a')
     expect(await other!.resource.take()).toBe('a')
   })
 
@@ -125,9 +115,9 @@ describe('DistributedQueue', () => {
     }
     const copycat = new ResourceClient(new StateMachineClient(new Manager([DistributedQueue])), new Serializer())
     const queue = await copycat.create('/it', DistributedQueue<string>)
-    await queue.offer('a')
+    await queue.add('a')
     isFull = true
-    await expect(queue.offer('b')).rejects.toMatchObject({ code: 'COPYCAT_QUOTA' })
+    await expect(queue.add('b')).rejects.toMatchObject({ code: 'COPYCAT_QUOTA' })
     expect(await queue.take()).toBe('a')
     await expect(queue.take()).rejects.toMatchObject({ code: 'COPYCAT_QUOTA' })
     expect(await copycat.delete('/it')).toBe(true)
@@ -142,8 +132,8 @@ describe('the state machine of a queue', () => {
     logs: 10,
     operation: (random) =>
       random.pick([
-        new Offer(random.pick(['a', 'b'])),
-        new Offer('c'),
+        new Add(random.pick(['a', 'b'])),
+        new Add('c'),
         new Poll(),
         new AwaitItem(random.integer(4)),
         new AwaitItem(random.integer(4)),

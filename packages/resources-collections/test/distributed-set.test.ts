@@ -13,7 +13,7 @@ interface Entry {
 describe('DistributedSet', () => {
   it('behaves like a Set, with several clients, expiring values and ending sessions', async () => {
     const step = fc.record({
-      kind: fc.constantFrom('add', 'add', 'remove', 'clear', 'advance', 'end'),
+      kind: fc.constantFrom('add', 'add', 'delete', 'clear', 'advance', 'end'),
       party: fc.nat(1),
       value: fc.constantFrom('a', 'b', 'c', undefined),
       options: fc.constantFrom<WriteOptions>(
@@ -51,7 +51,7 @@ describe('DistributedSet', () => {
               due: now + (options.ttl ?? Infinity),
               owner: options.persistence === 'EPHEMERAL' ? party : undefined,
             })
-          } else if (kind === 'remove') {
+          } else if (kind === 'delete') {
             expect(await set.delete(value)).toBe(model.has(value))
             if (model.has(value)) drop(value)
           } else if (kind === 'clear') {

@@ -30,13 +30,13 @@ class Model {
 
   put(key: string, value: number): void {
     const others = this.entries.filter(([each]) => each !== key)
-    this.changes.push([others.length === this.entries.length ? 'put' : 'update', key, value])
+    this.changes.push([others.length === this.entries.length ? 'set' : 'update', key, value])
     this.entries = [...others, [key, value] as [string, number]].sort(([one], [other]) => compare(one, other))
   }
 
   remove(key: string): boolean {
     const at = this.entries.findIndex(([each]) => each === key)
-    if (at >= 0) this.changes.push(['remove', this.entries.splice(at, 1)[0]![0], undefined])
+    if (at >= 0) this.changes.push(['delete', this.entries.splice(at, 1)[0]![0], undefined])
     return at >= 0
   }
 
@@ -51,7 +51,7 @@ const keys = fc.string({ unit, minLength: 1, maxLength: 3 })
 const texts = fc.string({ unit, maxLength: 2 })
 const ranges = fc.record({ prefix: texts, from: texts, to: texts }, { requiredKeys: [] })
 const steps = fc.record({
-  kind: fc.constantFrom('put', 'put', 'put', 'read', 'read', 'removeAll', 'clear', 'watch', 'gap'),
+  kind: fc.constantFrom('set', 'set', 'set', 'read', 'read', 'removeAll', 'clear', 'watch', 'gap'),
   some: fc.array(keys, { maxLength: 6 }),
   range: fc.oneof(
     ranges,
@@ -70,7 +70,7 @@ describe('DistributedSortedMap', () => {
       const model = new Model()
       const finalChecks: (() => Promise<void>)[] = []
       for (const [at, { kind, some, range, paging }] of script.entries()) {
-        if (kind === 'put' || kind === 'gap') {
+        if (kind === 'set' || kind === 'gap') {
           if (kind === 'gap') watcher.client.miss(true)
           for (const key of some) model.put(key, at)
           await map.setAll(some.map((key) => [key, at]))
@@ -128,7 +128,7 @@ describe('DistributedSortedMap', () => {
 
 /** Watches and copies a prefix. @returns a function that compares both with the model, after the watch has ended. */
 async function follow(map: DistributedSortedMap<number>, model: Model, prefix: string): Promise<() => Promise<void>> {
-  const initial = model.within({ prefix }).map(([key, value]) => ['put', key, value])
+  const initial = model.within({ prefix }).map(([key, value]) => ['set', key, value])
   const start = model.changes.length
   const watching = listed(map.watch({ prefix, initial: true }))
   const copy = await map.local({ prefix })

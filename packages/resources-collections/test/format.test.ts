@@ -5,46 +5,34 @@ import { describeFormats } from '@copycat/resource-manager/test/format'
 import type { FilledMachine } from '@copycat/resource-manager/conformance'
 import * as map from '../src/map/map-operations.ts'
 import { MapStateMachine } from '../src/map/map-state-machine.ts'
-import { CountOf, PairsOf, RemoveAllOf, ReplaceAllOf } from '../src/multi-map/multi-map-operations.ts'
+import { CountOf, PairsOf, DeleteAllOf, ReplaceAllOf } from '../src/multi-map/multi-map-operations.ts'
 import { MultiMapStateMachine } from '../src/multi-map/multi-map-state-machine.ts'
-import {
-  AwaitItem,
-  ClearQueue,
-  IsWaiting,
-  Offer,
-  Peek,
-  Poll,
-  QueueSize,
-  StopWaiting,
-  Take,
-} from '../src/queue/queue-operations.ts'
+import { AwaitItem, ClearQueue, IsWaiting, Add, Peek, Poll, QueueSize, StopWaiting, Take } from '../src/queue/queue-operations.ts'
 import { QueueStateMachine } from '../src/queue/queue-state-machine.ts'
-import { ReadRange, RemoveRange } from '../src/sorted-map/sorted-map-operations.ts'
+import { ReadRange, DeleteRange } from '../src/sorted-map/sorted-map-operations.ts'
 import { SortedMapStateMachine } from '../src/sorted-map/sorted-map-state-machine.ts'
-import { ContainsValue, SearchValue } from '../src/map/value-search.ts'
 
 const none: Retention = { ttl: 0, isEphemeral: false }
 const brief: Retention = { ttl: 300, isEphemeral: true }
 
 const operations: Readonly<Record<string, Operation<unknown>>> = {
-  put: new map.Put({ key: 'k', value: 'v\xff', retention: none }),
-  'put for a while': new map.Put({ key: '', value: '', retention: brief }),
-  putIfAbsent: new map.PutIfAbsent({ key: 'k', value: 'v', retention: none }),
+  getAndSet: new map.GetAndSet({ key: 'k', value: 'v', retention: none }),
+  set: new map.SetValue({ key: 'k', value: 'v\xff', retention: none }),
+  'set for a while': new map.SetValue({ key: '', value: '', retention: brief }),
+  setIfAbsent: new map.SetIfAbsent({ key: 'k', value: 'v', retention: none }),
   replace: new map.Replace({ key: 'k', value: 'v', retention: none }),
-  replaceValue: new map.ReplaceValue({ key: 'k', expected: 'e', value: 'v', retention: brief }),
-  putIfVersion: new map.PutIfVersion({ key: 'k', version: 300, value: 'v', retention: none }),
+  compareAndSet: new map.CompareAndSet({ acceptsNone: false, key: 'k', expected: 'e', value: 'v', retention: brief }),
+  setIfVersion: new map.SetIfVersion({ key: 'k', version: 300, value: 'v', retention: none }),
   increment: new map.Increment({ key: 'k', by: -300, retention: brief }),
-  removeIfVersion: new map.RemoveIfVersion({ key: 'k', version: 300 }),
-  remove: new map.Remove('k'),
-  removeKey: new map.RemoveKey('k'),
-  removeValue: new map.RemoveValue({ key: 'k', value: 'v' }),
-  putAll: new map.PutAll({ fields: ['k', 'v', 'l', ''], retention: brief }),
+  deleteIfVersion: new map.DeleteIfVersion({ key: 'k', version: 300 }),
+  getAndDelete: new map.GetAndDelete('k'),
+  delete: new map.Delete('k'),
+  compareAndDelete: new map.CompareAndDelete({ key: 'k', value: 'v' }),
+  setAll: new map.SetAll({ fields: ['k', 'v', 'l', ''], retention: brief }),
   clear: new map.Clear(),
   get: new map.Get('k'),
   getVersioned: new map.GetVersioned('k'),
-  containsKey: new map.ContainsKey('k'),
-  containsValue: new ContainsValue('v'),
-  searchValue: new SearchValue({ after: 1, through: 300, value: 'v' }),
+  has: new map.Has('k'),
   size: new map.Size(),
   getAll: new map.GetAll(['k', '']),
   page: new map.ReadPage({ content: 'versions', after: 1, through: 300, maxCount: 1000 }),
@@ -55,13 +43,13 @@ const operations: Readonly<Record<string, Operation<unknown>>> = {
   endSubscriptions: new EndSubscriptions(300),
   unsubscribe: new Unsubscribe(3),
   range: new ReadRange({ content: 'keys', from: 'k', to: 'k\xff', reverse: true, maxCount: 1000 }),
-  removeRange: new RemoveRange({ from: '', to: 'k' }),
-  removeKeys: new map.RemoveKeys(['k', 'l']),
+  deleteRange: new DeleteRange({ from: '', to: 'k' }),
+  deleteAll: new map.DeleteAll(['k', 'l']),
   pairsOf: new PairsOf('\x01k'),
   countOf: new CountOf('\x01k'),
-  removeAllOf: new RemoveAllOf('\x01k'),
+  deleteAllOf: new DeleteAllOf('\x01k'),
   replaceAllOf: new ReplaceAllOf({ key: '\x01k', pairs: ['\x01kv', '\x01kw'], retention: none }),
-  offer: new Offer('i\xff'),
+  add: new Add('i\xff'),
   poll: new Poll(),
   awaitItem: new AwaitItem(300),
   take: new Take(300),
@@ -76,14 +64,14 @@ const change = ['update', 300, Uint8Array.of(107), Uint8Array.of(118), undefined
 const largeChange = ['update', 301, Uint8Array.of(107), Uint8Array.of(118), null]
 
 const results: Readonly<Record<string, readonly [operation: Operation<unknown>, result: unknown]>> = {
-  put: [operations['put']!, 'v\xff'],
-  'put, of none': [operations['put']!, undefined],
-  replaceValue: [operations['replaceValue']!, true],
+  set: [operations['set']!, undefined],
+  setIfAbsent: [operations['setIfAbsent']!, true],
+  getAndSet: [operations['getAndSet']!, 'v\xff'],
+  'getAndSet, of none': [operations['getAndSet']!, undefined],
+  compareAndSet: [operations['compareAndSet']!, true],
   increment: [operations['increment']!, -300],
-  removeKey: [operations['removeKey']!, false],
-  putAll: [operations['putAll']!, undefined],
-  containsValue: [operations['containsValue']!, { isFound: true, next: 0, through: 0 }],
-  searchValue: [operations['searchValue']!, { isFound: false, next: 2, through: 300 }],
+  delete: [operations['delete']!, false],
+  setAll: [operations['setAll']!, undefined],
   size: [operations['size']!, 300],
   getVersioned: [operations['getVersioned']!, { version: 300, value: 'v' }],
   pairsOf: [operations['pairsOf']!, ['\x01kv', '']],
@@ -100,11 +88,11 @@ const results: Readonly<Record<string, readonly [operation: Operation<unknown>, 
 const aMap: FilledMachine = {
   create: () => new MapStateMachine(),
   fill: (_, [one, other]) => {
-    one.submit(new map.Put({ key: 'a', value: 'v\xff', retention: none }))
+    one.submit(new map.SetValue({ key: 'a', value: 'v\xff', retention: none }))
     other.submit(new Subscribe({ id: 3, topic: 'k' }))
-    one.submit(new map.Put({ key: 'k', value: 'w', retention: brief }))
-    one.submit(new map.Put({ key: 'k', value: 'x', retention: brief }))
-    one.submit(new map.Remove('a'))
+    one.submit(new map.SetValue({ key: 'k', value: 'w', retention: brief }))
+    one.submit(new map.SetValue({ key: 'k', value: 'x', retention: brief }))
+    one.submit(new map.GetAndDelete('a'))
   },
 }
 
@@ -118,7 +106,7 @@ const machines: Readonly<Record<string, FilledMachine>> = {
   'a queue': {
     create: () => new QueueStateMachine(),
     fill: (_, [one, other]) => {
-      for (const item of ['a', 'b']) one.submit(new Offer(item))
+      for (const item of ['a', 'b']) one.submit(new Add(item))
       one.submit(new Poll())
       other.submit(new AwaitItem(2))
       one.submit(new AwaitItem(1))

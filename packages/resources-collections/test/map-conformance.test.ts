@@ -3,8 +3,7 @@ import { testStateMachine } from '@copycat/resource-manager/test/conformance'
 import { describe, it } from 'vitest'
 import * as operations from '../src/map/map-operations.ts'
 import { MapStateMachine } from '../src/map/map-state-machine.ts'
-import { ContainsValue } from '../src/map/value-search.ts'
-import { prefixEnd, ReadRange, RemoveRange } from '../src/sorted-map/sorted-map-operations.ts'
+import { prefixEnd, ReadRange, DeleteRange } from '../src/sorted-map/sorted-map-operations.ts'
 import { SortedMapStateMachine } from '../src/sorted-map/sorted-map-state-machine.ts'
 
 const whole = { after: 0, through: 0, maxCount: 1000 }
@@ -18,22 +17,22 @@ testStateMachine({
     return random.pick([
       new Subscribe({ id: random.integer(2), topic: random.pick(['', 'a']) }),
       new Unsubscribe(random.integer(2)),
-      new operations.PutIfVersion({ key, version: random.pick([0, index - 1]), value, retention }),
-      new operations.RemoveIfVersion({ key, version: index - 1 }),
-      new operations.Put({ key, value, retention }),
-      new operations.PutIfAbsent({ key, value, retention }),
+      new operations.SetIfVersion({ key, version: random.pick([0, index - 1]), value, retention }),
+      new operations.DeleteIfVersion({ key, version: index - 1 }),
+      new operations.SetValue({ key, value, retention }),
+      new operations.SetIfAbsent({ key, value, retention }),
+      new operations.GetAndSet({ key, value, retention }),
       new operations.Replace({ key, value, retention }),
-      new operations.Remove(key),
-      new operations.ReplaceValue({ key, expected: value, value: other, retention }),
-      new operations.RemoveValue({ key, value }),
-      new operations.PutAll({ fields: [key, value, other, value], retention }),
+      new operations.GetAndDelete(key),
+      new operations.CompareAndSet({ acceptsNone: false, key, expected: value, value: other, retention }),
+      new operations.CompareAndDelete({ key, value }),
+      new operations.SetAll({ fields: [key, value, other, value], retention }),
       new operations.Increment({ key, by: random.pick([1, -200, 2 ** 40, Number.MAX_SAFE_INTEGER]), retention }),
-      new operations.RemoveKeys([key, 'c']),
+      new operations.DeleteAll([key, 'c']),
       new operations.Clear(),
-      new operations.RemoveKey(key),
+      new operations.Delete(key),
       new operations.Get(key),
-      new operations.ContainsKey(key),
-      new ContainsValue(value),
+      new operations.Has(key),
       new operations.GetAll([key, other]),
     ])
   },
@@ -60,11 +59,11 @@ describe('a sorted map', () => {
       return random.pick([
         new Subscribe({ id: random.integer(2), topic: random.pick(['', 'a/']) }),
         new Unsubscribe(random.integer(2)),
-        new operations.Put({ key, value: random.pick(['1', '2']), retention }),
-        new operations.PutAll({ fields: [key, '1', 'b/2', '2'], retention }),
-        new operations.RemoveKeys([key, 'c']),
+        new operations.SetValue({ key, value: random.pick(['1', '2']), retention }),
+        new operations.SetAll({ fields: [key, '1', 'b/2', '2'], retention }),
+        new operations.DeleteAll([key, 'c']),
         new operations.Increment({ key, by: random.integer(400) - 200, retention }),
-        new RemoveRange({ from: key, to: 'b/2' }),
+        new DeleteRange({ from: key, to: 'b/2' }),
       ])
     },
     probes: [new ReadRange({ ...range, reverse: false }), new ReadRange({ ...range, reverse: true }), new operations.Size()],

@@ -4,7 +4,7 @@ import { settled } from '@copycat/resource-manager/test/worlds'
 import { createFixture } from '@copycat/resource-manager/testing'
 import { describe, expect, it } from 'vitest'
 import { DistributedMap, DistributedSortedMap } from '../src/index.ts'
-import { Get, Increment, Put } from '../src/map/map-operations.ts'
+import { Get, Increment, SetValue } from '../src/map/map-operations.ts'
 
 const [max, min] = [Number.MAX_SAFE_INTEGER, Number.MIN_SAFE_INTEGER]
 const refusal = { code: 'COPYCAT_APPLICATION', outcome: 'not-applied' }
@@ -29,7 +29,7 @@ describe.each([
       await map.set('n', edge - 1)
       for (const sum of [edge + 0, edge + 1]) {
         expect(await map.increment('n')).toBe(sum)
-        expect(await map.replaceIf('n', sum, sum)).toBe(true)
+        expect(await map.compareAndSet('n', sum, sum)).toBe(true)
       }
     }
     expect([await map.increment('low', min), await map.increment('low', max)]).toEqual([min, 0])
@@ -89,7 +89,7 @@ describe.each([
     })
     await settled()
     expect(changes).toEqual([
-      ['put', undefined, 5],
+      ['set', undefined, 5],
       ['update', 5, 7],
     ])
     expect([copy.get('n'), seen]).toEqual([7, [5, 7]])
@@ -101,7 +101,7 @@ it.each(['cc05', 'cd0005', 'ce00000005', 'd005', 'd10005', 'd200000005', 'ca40a0
   'increment accepts %s, which another MessagePack encoder may write for 5',
   (hex) => {
     const session = new StateMachineTester(DistributedMap.stateMachine()).register()
-    session.submit(new Put({ key: 'n', value: Buffer.from(hex, 'hex'), retention: permanent }))
+    session.submit(new SetValue({ key: 'n', value: Buffer.from(hex, 'hex'), retention: permanent }))
     expect(session.submit(new Increment({ key: 'n', by: 1, retention: permanent }))).toBe(6)
     expect(opaqueText(session.submit(new Get('n'))!)).toBe('\x06')
   },

@@ -25,7 +25,7 @@ class Model {
 
   put(key: string, value: number, party: number, { ttl = Infinity, persistence }: WriteOptions): void {
     const previous = this.entries.get(key)?.value
-    this.changes.push({ type: previous === undefined ? 'put' : 'update', key, value, previous })
+    this.changes.push({ type: previous === undefined ? 'set' : 'update', key, value, previous })
     this.entries.set(key, {
       value,
       due: this.now + ttl,
@@ -46,7 +46,7 @@ class Model {
     })
   }
 
-  remove(key: string, type: 'remove' | 'expire'): void {
+  remove(key: string, type: 'delete' | 'expire'): void {
     const entry = this.entries.get(key)
     if (entry === undefined) return
     this.entries.delete(key)
@@ -67,15 +67,15 @@ class Model {
 
 interface Step {
   readonly kind:
-    | 'put'
-    | 'putIfAbsent'
+    | 'set'
+    | 'setIfAbsent'
     | 'replace'
-    | 'replaceValue'
-    | 'replaceIfVersion'
-    | 'compute'
-    | 'remove'
-    | 'removeIfVersion'
-    | 'putAll'
+    | 'compareAndSet'
+    | 'setIfVersion'
+    | 'update'
+    | 'delete'
+    | 'deleteIfVersion'
+    | 'setAll'
     | 'clear'
     | 'advance'
     | 'end'
@@ -88,16 +88,16 @@ interface Step {
 
 const step: fc.Arbitrary<Step> = fc.record({
   kind: fc.constantFrom(
-    'put',
-    'put',
-    'putIfAbsent',
+    'set',
+    'set',
+    'setIfAbsent',
     'replace',
-    'replaceValue',
-    'replaceIfVersion',
-    'compute',
-    'remove',
-    'removeIfVersion',
-    'putAll',
+    'compareAndSet',
+    'setIfVersion',
+    'update',
+    'delete',
+    'deleteIfVersion',
+    'setAll',
     'clear',
     'advance',
     'end',
@@ -124,19 +124,19 @@ async function run(
   const other = parties[1 - party]!.resource
   const present = model.entries.get(key)?.value
   switch (kind) {
-    case 'put':
-      expect(await map.set(key, value, options)).toBe(present)
+    case 'set':
+      expect(await map.set(key, value, options)).toBe(undefined)
       return model.put(key, value, party, options)
-    case 'putIfAbsent':
-      expect(await map.setIfAbsent(key, value, options)).toBe(present)
+    case 'setIfAbsent':
+      expect(await map.setIfAbsent(key, value, options)).toBe(present === undefined)
       return present === undefined ? model.put(key, value, party, options) : undefined
     case 'replace':
-      expect(await map.replace(key, value, options)).toBe(present)
+      expect(await map.replace(key, value, options)).toBe(present !== undefined)
       return present === undefined ? undefined : model.put(key, value, party, options)
-    case 'replaceValue':
-      expect(await map.replaceIf(key, 1, value, options)).toBe(present === 1)
+    case 'compareAndSet':
+      expect(await map.compareAndSet(key, 1, value, options)).toBe(present === 1)
       return present === 1 ? model.put(key, value, party, options) : undefined
-    case 'replaceIfVersion': {
+    case 'setIfVersion': {
       const before = await map.getVersioned(key)
       const isBetween = milliseconds < 20
       if (isBetween) {
@@ -145,21 +145,21 @@ async function run(
         await other.set(key, present ?? 0)
         model.put(key, present ?? 0, 1 - party, {})
       }
-      expect(await map.replaceIfVersion(key, before?.version ?? 0, value, options)).toBe(!isBetween)
+      expect(await map.setIfVersion(key, before?.version ?? 0, value, options)).toBe(!isBetween)
       return isBetween ? undefined : model.put(key, value, party, options)
     }
-    case 'compute': {
-      const next = present === undefined ? value : present === value ? undefined : present + 1
-      expect(await map.compute(key, () => next, options)).toBe(next)
-      return next === undefined ? model.remove(key, 'remove') : model.update(key, next, party, options)
+    case 'update': {
+      const next = present === undefined ? value : present + 1
+      expect(await map.update(key, () => next, options)).toBe(next)
+      return model.update(key, next, party, options)
     }
-    case 'remove':
-      expect(await map.delete(key)).toBe(present)
-      return model.remove(key, 'remove')
-    case 'removeIfVersion':
+    case 'delete':
+      expect(await map.delete(key)).toBe(present !== undefined)
+      return model.remove(key, 'delete')
+    case 'deleteIfVersion':
       expect(await map.deleteIfVersion(key, (await other.getVersioned(key))?.version ?? 0)).toBe(present !== undefined)
-      return model.remove(key, 'remove')
-    case 'putAll':
+      return model.remove(key, 'delete')
+    case 'setAll':
       await map.setAll(
         [
           ['c', value],
@@ -171,7 +171,7 @@ async function run(
       return model.put('a', value, party, options)
     case 'clear':
       await map.clear()
-      for (const each of [...model.entries.keys()]) model.remove(each, 'remove')
+      for (const each of [...model.entries.keys()]) model.remove(each, 'delete')
       return
     case 'advance':
       cluster.advance(milliseconds)

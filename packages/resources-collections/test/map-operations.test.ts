@@ -9,7 +9,6 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import * as operations from '../src/map/map-operations.ts'
 import { MapStateMachine } from '../src/map/map-state-machine.ts'
-import { ContainsValue, SearchValue } from '../src/map/value-search.ts'
 
 const serializer = new Serializer()
 
@@ -27,25 +26,24 @@ const operation: fc.Arbitrary<Operation<unknown>> = fc.oneof(
     .tuple(text, text, retention, fc.maxSafeNat())
     .chain(([key, value, retention, version]) =>
       fc.constantFrom<Operation<unknown>>(
-        new operations.Put({ key, value, retention }),
-        new operations.PutIfAbsent({ key, value, retention }),
+        new operations.SetValue({ key, value, retention }),
+        new operations.SetIfAbsent({ key, value, retention }),
+        new operations.GetAndSet({ key, value, retention }),
         new operations.Replace({ key, value, retention }),
-        new operations.RemoveValue({ key, value }),
-        new operations.ReplaceValue({ key, expected: value, value: key, retention }),
-        new operations.Remove(key),
+        new operations.CompareAndDelete({ key, value }),
+        new operations.CompareAndSet({ acceptsNone: false, key, expected: value, value: key, retention }),
+        new operations.GetAndDelete(key),
         new operations.Get(key),
-        new operations.ContainsKey(key),
-        new ContainsValue(value),
-        new SearchValue({ after: 0, through: 9, value }),
+        new operations.Has(key),
         new operations.Clear(),
         new operations.Size(),
         new operations.GetVersioned(key),
-        new operations.PutIfVersion({ key, version, value, retention }),
-        new operations.RemoveIfVersion({ key, version }),
-        new operations.RemoveKey(key),
+        new operations.SetIfVersion({ key, version, value, retention }),
+        new operations.DeleteIfVersion({ key, version }),
+        new operations.Delete(key),
       ),
     ),
-  list.map((fields) => new operations.PutAll({ fields: [...fields, ...fields], retention: permanent })),
+  list.map((fields) => new operations.SetAll({ fields: [...fields, ...fields], retention: permanent })),
   list.map((keys) => new operations.GetAll(keys)),
   fc
     .record({
@@ -75,14 +73,15 @@ describe('operations of a map', () => {
   it('have the same bytes for keys given as bytes and as text', () => {
     fc.assert(
       fc.property(text, text, (key, value) => {
-        const asBytes = new operations.ReplaceValue({
+        const asBytes = new operations.CompareAndSet({
+          acceptsNone: false,
           key: Buffer.from(key, 'latin1'),
           expected: Buffer.from(value, 'latin1'),
           value: Buffer.from(key, 'latin1'),
           retention: permanent,
         })
         expect(bytesOf(asBytes)).toEqual(
-          bytesOf(new operations.ReplaceValue({ key, expected: value, value: key, retention: permanent })),
+          bytesOf(new operations.CompareAndSet({ acceptsNone: false, key, expected: value, value: key, retention: permanent })),
         )
       }),
     )
@@ -90,7 +89,7 @@ describe('operations of a map', () => {
 
   it('refuse to collect more values than fit into an answer', () => {
     const session = new StateMachineTester(new MapStateMachine()).register()
-    session.submit(new operations.Put({ key: 'a', value: 'x'.repeat(1024 * 1024), retention: permanent }))
+    session.submit(new operations.SetValue({ key: 'a', value: 'x'.repeat(1024 * 1024), retention: permanent }))
     expect(session.submit(new operations.GetAll(['a', 'b']))).toEqual([])
     expect(() => session.submit(new operations.GetAll(Array<string>(16).fill('a')))).toThrow(
       expect.objectContaining({ code: 'COPYCAT_RESULT_TOO_LARGE' }),
@@ -116,7 +115,7 @@ describe('operations of a map', () => {
         })
         expect(outcomes[0]).toBe(outcomes[1])
       }),
-      { examples: [[new operations.Put({ key: '', value: 'value', retention: permanent }), new Uint8Array(), 0]] },
+      { examples: [[new operations.SetValue({ key: '', value: 'value', retention: permanent }), new Uint8Array(), 0]] },
     )
   })
 })

@@ -138,7 +138,7 @@ describe('DistributedMap, watched', () => {
     await watch.stop()
     const state = new Map<string, number>()
     for (const { type, key, value } of watch.changes)
-      if (type === 'put' || type === 'update') state.set(key, value!)
+      if (type === 'set' || type === 'update') state.set(key, value!)
       else state.delete(key)
     expect(state).toEqual(
       new Map([
@@ -168,10 +168,10 @@ describe('DistributedMap, watched', () => {
     const second = new Reader(map, { from: first.last })
     await writer.set('c', 3)
     await second.stop()
-    expect(second.items.map((item) => item.type)).toEqual(['update', 'put', 'remove', 'put'])
+    expect(second.items.map((item) => item.type)).toEqual(['update', 'set', 'delete', 'set'])
     const third = new Reader(map, { from: first.last, key: 'a' })
     await third.stop()
-    expect(third.items.map((item) => item.type)).toEqual(['update', 'remove'])
+    expect(third.items.map((item) => item.type)).toEqual(['update', 'delete'])
   })
 
   it('continues after any stored position, also between changes of one command', async () => {
@@ -216,10 +216,10 @@ describe('DistributedMap, watched', () => {
     await other!.resource.set('a', 1)
     const state = new Reader(one!.resource, { initial: true })
     await state.stop()
-    expect(state.items).toMatchObject([{ type: 'put', key: 'a', ordinal: 0 }])
+    expect(state.items).toMatchObject([{ type: 'set', key: 'a', ordinal: 0 }])
     const again = new Reader(one!.resource, { initial: true, from: state.changes[0]! })
     await again.stop()
-    expect(again.items).toMatchObject([{ type: 'gap' }, { type: 'put', key: 'a' }])
+    expect(again.items).toMatchObject([{ type: 'gap' }, { type: 'set', key: 'a' }])
   })
 
   it('continues in a new session without a gap while the map keeps the changes', async () => {
@@ -320,7 +320,7 @@ describe('DistributedMap, watched', () => {
       types.push(change.type)
       if (types.length === 2) break
     }
-    expect(types).toEqual(['gap', 'put'])
+    expect(types).toEqual(['gap', 'set'])
   })
 
   it('starts with a gap after a position in a deleted map, also if the new map has no changes yet', async () => {

@@ -33,7 +33,7 @@ class Taker {
 }
 
 const step = fc.record({
-  kind: fc.constantFrom('offer', 'offer', 'take', 'take', 'take', 'poll', 'abort', 'clear', 'end', 'hang'),
+  kind: fc.constantFrom('add', 'add', 'take', 'take', 'take', 'poll', 'abort', 'clear', 'end', 'hang'),
   party: fc.nat(2),
   which: fc.nat(3),
 })
@@ -58,9 +58,9 @@ export async function behavesAsAList(
       const run = async ({ kind, party, which }: Step): Promise<void> => {
         const { resource: queue, client } = parties[party]!
         const waiting = takers.filter(({ expected }) => expected === 'waiting')
-        if (kind === 'offer') {
+        if (kind === 'add') {
           items.push(++offered)
-          await producer.offer(offered)
+          await producer.add(offered)
         } else if (kind === 'take') {
           takers.push(new Taker(party, queue))
           line.push(takers.at(-1)!)

@@ -153,7 +153,6 @@ export class DistributedBarrier extends CoordinationResource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedBarrier')
 
   static readonly type = 'barrier'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new BarrierStateMachine()
@@ -164,8 +163,8 @@ export class DistributedBarrier extends CoordinationResource {
    * stored number differs, it is kept, and a warning is logged. {@link setParties} changes it.
    */
   async initialize(parties: number, options?: CallOptions): Promise<number> {
-    checkOptions(options, callRules)
-    checkInteger('parties', parties, 1)
+    checkOptions(options, callRules, 'initialize(options)')
+    checkInteger('initialize(parties)', parties, 1)
     const stored = await this.submit(new SetParties({ parties, ifUnset: true }), options)
     this.warnIfDifferent('parties', { stored, given: parties }, 'setParties')
     return stored
@@ -176,8 +175,8 @@ export class DistributedBarrier extends CoordinationResource {
    * pass.
    */
   async setParties(parties: number, options?: CallOptions): Promise<void> {
-    checkOptions(options, callRules)
-    checkInteger('parties', parties, 1)
+    checkOptions(options, callRules, 'setParties(options)')
+    checkInteger('setParties(parties)', parties, 1)
     await this.submit(new SetParties({ parties, ifUnset: false }), options)
   }
 
@@ -188,7 +187,7 @@ export class DistributedBarrier extends CoordinationResource {
    * {@link initialize}.
    */
   async await(options: AcquireOptions = {}): Promise<number> {
-    checkOptions(options, callRules)
+    checkOptions(options, callRules, 'await(options)')
     const request = this.nextRequest()
     return this.awaitEvent<RoundEnd, number>(
       {
@@ -214,14 +213,14 @@ export class DistributedBarrier extends CoordinationResource {
 
   /** Returns the number of parties, or 0 before {@link initialize}. */
   async parties(options?: StrongReadOptions): Promise<number> {
-    checkOptions(options, strongReadRules)
+    checkOptions(options, strongReadRules, 'parties(options)')
     const [parties] = await this.submit(new BarrierState(), options)
     return parties
   }
 
   /** Returns the number of waiting parties. */
   async waiting(options?: StrongReadOptions): Promise<number> {
-    checkOptions(options, strongReadRules)
+    checkOptions(options, strongReadRules, 'waiting(options)')
     const [, waiting] = await this.submit(new BarrierState(), options)
     return waiting
   }

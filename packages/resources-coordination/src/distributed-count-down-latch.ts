@@ -127,7 +127,6 @@ export class DistributedCountDownLatch extends CoordinationResource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedCountDownLatch')
 
   static readonly type = 'count-down-latch'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new LatchStateMachine()
@@ -135,20 +134,20 @@ export class DistributedCountDownLatch extends CoordinationResource {
 
   /** Sets the count if it is 0. Returns whether it did. */
   async trySetCount(count: number, options?: CallOptions): Promise<boolean> {
-    checkOptions(options, callRules)
-    checkInteger('count', count, 1)
+    checkOptions(options, callRules, 'trySetCount(options)')
+    checkInteger('trySetCount(count)', count, 1)
     return this.submit(new TrySetCount(count), options)
   }
 
   /** Reduces the count by 1, but not below 0. Returns the new count. */
   async countDown(options?: CallOptions): Promise<number> {
-    checkOptions(options, callRules)
+    checkOptions(options, callRules, 'countDown(options)')
     return this.submit(new CountDown(), options)
   }
 
   /** Returns the count. 0: the latch is open. */
   async getCount(options?: StrongReadOptions): Promise<number> {
-    checkOptions(options, strongReadRules)
+    checkOptions(options, strongReadRules, 'getCount(options)')
     return this.submit(new GetCount(), options)
   }
 
@@ -158,7 +157,7 @@ export class DistributedCountDownLatch extends CoordinationResource {
    * in the meantime.
    */
   async await(options: AcquireOptions = {}): Promise<void> {
-    checkOptions(options, callRules)
+    checkOptions(options, callRules, 'await(options)')
     const request = this.nextRequest()
     await this.awaitEvent<{ readonly request: number }, void>(
       {

@@ -182,7 +182,6 @@ export class DistributedGroup<T> extends CoordinationResource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedGroup')
 
   static readonly type = 'group'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new GroupStateMachine()
@@ -193,7 +192,7 @@ export class DistributedGroup<T> extends CoordinationResource {
    * again as the newest member. If the group is deleted, the membership ends, and the `onDelete` option is called.
    */
   async join(metadata: T, joining: JoinOptions = {}): Promise<GroupMembership> {
-    checkOptions(joining, joinRules)
+    checkOptions(joining, joinRules, 'join(joining)')
     const { onDelete, ...options } = joining
     const bound = onDelete && bindAsyncContext(onDelete)
     // The membership outlives the application request that called `join`, so it must not keep that async context.
@@ -251,7 +250,7 @@ export class DistributedGroup<T> extends CoordinationResource {
     if (isGone) deleted()
     else listeners.push(this.onGap(rejoin))
     const leave = async (leaveOptions?: CallOptions): Promise<void> => {
-      checkOptions(leaveOptions, callRules)
+      checkOptions(leaveOptions, callRules, 'leave(options)')
       end()
       await this.submitRelease(new Leave(request), leaveOptions)
     }
@@ -269,7 +268,7 @@ export class DistributedGroup<T> extends CoordinationResource {
    * @throws {ResultTooLargeError} for more than 20,000 members.
    */
   async members(options: StrongReadOptions & DecodeErrorOptions = {}): Promise<GroupMember<T>[]> {
-    checkOptions(options, { ...strongReadRules, onDecodeError: checkCallback })
+    checkOptions(options, { ...strongReadRules, onDecodeError: checkCallback }, 'members(options)')
     const decoder = new ValueDecoder(this, options)
     const members = await this.submit(new Members(), options)
     return members.map((member) => decodeMember<T>(decoder, member)).filter((member) => member !== undecodable)
@@ -280,7 +279,7 @@ export class DistributedGroup<T> extends CoordinationResource {
    * @throws {SerializationError} if its metadata is undecodable: all programs must agree on who is the oldest.
    */
   async oldest(options?: StrongReadOptions): Promise<GroupMember<T> | undefined> {
-    checkOptions(options, strongReadRules)
+    checkOptions(options, strongReadRules, 'oldest(options)')
     const [oldest] = await this.submit(new Members(), options)
     return oldest && { id: oldest[0], session: oldest[1], metadata: this.serializer.readObject<T>(oldest[2]) }
   }
@@ -293,6 +292,7 @@ export class DistributedGroup<T> extends CoordinationResource {
 
   /** Calls `listener` with every member that joins later. Resolves when the cluster has registered the listener. */
   async onJoin(listener: (member: GroupMember<T>) => void, options?: ListenerOptions): Promise<Listener> {
+    checkListening('onJoin', listener, options)
     return this.listen(joined, listener, options)
   }
 
@@ -301,6 +301,7 @@ export class DistributedGroup<T> extends CoordinationResource {
    * registered the listener.
    */
   async onLeave(listener: (member: GroupMember<T>) => void, options?: ListenerOptions): Promise<Listener> {
+    checkListening('onLeave', listener, options)
     return this.listen(left, listener, options)
   }
 
@@ -309,7 +310,6 @@ export class DistributedGroup<T> extends CoordinationResource {
     listener: (member: GroupMember<T>) => void,
     options?: ListenerOptions,
   ): Promise<Listener> {
-    checkListening(listener, options)
     const decoder = new ValueDecoder(this, options)
     const tell = (stored: StoredMember): void => {
       const member = decodeMember<T>(decoder, stored)

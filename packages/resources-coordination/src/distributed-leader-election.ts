@@ -1,10 +1,11 @@
 import type { CallOptions, ListenerOptions } from '@copycat/core'
-import { callRules, checkListening, undecodable, ValueDecoder } from '@copycat/kit'
+import { callRules, checkArgumentCount, checkListening, undecodable, ValueDecoder } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
 import {
   bindAsyncContext,
   checkCallback,
   checkOptions,
+  ConfigurationError,
   type InstanceTest,
   type Listener,
   listenerOf,
@@ -54,7 +55,6 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedLeaderElection')
 
   static readonly type = 'leader-election'
-  static readonly version = 1
   private readonly losses = new Listeners<LogIndex>(this.logger)
   private readonly candidacies = new Set<Candidacy>()
 
@@ -68,7 +68,8 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
    * in the meantime; {LockLostError} if the session lease had ended when the result of the election arrived.
    */
   async campaign(options: CampaignOptions<T> = {}): Promise<Leadership> {
-    checkOptions(options, campaignRules)
+    checkArgumentCount('campaign(options?) or onElection(listener, options?)', arguments.length, 0, 1)
+    checkOptions(options, campaignRules, 'campaign(options)')
     const { data, ...acquireOptions } = options
     return this.elected({ ...acquireOptions, data: this.encoded(data) })
   }
@@ -89,8 +90,8 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
    * the listener's promise has settled. If the election is deleted, the candidacy ends, and the `onDelete` option is called.
    */
   async onElection(listener: ElectionListener, options: CandidacyOptions<T> = {}): Promise<Listener> {
-    checkCallback('listener', listener)
-    checkOptions(options, candidacyRules)
+    checkCallback('onElection(listener)', listener)
+    checkOptions(options, candidacyRules, 'onElection(options)')
     const data = this.encoded(options.data)
     const campaign: CandidacyPorts['campaign'] = (limits) => this.elected({ ...limits, data })
     const onDelete = options.onDelete && bindAsyncContext(options.onDelete)
@@ -130,7 +131,7 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
    * candidate.
    */
   async onChange(listener: (leader: Leader<T> | undefined) => void, options?: ListenerOptions): Promise<Listener> {
-    checkListening(listener, options)
+    checkListening('onChange', listener, options)
     const decoder = new ValueDecoder(this, options)
     return this.subscribe(leaderChanged, '', (holder) => listener(this.leaderOf(holder, decoder)), options)
   }
@@ -140,7 +141,7 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
    * cluster.
    */
   onLoss(listener: (epoch: LogIndex) => void): Listener {
-    checkCallback('listener', listener)
+    checkCallback('onLoss(listener)', listener)
     return this.losses.add(listener)
   }
 
@@ -150,21 +151,30 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
    * @throws {NotHeldError} if no such candidate is the leader.
    */
   async resign(options?: CallOptions): Promise<void> {
-    checkOptions(options, callRules)
+    checkOptions(options, callRules, 'resign(options)')
     const leading = [...this.candidacies].filter((candidacy) => candidacy.leads)
     if (leading.length === 0) throw new NotHeldError(`this instance of '${this.path}' is not the leader`)
     await Promise.all(leading.map((candidacy) => candidacy.resign(options)))
   }
 
-  /** Asks the cluster whether the leader with this epoch is still the leader. */
+  /**
+   * Asks the cluster whether the leader with this epoch is still the leader.
+   * @throws (rejects) {ConfigurationError} without an epoch.
+   */
   async isLeader(epoch: LogIndex, options?: StrongReadOptions): Promise<boolean> {
+    if (!Number.isSafeInteger(epoch)) {
+      const message = 'isLeader() needs an epoch: call isLeader(leadership.epoch), or leader() to find out who leads'
+      throw new ConfigurationError('epoch', epoch, 'must be an integer', message)
+    }
+    checkOptions(options, strongReadRules, 'isLeader(options)')
+
     const leader = await this.leader(options)
     return leader?.epoch === epoch
   }
 
   /** Returns the current leader with its data, or `undefined` if there is none. */
   async leader(options?: StrongReadOptions): Promise<Leader<T> | undefined> {
-    checkOptions(options, strongReadRules)
+    checkOptions(options, strongReadRules, 'leader(options)')
     const [holder] = await this.submit(new Holders(this.key), options)
     return this.leaderOf(holder, new ValueDecoder(this, undefined))
   }
@@ -195,7 +205,7 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
       { once: true },
     )
     const resign = async (options?: CallOptions): Promise<void> => {
-      checkOptions(options, callRules)
+      checkOptions(options, callRules, 'resign(options)')
       isResigned = true
       await handle.release(options)
     }

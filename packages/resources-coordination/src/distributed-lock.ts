@@ -1,12 +1,12 @@
 import type { CallOptions, ReadOptions, WriteOptions } from '@copycat/core'
-import { callRules, opaqueText } from '@copycat/kit'
+import { callRules, checkArgumentCount, opaqueText } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
 import { checkCallback, checkOptions, ConfigurationError, type InstanceTest, shareClass } from '@copycat/utils'
 import { NotHeldError } from './errors.ts'
 import { Permits } from './permits/permit-operations.ts'
 import { LockStateMachine } from './permits/lock-state-machine.ts'
 import type { LockHandle, LeasedLockHandle } from './permits/lock-handle.ts'
-import { type AcquireOptions, PermitResource, type Wait } from './permits/permit-resource.ts'
+import { type AcquireOptions, PermitResource, tryRules, type Wait } from './permits/permit-resource.ts'
 import { type StrongReadOptions, strongReadRules } from './coordination-resource.ts'
 
 /**
@@ -21,7 +21,6 @@ export class DistributedLock extends PermitResource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedLock')
 
   static readonly type = 'lock'
-  static readonly version = 1
   private handle: LeasedLockHandle | undefined
   /** Handles whose lock was lost, and whose tasks may not have noticed. The next {@link unlock} may come from such a task. */
   private lost: LeasedLockHandle[] = []
@@ -38,7 +37,7 @@ export class DistributedLock extends PermitResource {
    * @throws {ConfigurationError} unless the key is a string. Convert numbers, so that `17` and `'17'` can't be different locks.
    */
   forKey(key: string): this {
-    if (typeof key !== 'string') throw new ConfigurationError('key', key, 'must be a string')
+    if (typeof key !== 'string') throw new ConfigurationError('forKey(key)', key, 'must be a string')
     const lock = this.withOptions({})
     lock.key = opaqueText(this.serializer.encode(key))
     return lock
@@ -56,7 +55,8 @@ export class DistributedLock extends PermitResource {
    * in the meantime; {LockLostError} if the session lease had ended when the grant arrived.
    */
   async lock(options?: AcquireOptions): Promise<LockHandle> {
-    checkOptions(options, callRules)
+    checkArgumentCount('lock(options?) or withLock(fn, options?)', arguments.length, 0, 1)
+    checkOptions(options, callRules, 'lock(options)')
     return (await this.keep('forever', options))!
   }
 
@@ -68,7 +68,9 @@ export class DistributedLock extends PermitResource {
    * @throws what `fn` throws; and as {@link lock}, in which case `fn` is not called.
    */
   async withLock<T>(fn: (handle: LockHandle) => T | Promise<T>, options?: AcquireOptions): Promise<T> {
-    checkCallback('fn', fn)
+    checkCallback('withLock(fn)', fn)
+    checkOptions(options, callRules, 'withLock(options)')
+
     const handle = await this.lock(options)
     try {
       return await fn(handle)
@@ -79,12 +81,14 @@ export class DistributedLock extends PermitResource {
 
   /**
    * Resolves with a handle, or with `undefined` if the lock does not become available within `timeout`.
-   * @param timeout longest wait in milliseconds. The cluster measures it in logged time. 0: get the lock only if no client holds
-   * it or waits for it. @default 0
+   * @param options `timeout` is the longest wait in milliseconds, which the cluster measures in logged time. It defaults to 0,
+   * whatever `withOptions` says, so the call gets the lock only if no client holds it or waits for it.
+   * @throws as {@link lock} does, but {TimeoutError} only if the cluster cannot be reached for the client's `callTimeout`.
    */
-  async tryLock(timeout: number = 0, options?: AcquireOptions): Promise<LockHandle | undefined> {
-    checkOptions(options, callRules)
-    return this.keep(timeout, options)
+  async tryLock(options?: AcquireOptions): Promise<LockHandle | undefined> {
+    checkArgumentCount('tryLock(options?)', arguments.length, 0, 1)
+    checkOptions(options, tryRules, 'tryLock(options)')
+    return this.keep(options?.timeout ?? 0, { signal: options?.signal })
   }
 
   /**
@@ -94,7 +98,7 @@ export class DistributedLock extends PermitResource {
    *   was waiting for it, because the caller may be the task that lost it.
    */
   async unlock(options?: CallOptions): Promise<void> {
-    checkOptions(options, callRules)
+    checkOptions(options, callRules, 'unlock(options)')
     const { handle } = this
     this.lost = this.lost.filter(({ isMissed }) => isMissed)
     if (this.lost.shift() !== undefined) {
@@ -111,7 +115,7 @@ export class DistributedLock extends PermitResource {
 
   /** Whether any client holds the lock. */
   async isLocked(options?: StrongReadOptions): Promise<boolean> {
-    checkOptions(options, strongReadRules)
+    checkOptions(options, strongReadRules, 'isLocked(options)')
     const [, available] = await this.submit(new Permits(this.key), options)
     return available === 0
   }

@@ -46,7 +46,6 @@ export class DistributedRateLimiter extends Resource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedRateLimiter')
 
   static readonly type = 'rate-limiter'
-  static readonly version = 1
   static readonly evictsOverQuota = true
 
   static stateMachine(): StateMachine {
@@ -59,8 +58,8 @@ export class DistributedRateLimiter extends Resource {
    * @throws {ConfigurationError}
    */
   of(name: string, options: RateLimitOptions): RateLimit {
-    checkText('name', name)
-    checkOptions(options, limitRules)
+    checkText('of(name)', name)
+    checkOptions(options, limitRules, 'of(options)')
     const copy = { ...options }
     checkInteger('max', copy.max, 1, maxTokens)
     checkInteger('duration', copy.duration, minDuration, maxDuration)

@@ -1,9 +1,9 @@
-import { callRules } from '@copycat/kit'
+import { callRules, checkArgumentCount } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
 import { checkOptions, type InstanceTest, shareClass } from '@copycat/utils'
 import { PermitStateMachine } from './permits/permit-state-machine.ts'
 import type { LockHandle } from './permits/lock-handle.ts'
-import { type AcquireOptions, PermitResource } from './permits/permit-resource.ts'
+import { type AcquireOptions, PermitResource, tryRules } from './permits/permit-resource.ts'
 
 /** The number of permits of a read-write lock: more than there will ever be readers. */
 const maxReaders = 2 ** 32
@@ -16,7 +16,6 @@ export class DistributedReadWriteLock extends PermitResource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedReadWriteLock')
 
   static readonly type = 'read-write-lock'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new PermitStateMachine(maxReaders, 'fixed')
@@ -24,25 +23,29 @@ export class DistributedReadWriteLock extends PermitResource {
 
   /** Acquires a read lock, which other readers may hold at the same time. */
   async readLock(options?: AcquireOptions): Promise<LockHandle> {
-    checkOptions(options, callRules)
+    checkArgumentCount('readLock(options?)', arguments.length, 0, 1)
+    checkOptions(options, callRules, 'readLock(options)')
     return (await this.obtain(1, 'forever', { ...options, operation: 'readLock' }))!
   }
 
   /** Acquires the write lock, which excludes all readers and other writers. */
   async writeLock(options?: AcquireOptions): Promise<LockHandle> {
-    checkOptions(options, callRules)
+    checkArgumentCount('writeLock(options?)', arguments.length, 0, 1)
+    checkOptions(options, callRules, 'writeLock(options)')
     return (await this.obtain(maxReaders, 'forever', { ...options, operation: 'writeLock' }))!
   }
 
-  /** Same as {@link readLock}, but resolves with `undefined` after `timeout` milliseconds of logged time. @default 0 */
-  async tryReadLock(timeout: number = 0, options?: AcquireOptions): Promise<LockHandle | undefined> {
-    checkOptions(options, callRules)
-    return this.obtain(1, timeout, { ...options, operation: 'tryReadLock' })
+  /** Same as {@link readLock}, but resolves with `undefined` after `timeout` milliseconds, which defaults to 0. */
+  async tryReadLock(options?: AcquireOptions): Promise<LockHandle | undefined> {
+    checkArgumentCount('tryReadLock(options?)', arguments.length, 0, 1)
+    checkOptions(options, tryRules, 'tryReadLock(options)')
+    return this.obtain(1, options?.timeout ?? 0, { signal: options?.signal, operation: 'tryReadLock' })
   }
 
-  /** Same as {@link writeLock}, but resolves with `undefined` after `timeout` milliseconds of logged time. @default 0 */
-  async tryWriteLock(timeout: number = 0, options?: AcquireOptions): Promise<LockHandle | undefined> {
-    checkOptions(options, callRules)
-    return this.obtain(maxReaders, timeout, { ...options, operation: 'tryWriteLock' })
+  /** Same as {@link writeLock}, but resolves with `undefined` after `timeout` milliseconds, which defaults to 0. */
+  async tryWriteLock(options?: AcquireOptions): Promise<LockHandle | undefined> {
+    checkArgumentCount('tryWriteLock(options?)', arguments.length, 0, 1)
+    checkOptions(options, tryRules, 'tryWriteLock(options)')
+    return this.obtain(maxReaders, options?.timeout ?? 0, { signal: options?.signal, operation: 'tryWriteLock' })
   }
 }

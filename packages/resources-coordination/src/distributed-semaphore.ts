@@ -1,12 +1,12 @@
 import type { CallOptions } from '@copycat/core'
-import { callRules } from '@copycat/kit'
+import { callRules, checkArgumentCount } from '@copycat/kit'
 import type { StateMachine } from '@copycat/state-machine'
 import { checkInteger, checkOptions, type InstanceTest, shareClass } from '@copycat/utils'
 import { type StrongReadOptions, strongReadRules } from './coordination-resource.ts'
 import { AddPermits, Permits, maxPermits, noKey, SetPermits } from './permits/permit-operations.ts'
 import { PermitStateMachine } from './permits/permit-state-machine.ts'
 import type { LockHandle } from './permits/lock-handle.ts'
-import { type AcquireOptions, PermitResource } from './permits/permit-resource.ts'
+import { type AcquireOptions, PermitResource, tryRules } from './permits/permit-resource.ts'
 
 /**
  * A number of permits that clients hold and release. Permits are granted strictly in request order, so a small request waits
@@ -17,7 +17,6 @@ export class DistributedSemaphore extends PermitResource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedSemaphore')
 
   static readonly type = 'semaphore'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new PermitStateMachine(0)
@@ -28,8 +27,8 @@ export class DistributedSemaphore extends PermitResource {
    * If the stored total differs, it is kept, and a warning is logged. {@link setPermits} changes it.
    */
   async initialize(permits: number, options?: CallOptions): Promise<number> {
-    checkOptions(options, callRules)
-    checkInteger('permits', permits, 1, maxPermits)
+    checkOptions(options, callRules, 'initialize(options)')
+    checkInteger('initialize(permits)', permits, 1, maxPermits)
     const stored = await this.submit(new SetPermits({ permits, ifUnset: true }), options)
     this.warnIfDifferent('permits', { stored, given: permits }, 'setPermits')
     return stored
@@ -40,39 +39,40 @@ export class DistributedSemaphore extends PermitResource {
    * granted until enough are released. A request for more than the total waits until the total grows, and blocks later requests.
    */
   async setPermits(permits: number, options?: CallOptions): Promise<void> {
-    checkOptions(options, callRules)
-    checkInteger('permits', permits, 0, maxPermits)
+    checkOptions(options, callRules, 'setPermits(options)')
+    checkInteger('setPermits(permits)', permits, 0, maxPermits)
     await this.submit(new SetPermits({ permits, ifUnset: false }), options)
   }
 
   /** Acquires this many permits, and resolves with their handle. */
   async acquire(permits: number = 1, options?: AcquireOptions): Promise<LockHandle> {
-    checkOptions(options, callRules)
-    checkInteger('permits', permits, 1, maxPermits)
+    checkArgumentCount('acquire(permits?, options?)', arguments.length, 0, 2)
+    checkOptions(options, callRules, 'acquire(options)')
+    checkInteger('acquire(permits)', permits, 1, maxPermits)
     return (await this.obtain(permits, 'forever', { ...options, operation: 'acquire' }))!
   }
 
   /**
-   * Same as {@link acquire}, but resolves with `undefined` after `timeout` milliseconds of logged time.
-   * @default 1 permit, 0 milliseconds
+   * Same as {@link acquire}, but resolves with `undefined` after `timeout` milliseconds, which defaults to 0.
    */
-  async tryAcquire(permits: number = 1, timeout: number = 0, options?: AcquireOptions): Promise<LockHandle | undefined> {
-    checkOptions(options, callRules)
-    checkInteger('permits', permits, 1, maxPermits)
-    return this.obtain(permits, timeout, { ...options, operation: 'tryAcquire' })
+  async tryAcquire(permits: number = 1, options?: AcquireOptions): Promise<LockHandle | undefined> {
+    checkArgumentCount('tryAcquire(permits?, options?)', arguments.length, 0, 2)
+    checkOptions(options, tryRules, 'tryAcquire(options)')
+    checkInteger('tryAcquire(permits)', permits, 1, maxPermits)
+    return this.obtain(permits, options?.timeout ?? 0, { signal: options?.signal, operation: 'tryAcquire' })
   }
 
   /** Returns the number of permits that no client holds. */
   async availablePermits(options?: StrongReadOptions): Promise<number> {
-    checkOptions(options, strongReadRules)
+    checkOptions(options, strongReadRules, 'availablePermits(options)')
     const [, available] = await this.submit(new Permits(noKey), options)
     return available
   }
 
   /** Adds permits, or removes some if `count` is negative. Returns the new total. Current holders keep their permits. */
   async addPermits(count: number, options?: CallOptions): Promise<number> {
-    checkOptions(options, callRules)
-    checkInteger('count', count, -maxPermits, maxPermits)
+    checkOptions(options, callRules, 'addPermits(options)')
+    checkInteger('addPermits(count)', count, -maxPermits, maxPermits)
     return this.submit(new AddPermits(count), options)
   }
 }

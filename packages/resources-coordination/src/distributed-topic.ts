@@ -93,7 +93,6 @@ export class DistributedTopic<T> extends CoordinationResource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedTopic')
 
   static readonly type = 'topic'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new TopicStateMachine()
@@ -104,7 +103,7 @@ export class DistributedTopic<T> extends CoordinationResource {
    * it.
    */
   async publish(message: T, options?: CallOptions): Promise<void> {
-    checkOptions(options, callRules)
+    checkOptions(options, callRules, 'publish(options)')
     return this.submitDecoded(new Publish(this.serializer.encode(message)), () => undefined, options)
   }
 
@@ -115,7 +114,7 @@ export class DistributedTopic<T> extends CoordinationResource {
 
   /** Calls `listener` with every later message. Resolves when the cluster has registered the subscription. */
   async onMessage(listener: (message: T) => void, options?: ListenerOptions): Promise<Listener> {
-    checkListening(listener, options)
+    checkListening('onMessage', listener, options)
     const decoder = new ValueDecoder(this, options)
     return this.subscribe(published, '', (message) => decoder.notify(message, listener), options)
   }

@@ -40,7 +40,7 @@ export function groupSource<T>(
   decoder: ValueDecoder,
   read: (options: ReadOptions) => Promise<readonly StoredMember[]>,
 ): CopySource<LogIndex, GroupMember<T>> {
-  const update = (type: 'put' | 'remove', stored: StoredMember): EntryUpdate<LogIndex, GroupMember<T>> => ({
+  const update = (type: 'set' | 'delete', stored: StoredMember): EntryUpdate<LogIndex, GroupMember<T>> => ({
     id: String(stored[0]),
     type,
     version: stored[0],
@@ -53,10 +53,10 @@ export function groupSource<T>(
     topic: '',
     updateOf: (event) => {
       const [joining, leaving] = [joined.match(event), left.match(event)]
-      return joining === undefined ? leaving && update('remove', leaving.value) : update('put', joining.value)
+      return joining === undefined ? leaving && update('delete', leaving.value) : update('set', joining.value)
     },
     async *state(options) {
-      for (const member of await read(options)) yield update('put', member)
+      for (const member of await read(options)) yield update('set', member)
     },
   }
 }

@@ -94,7 +94,12 @@ describe('locks by key leave nothing behind', () => {
       const waits = times(100, (at) => {
         const lock = other!.resource.forKey(`${at}`)
         const { signal } = controller
-        return Promise.allSettled([lock.lock({ signal }), lock.lock({ timeout: 50 }), lock.tryLock(50), lock.tryLock()])
+        return Promise.allSettled([
+          lock.lock({ signal }),
+          lock.lock({ timeout: 50 }),
+          lock.tryLock({ timeout: 50 }),
+          lock.tryLock(),
+        ])
       })
       await settled()
       controller.abort()

@@ -117,7 +117,8 @@ const lock: Kind<DistributedLock> = {
   type: DistributedLock,
   permits: 1,
   sizes: [1],
-  ask: (resource, _permits, wait, signal) => (wait === Infinity ? resource.lock({ signal }) : resource.tryLock(wait, { signal })),
+  ask: (resource, _permits, wait, signal) =>
+    wait === Infinity ? resource.lock({ signal }) : resource.tryLock({ timeout: wait, signal }),
 }
 /** Each request comes with one for another key, which must make no difference. */
 export const keyedLock: Kind<DistributedLock> = {
@@ -135,8 +136,8 @@ export const readWriteLock: Kind<DistributedReadWriteLock> = {
   permits: 100,
   sizes: [1, 100],
   ask: (resource, permits, wait, signal) => {
-    if (permits === 1) return wait === Infinity ? resource.readLock({ signal }) : resource.tryReadLock(wait, { signal })
-    return wait === Infinity ? resource.writeLock({ signal }) : resource.tryWriteLock(wait, { signal })
+    if (permits === 1) return wait === Infinity ? resource.readLock({ signal }) : resource.tryReadLock({ timeout: wait, signal })
+    return wait === Infinity ? resource.writeLock({ signal }) : resource.tryWriteLock({ timeout: wait, signal })
   },
 }
 export const semaphore: Kind<DistributedSemaphore> = {
@@ -144,7 +145,7 @@ export const semaphore: Kind<DistributedSemaphore> = {
   permits: 3,
   sizes: [1, 2, 3],
   ask: (resource, permits, wait, signal) =>
-    wait === Infinity ? resource.acquire(permits, { signal }) : resource.tryAcquire(permits, wait, { signal }),
+    wait === Infinity ? resource.acquire(permits, { signal }) : resource.tryAcquire(permits, { timeout: wait, signal }),
   begin: (resource) => resource.initialize(3),
   resize: (resource, permits) => resource.setPermits(permits),
 }

@@ -203,7 +203,7 @@ describe('DistributedLock', () => {
       parties: [one, other],
     } = await createFixture(DistributedLock)
     const handle = await one!.resource.lock()
-    const waiting = other!.resource.tryLock(100)
+    const waiting = other!.resource.tryLock({ timeout: 100 })
     await settled()
     const arrive = holdCommands(other!.client)
     other!.client.miss(false)
@@ -333,10 +333,13 @@ describe('DistributedLock', () => {
     await expect(one!.resource.isLocked({ consistency: 'SERIALIZABLE' as never })).rejects.toMatchObject({
       code: 'COPYCAT_CONFIGURATION',
     })
-    expect(() => one!.resource.withDefaultConsistency('SERIALIZABLE')).toThrow(
+    expect(() => one!.resource.withOptions({ consistency: 'SERIALIZABLE' })).toThrow(
       expect.objectContaining({ code: 'COPYCAT_CONFIGURATION' }),
     )
-    await expect(one!.resource.tryLock(-1)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'timeout' })
+    await expect(one!.resource.tryLock({ timeout: -1 })).rejects.toMatchObject({
+      code: 'COPYCAT_CONFIGURATION',
+      option: 'timeout',
+    })
   })
 })
 

@@ -6,6 +6,7 @@ import type { JobPrecondition } from './client/attempt.ts'
 import { changeAll } from './client/bulk-change.ts'
 import {
   addRules,
+  checkAddArguments,
   checkName,
   filterRules,
   inputOf,
@@ -86,7 +87,6 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedJobQueue')
 
   static readonly type = 'job-queue'
-  static readonly version = 1
   static readonly hasMetrics = true
 
   static stateMachine(): StateMachine {
@@ -100,18 +100,21 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
    * job may be added twice.
    */
   async add(data: T, options: JobOptions & CallOptions = {}): Promise<AddedJob> {
-    checkOptions(options, addRules)
+    checkAddArguments(data, options, arguments.length)
+    checkOptions(options, addRules, 'add(options)')
+
     return (await this.submitJobs([this.inputOf(data, options)], callOptionsOf(options)))[0]!
   }
 
   /** Adds up to 1,000 jobs in one step: all or none. The result has an entry for each job, in the same order. */
   async addBulk(jobs: Iterable<NewJob<T>>, options?: CallOptions): Promise<AddedJob[]> {
-    checkOptions(options, callRules)
-    checkIterable('jobs', jobs)
+    checkOptions(options, callRules, 'addBulk(options)')
+    checkIterable('addBulk(jobs)', jobs)
     const all = Array.from(jobs)
-    if (all.length > limits.jobs) throw new ConfigurationError('jobs', all.length, `must be at most ${limits.jobs} in one call`)
+    if (all.length > limits.jobs)
+      throw new ConfigurationError('addBulk(jobs)', all.length, `must be at most ${limits.jobs} in one call`)
     const inputs = all.map((job) => {
-      checkOptions(job ?? null, newJobRules)
+      checkOptions(job ?? null, newJobRules, 'addBulk(jobs)')
       return this.inputOf(job.data, job)
     })
     return [...(await this.submitJobs(inputs, options))]
@@ -134,7 +137,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
    */
   async result(job: JobReference, options: WaitOptions = {}): Promise<R> {
     const selector = selectorOf(job)
-    checkOptions(options, callRules)
+    checkOptions(options, callRules, 'result(options)')
     const request = this.nextRequest()
     // Resolve the key to a job id only once, because a newer job may take over the key during the wait.
     let id = selector.id === 0 ? undefined : selector.id
@@ -174,15 +177,15 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
 
   /** Returns a job, or `undefined` if it never existed, is no longer kept, or no job has the key. */
   async get(job: JobReference, options?: ReadOptions): Promise<JobInfo<T, R> | undefined> {
-    checkOptions(options, readRules)
+    checkOptions(options, readRules, 'get(options)')
     const stored = await this.submit(new GetJob(selectorOf(job)), options)
     return stored && infoOf(this['~context'], stored)
   }
 
   /** Returns a page of the jobs in one state, in the order in which they entered it. A retried job keeps its waiting position. */
   async list(state: JobState, options: JobListOptions = {}): Promise<JobPage<T, R>> {
-    checkState('state', state)
-    checkOptions(options, listRules)
+    checkState('list(state)', state)
+    checkOptions(options, listRules, 'list(options)')
     const { after = 0, limit = 100, reverse = false, ...readOptions } = options
     const { jobs, hasMore } = await this.submit(new ListJobs({ state, after, limit, reverse, isBrief: false }), readOptions)
     return { jobs: jobs.map((job) => infoOf(this['~context'], job)), next: hasMore ? jobs.at(-1)!.job.position : undefined }
@@ -193,6 +196,9 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
    * meantime.
    */
   async *jobs(state: JobState, options: JobListOptions = {}): AsyncGenerator<JobInfo<T, R>, void, undefined> {
+    checkState('jobs(state)', state)
+    checkOptions(options, listRules, 'jobs(options)')
+
     for (let page = await this.list(state, options); ; page = await this.list(state, { ...options, after: page.next })) {
       yield* page.jobs
       if (page.next === undefined) return
@@ -201,7 +207,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
 
   /** Returns the number of jobs in each state, and the age of the first waiting one. */
   async counts(options?: ReadOptions): Promise<JobCounts> {
-    checkOptions(options, readRules)
+    checkOptions(options, readRules, 'counts(options)')
     return this.submit(new CountJobs(), options)
   }
 
@@ -214,7 +220,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
    * waits until the old attempt has finished.
    */
   async cancel(job: JobReference, options?: CallOptions): Promise<boolean> {
-    checkOptions(options, callRules)
+    checkOptions(options, callRules, 'cancel(options)')
     return this.submit(new Cancel(selectorOf(job)), options)
   }
 
@@ -223,7 +229,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
    * count, but a job that is `atMostOnce` fails. Returns false if the job is not active, or is being cancelled.
    */
   async requeue(id: number, options?: CallOptions): Promise<boolean> {
-    checkOptions(options, callRules)
+    checkOptions(options, callRules, 'requeue(options)')
     return this.submit(new Requeue(selectorOfId(id)), options)
   }
 
@@ -232,13 +238,13 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
    * job has this id, or if another job now has its key.
    */
   async retry(id: number, options?: CallOptions): Promise<boolean> {
-    checkOptions(options, callRules)
+    checkOptions(options, callRules, 'retry(options)')
     return this.submit(new Retry(selectorOfId(id)), options)
   }
 
   /** Removes a finished job, such as a failed one. Returns false if no such job has this id. */
   async remove(id: number, options?: CallOptions): Promise<boolean> {
-    checkOptions(options, callRules)
+    checkOptions(options, callRules, 'remove(options)')
     return this.submit(new Remove(selectorOfId(id)), options)
   }
 
@@ -249,7 +255,8 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
    * @throws (rejects) {ConfigurationError} also for a field that is `undefined`, as {@link clean} does.
    */
   async retryAll(filter: JobFilter = {}, options?: CallOptions): Promise<number> {
-    checkOptions(filter, filterRules)
+    checkOptions(filter, filterRules, 'retryAll(filter)')
+    checkOptions(options, callRules, 'retryAll(options)')
     return this.changeAll('failed', filter, Retry, options)
   }
 
@@ -259,7 +266,8 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
    * @throws (rejects) {ConfigurationError} also for a field that is `undefined`: a missing variable must not widen the filter.
    */
   async clean(filter: JobCleanFilter, options?: CallOptions): Promise<number> {
-    checkOptions(filter ?? null, { ...filterRules, state: true })
+    checkOptions(filter ?? null, { ...filterRules, state: true }, 'clean(filter)')
+    checkOptions(options, callRules, 'clean(options)')
     const { state } = filter
     checkState('state', state)
     return this.changeAll(
@@ -272,12 +280,12 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
 
   /** No job starts until {@link resume}. Active jobs keep running, and jobs can still be added. */
   async pause(options?: CallOptions): Promise<void> {
-    checkOptions(options, callRules)
+    checkOptions(options, callRules, 'pause(options)')
     return this.submit(new Configure({ isPaused: true }), options)
   }
 
   async resume(options?: CallOptions): Promise<void> {
-    checkOptions(options, callRules)
+    checkOptions(options, callRules, 'resume(options)')
     return this.submit(new Configure({ isPaused: false }), options)
   }
 
@@ -286,13 +294,13 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
    * on.
    */
   async configure(settings: JobQueueSettingsChange, options?: CallOptions): Promise<void> {
-    checkOptions(options, callRules)
+    checkOptions(options, callRules, 'configure(options)')
     return this.submit(new Configure(settingsChangeOf(settings)), options)
   }
 
   /** Returns the settings of the queue. */
   async settings(options?: ReadOptions): Promise<JobQueueSettings> {
-    checkOptions(options, readRules)
+    checkOptions(options, readRules, 'settings(options)')
     return publicSettingsOf(await this.submit(new ReadSettings(), options))
   }
 
@@ -304,8 +312,8 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
    * @throws (rejects) {TooLargeError} for data above 64 KiB.
    */
   async schedule(name: string, schedule: Schedule, data: T, options: JobRunOptions & CallOptions = {}): Promise<void> {
-    checkName('name', name)
-    checkOptions(options, { ...runRules, ...callRules })
+    checkName('schedule(name)', name)
+    checkOptions(options, { ...runRules, ...callRules }, 'schedule(options)')
     const context = this['~context']
     const job = specOf(encodeValue(context, data, 'the data of a schedule', limits.scheduleDataBytes), options)
     // Copy `schedule`, because the caller may mutate it while this call waits.
@@ -326,14 +334,14 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
 
   /** Removes a schedule. Jobs that it already added are kept. Returns false if there was none. */
   async unschedule(name: string, options?: CallOptions): Promise<boolean> {
-    checkName('name', name)
-    checkOptions(options, callRules)
+    checkName('unschedule(name)', name)
+    checkOptions(options, callRules, 'unschedule(options)')
     return this.submit(new Unschedule(name), options)
   }
 
   /** Returns all schedules, in the order of their names. */
   async schedules(options?: ReadOptions): Promise<ScheduleInfo<T>[]> {
-    checkOptions(options, readRules)
+    checkOptions(options, readRules, 'schedules(options)')
     const all: ScheduleInfo<T>[] = []
     for (;;) {
       const page = await this.submit(new ListSchedules(all.at(-1)?.name ?? ''), options)
@@ -345,8 +353,11 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   /** Creates the view that `t.on(resource)` returns inside a transaction. */
   '~inTransaction'(parts: TransactionParts): JobQueueView<T, R> {
     return {
-      add: (data, options = {}) => {
-        checkOptions(options, jobRules)
+      add: (...parameters) => {
+        const [data, options = {}] = parameters
+        checkAddArguments(data, options, parameters.length)
+        checkOptions(options, jobRules, 'add(options)')
+
         const inputs = [this.inputOf(data, options)]
         const traced = this.#tracing.isEnabled ? this.#tracing.add(inputs) : undefined
         traced?.end({})
@@ -386,7 +397,6 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   }
 
   private changeAll(state: JobState, filter: JobFilter, type: typeof Cancel, options?: CallOptions): Promise<number> {
-    checkOptions(options, callRules)
     for (const [option, value] of Object.entries<unknown>({ ...filter }))
       if (value === undefined) throw new ConfigurationError(option, value, 'must have a value, or be left out to match all jobs')
     return changeAll(

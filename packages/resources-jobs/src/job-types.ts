@@ -222,7 +222,7 @@ export interface JobInfo<T, R> extends JobMetadata {
   /** Present if this process cannot decode the data, the progress, a step or the result. */
   readonly decodeFailure?: DecodeFailure
   /** Attempts so far, including the active one. */
-  readonly attempts: number
+  readonly attemptsMade: number
   /** Attempts that stalled or were stopped by a drain since the job last stored a step, failed, snoozed or was retried. */
   readonly interruptions: number
   /** When a delayed or retrying job may start. */

@@ -17,7 +17,7 @@ describe('attemptTimeout', () => {
     await other.hand()
     client.end('expired')
     for (let step = 0; step < 3; step++) await shop.pass(10_000)
-    expect(await other.queue.get(id)).toMatchObject({ state: 'active', attempts: 1, error: undefined })
+    expect(await other.queue.get(id)).toMatchObject({ state: 'active', attemptsMade: 1, error: undefined })
   })
 
   it('fails the attempt if it has elapsed before the crash', async () => {
@@ -40,7 +40,7 @@ describe('attemptTimeout', () => {
     client.miss(false)
     await settled()
     await runs[0]?.succeed()
-    expect([runs.length, await queue.get(id)]).toMatchObject([1, { state: 'completed', attempts: 1 }])
+    expect([runs.length, await queue.get(id)]).toMatchObject([1, { state: 'completed', attemptsMade: 1 }])
   })
 
   it('warns if it elapses while the worker fetches a large job, because that can repeat without end', async () => {

@@ -256,7 +256,11 @@ describe('snooze', () => {
     await settled()
     expect(() => runs[0]!.job.snooze(40_000)).toThrow('snoozed')
     await runs[0]!.succeed()
-    expect(await queue.get(first!.id)).toMatchObject({ state: 'delayed', attempts: 0, dueAt: shop.cluster.timeOfDay + 40_000 })
+    expect(await queue.get(first!.id)).toMatchObject({
+      state: 'delayed',
+      attemptsMade: 0,
+      dueAt: shop.cluster.timeOfDay + 40_000,
+    })
     await shop.pass(40_000)
     for (const n of [1, 2]) await runs[n]!.succeed()
     expect([started().join(''), runs[3]!.job.attempt, warnings]).toEqual(['abca', 1, []])

@@ -23,7 +23,7 @@ describe('a job', () => {
     expect(await queue.result(id)).toBe('MAIL')
     expect(await queue.get(id)).toMatchObject({
       state: 'completed',
-      attempts: 1,
+      attemptsMade: 1,
       maxAttempts: 15,
       data: 'mail',
       result: 'MAIL',
@@ -71,7 +71,7 @@ describe('a job', () => {
       cause: error,
     })
     const { jobs } = await queue.list('failed')
-    expect(jobs).toMatchObject([{ id, data: 'mail', attempts: 15, error, since: shop.cluster.timeOfDay, addedAt: began }])
+    expect(jobs).toMatchObject([{ id, data: 'mail', attemptsMade: 15, error, since: shop.cluster.timeOfDay, addedAt: began }])
     expect((shop.cluster.timeOfDay - began) / 3_600_000).toSatisfy((hours: number) => hours > 1.5 && hours < 3.2)
   })
 
@@ -198,7 +198,7 @@ describe('attemptTimeout and cancel', () => {
     await shop.pass(1)
     expect(runs[0]!.job.signal.reason).toMatchObject({ code: 'COPYCAT_TIMEOUT' })
     await runs[0]!.succeed()
-    expect(await queue.get(id)).toMatchObject({ state: 'retrying', attempts: 1, error: { name: 'TimeoutError' } })
+    expect(await queue.get(id)).toMatchObject({ state: 'retrying', attemptsMade: 1, error: { name: 'TimeoutError' } })
   })
 })
 
@@ -338,6 +338,6 @@ describe('a worker', () => {
     await shop.pass(100)
     await closing
     await runs[0]!.fail(runs[0]!.job.signal.reason)
-    expect(await queue.get(id)).toMatchObject({ state: 'waiting', attempts: 0 })
+    expect(await queue.get(id)).toMatchObject({ state: 'waiting', attemptsMade: 0 })
   })
 })

@@ -108,7 +108,7 @@ describe('A job that kills its process', () => {
       await shop.pass(30_000)
     }
     expect([crashes, (await queue.list('failed')).jobs]).toMatchObject([10, [{ data: 'guilty' }]])
-    expect((await queue.list('completed')).jobs.map(({ attempts }) => attempts)).toEqual(Array<number>(9).fill(1))
+    expect((await queue.list('completed')).jobs.map(({ attemptsMade }) => attemptsMade)).toEqual(Array<number>(9).fill(1))
   })
 })
 

@@ -30,7 +30,7 @@ describe('interrupted jobs', () => {
     const { shop, queue } = await openShop()
     const { id } = await queue.add('poison', { attempts: 1 })
     for (let n = 0; n < 9; n++) await crash(shop)
-    expect(await queue.get(id)).toMatchObject({ state: 'retrying', attempts: 0, interruptions: 9 })
+    expect(await queue.get(id)).toMatchObject({ state: 'retrying', attemptsMade: 0, interruptions: 9 })
     await crash(shop)
     expect(await queue.get(id)).toMatchObject({ state: 'failed', interruptions: 10, error: { name: 'StalledError' } })
     await queue.retry(id)

@@ -69,7 +69,7 @@ describe('a step that is still running when another one fails', () => {
   it('keeps the attempt active until it is stored, with the steps inside it (Z44)', async () => {
     const { shop, queue, id, job, charges, receipts } = await withSlowCharge()
     await shop.pass(day)
-    expect([await job(), charges[0]!.signal.aborted]).toMatchObject([{ state: 'active', attempts: 1 }, false])
+    expect([await job(), charges[0]!.signal.aborted]).toMatchObject([{ state: 'active', attemptsMade: 1 }, false])
     charges[0]!.finish('ch_1')
     expect([await queue.result(id), charges.length, receipts()]).toEqual([['ch_1', 'sent'], 1, 1])
   })

@@ -32,7 +32,7 @@ describe('a worker that is stopped', () => {
     await copycat.transaction((t) => [t.require(run.job), t.on(queue).add('checkpoint', { delay: 60_000 })])
     await run.fail(run.job.signal.reason)
     await closing
-    expect([second.started(), await job()]).toMatchObject([['job'], { attempts: 1, interruptions: 1, error: undefined }])
+    expect([second.started(), await job()]).toMatchObject([['job'], { attemptsMade: 1, interruptions: 1, error: undefined }])
   })
 
   it('loses the job of a handler that ignores its signal after lockDuration, and not before', async () => {
@@ -42,7 +42,7 @@ describe('a worker that is stopped', () => {
     await shop.pass(lockDuration - 1)
     expect(second.started()).toEqual([])
     await shop.pass(1)
-    expect([second.started(), await job()]).toMatchObject([['job'], { attempts: 1, interruptions: 1 }])
+    expect([second.started(), await job()]).toMatchObject([['job'], { attemptsMade: 1, interruptions: 1 }])
   })
 
   it('causes no stall if its session ends before the handler that it has stopped (Z22)', async () => {
@@ -51,7 +51,7 @@ describe('a worker that is stopped', () => {
     await settled()
     client.end('expired')
     await shop.pass(lockDuration)
-    expect([await job(), shop.cluster.warnings]).toMatchObject([{ state: 'active', attempts: 1, interruptions: 1 }, []])
+    expect([await job(), shop.cluster.warnings]).toMatchObject([{ state: 'active', attemptsMade: 1, interruptions: 1 }, []])
   })
 })
 
@@ -91,7 +91,7 @@ describe('a worker whose session ends', () => {
     await shop.pass(lockDuration - 1)
     expect([second.started(), await job()]).toMatchObject([[], { state: 'active', session: undefined }])
     await shop.pass(1)
-    expect([second.started(), await job()]).toMatchObject([['job'], { attempts: 1, interruptions: 1 }])
+    expect([second.started(), await job()]).toMatchObject([['job'], { attemptsMade: 1, interruptions: 1 }])
     expect(shop.cluster.warnings).toEqual([expect.stringContaining(`'/jobs': job ${id} (mail) stalled`)])
   })
 
@@ -112,7 +112,7 @@ describe('a worker whose session ends', () => {
     await shop.pass(10 * lockDuration)
     expect([run.job.signal.aborted, second.started(), (await job())!.session]).toEqual([false, [], client.session])
     await run.succeed('done')
-    expect(await job()).toMatchObject({ state: 'completed', result: 'done', attempts: 1 })
+    expect(await job()).toMatchObject({ state: 'completed', result: 'done', attemptsMade: 1 })
   })
 
   it('runs the jobs that never arrived, and stops those that were cancelled (Z23)', async () => {
@@ -142,7 +142,7 @@ describe('a worker whose session ends', () => {
     expect(run.job.signal.reason).toMatchObject({ code: 'COPYCAT_LOCK_LOST' })
     client.recover()
     await run.fail(run.job.signal.reason)
-    expect(await job()).toMatchObject({ state: 'active', attempts: 1, interruptions: 1 })
+    expect(await job()).toMatchObject({ state: 'active', attemptsMade: 1, interruptions: 1 })
   })
 
   it('fires the signal although it has a new session, as long as its claim fails (Z26)', async () => {
@@ -348,7 +348,7 @@ describe('atMostOnce', () => {
     expect(() => run.job.snooze(1_000)).toThrow('snoozed')
     await run.fail()
     await shop.pass(1_000)
-    expect(await job()).toMatchObject({ state: 'active', attempts: 1 })
+    expect(await job()).toMatchObject({ state: 'active', attemptsMade: 1 })
   })
 
   it('does not run the job again when its worker closes after the report was rejected (Z29)', async () => {
@@ -366,7 +366,7 @@ describe('atMostOnce', () => {
     client.miss(true)
     const { id } = await queue.add('job', { atMostOnce: true })
     await worker.close()
-    expect(await queue.get(id)).toMatchObject({ state: 'waiting', attempts: 0 })
+    expect(await queue.get(id)).toMatchObject({ state: 'waiting', attemptsMade: 0 })
   })
 })
 

@@ -42,7 +42,7 @@ const optionRules: OptionRules<SerializerOptions> = { maxDepth: true, maxSize: t
 
 /** Fills in the defaults. @throws {ConfigurationError} for an invalid option. */
 export function resolveSerializerOptions(options: SerializerOptions = {}): Readonly<Required<SerializerOptions>> {
-  checkOptions(options, optionRules)
+  checkOptions(options, optionRules, 'new Serializer(options)')
   const resolved = { ...defaultSerializerOptions, ...definedOptions(options) }
   checkInteger('maxDepth', resolved.maxDepth, 1, 250)
   if (resolved.maxSize !== Infinity) checkInteger('maxSize', resolved.maxSize, 64, Number.MAX_SAFE_INTEGER)

@@ -27,7 +27,7 @@ export interface RegisteredClass {
 
 /** @throws {RegistrationError} if the class cannot be written with these options. */
 export function registeredClass(type: Type, options: TypeOptions, builtinPrototypes: ReadonlySet<unknown>): RegisteredClass {
-  checkOptions(options, typeOptionRules)
+  checkOptions(options, typeOptionRules, 'register(options)')
   const prototype = type.prototype as object
   const name = options.name ?? type.name
   const serializer = serializerOf(type, options)

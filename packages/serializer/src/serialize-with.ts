@@ -25,7 +25,7 @@ export const typeOptionRules: OptionRules<TypeOptions> = {
  * class Point { x = 0 }
  */
 export function serializeWith<T>(options: TypeOptions<T>): (type: Type<T>, context?: ClassDecoratorContext) => void {
-  checkOptions(options, typeOptionRules)
+  checkOptions(options, typeOptionRules, 'serializeWith(options)')
   return (type) => void Object.defineProperty(type, key, { value: Object.freeze({ ...options }), configurable: true })
 }
 

@@ -43,7 +43,7 @@ export async function createAdapter(
   topic: DistributedTopic<unknown>,
   options: AdapterOptions = {},
 ): Promise<(namespace: unknown) => ClusterAdapterWithHeartbeat> {
-  checkOptions(options, optionRules)
+  checkOptions(options, optionRules, 'createAdapter(options)')
   const { logger = warningLogger(), ...heartbeats } = options
   const context = new SystemContext()
   const self = context.random().float()

@@ -6,7 +6,7 @@ export interface TypeCapabilities {
   readonly operations: ReadonlyMap<string, number>
 }
 
-/** Capabilities by type: `type/version` for resources, and `state-machine` for a state machine that a server runs directly. */
+/** Capabilities by type: the name of a resource type, and `state-machine` for a state machine that a server runs directly. */
 export type Capabilities = ReadonlyMap<string, TypeCapabilities>
 
 /** Why a type cannot be created, or an operation cannot be used yet, as text. The keys are `TYPE` and `TYPE OPERATION`. */

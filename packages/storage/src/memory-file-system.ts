@@ -67,7 +67,7 @@ export class MemoryFileSystem implements FileSystem {
   private life = 0
 
   constructor(faults: MemoryFileSystemFaults = {}) {
-    checkOptions(faults, optionRules)
+    checkOptions(faults, optionRules, 'new MemoryFileSystem(faults)')
     this.faults = faults
   }
 

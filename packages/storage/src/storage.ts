@@ -83,7 +83,7 @@ export class Storage {
 
   /** @throws {ConfigurationError} when an option is invalid. */
   constructor(options: StorageOptions) {
-    checkOptions(options, optionRules)
+    checkOptions(options, optionRules, 'new Storage(options)')
     const memory = options.level === 'MEMORY' ? { maxSegmentSize: memorySegmentSize } : {}
     this.options = Object.freeze({ ...storageDefaults, ...memory, ...definedOptions(options) })
     this.cacheBytes = withTuning({ cacheBytes }, options).cacheBytes

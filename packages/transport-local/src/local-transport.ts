@@ -49,7 +49,7 @@ export class LocalTransport implements Transport {
 
   /** @throws {ConfigurationError} */
   constructor(options: LocalTransportOptions = {}) {
-    checkOptions(options, optionRules)
+    checkOptions(options, optionRules, 'new LocalTransport(options)')
     const {
       network = new LocalNetwork(),
       context = new SystemContext(),

@@ -46,7 +46,7 @@ export class ThreadTransport extends StreamTransport {
 
   /** @throws {ConfigurationError} */
   constructor(options: ThreadTransportOptions) {
-    checkOptions(options, optionRules)
+    checkOptions(options, optionRules, 'new ThreadTransport(options)')
     const { port, ...common } = definedOptions(options)
     // No heartbeats or handshake timeout by default: the port reports a thread's exit reliably, and a busy thread would seem
     // dead.

@@ -48,7 +48,11 @@ export class TcpTransport extends StreamTransport {
 
   /** @throws {ConfigurationError} */
   constructor(options: TcpTransportOptions = {}) {
-    checkOptions(options, { ...StreamTransport.optionRules, tls: (option, value) => checkOptions(value, tlsRules, option) })
+    checkOptions(
+      options,
+      { ...StreamTransport.optionRules, tls: (option, value) => checkOptions(value, tlsRules, option) },
+      'new TcpTransport(options)',
+    )
     const { tls, ...common } = options
     super(tcpTransportName, common, mac)
     const { logger: _logger, context, ...plain } = options

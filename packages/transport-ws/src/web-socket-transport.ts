@@ -31,7 +31,11 @@ export class WebSocketTransport extends StreamTransport {
 
   /** @throws {ConfigurationError} */
   constructor(options: WebSocketTransportOptions = {}) {
-    checkOptions(options, { ...StreamTransport.optionRules, path: true, tls: true, origins: true })
+    checkOptions(
+      options,
+      { ...StreamTransport.optionRules, path: true, tls: true, origins: true },
+      'new WebSocketTransport(options)',
+    )
     const { path: _path, tls: _tls, origins: _origins, ...common } = options
     super(wsTransportName, common, mac)
     this.#options = resolveWebSocketOptions(options)

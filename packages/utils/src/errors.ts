@@ -59,11 +59,17 @@ export class ConfigurationError extends CopycatError {
   readonly value: unknown
   readonly rule: string
 
-  /** @param message replaces the usual message, `option OPTION RULE, but is VALUE`, where that would not help the caller. */
+  /**
+   * @param option the name of an option or an environment variable, or of a method and its argument, as in `acquire(permits)`.
+   * @param message replaces the usual message, `option OPTION RULE, but is VALUE`, where that would not help the caller.
+   */
   constructor(option: string, value: unknown, rule: string, message?: string) {
-    const kind = /^[A-Z_]+$/.test(option) ? 'variable' : 'option'
-    super('COPYCAT_CONFIGURATION', message ?? `${kind} ${option} ${rule}, but is ${describe(value)}`, { outcome: 'not-applied' })
-    this.option = option
+    const { method, name } = splitArgumentName(option)
+    const kind = /^[A-Z_]+$/.test(name) ? 'variable' : 'option'
+    const subject = method === undefined ? `${kind} ${name}` : `the ${name} argument of ${method}`
+
+    super('COPYCAT_CONFIGURATION', message ?? `${subject} ${rule}, but is ${describe(value)}`, { outcome: 'not-applied' })
+    this.option = name
     this.value = value
     this.rule = rule
   }
@@ -147,4 +153,10 @@ function describe(value: unknown): string {
   if (typeof value !== 'string' && (typeof value !== 'object' || value === null)) return String(value)
   if (ArrayBuffer.isView(value)) return `${value.byteLength} bytes`
   return formatValue(value, maxDescribedLength)
+}
+
+/** Splits `acquire(permits)` into `acquire()` and `permits`. Any other name has no method. */
+export function splitArgumentName(option: string): { readonly method?: string; readonly name: string } {
+  const match = /^([\w. ]+)\((\w+)\)$/.exec(option)
+  return match === null ? { name: option } : { method: `${match[1]}()`, name: match[2]! }
 }

@@ -36,7 +36,7 @@ export interface WarningLoggerOptions {
 
 /** The default logger. Warnings and errors go to `process.emitWarning` at up to 30 a minute. The rest is dropped. */
 export function warningLogger(options: WarningLoggerOptions = {}): Logger {
-  checkOptions(options, { now: true, emit: true } satisfies OptionRules<WarningLoggerOptions>)
+  checkOptions(options, { now: true, emit: true } satisfies OptionRules<WarningLoggerOptions>, 'warningLogger(options)')
   const { now = () => realClocks().monotonic(), emit = emitWarning } = options
   const limit = new LogLimit({ burst: 30, interval: 2_000 })
   const write = (message: string, details?: unknown): void => {

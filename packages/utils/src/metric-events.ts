@@ -76,7 +76,7 @@ export type Stats = Readonly<Record<string, number>>
 
 /** The metrics of one resource type. Only types whose class sets `static hasMetrics = true` have them. */
 export interface ResourceTypeMetrics {
-  /** The type's name with its version, such as `queue/1`. */
+  /** The type's name with its version, such as `queue`. */
   readonly type: string
   /** How many resources of the type there are. */
   readonly count: number

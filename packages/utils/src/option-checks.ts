@@ -1,4 +1,4 @@
-import { ConfigurationError } from './errors.ts'
+import { ConfigurationError, splitArgumentName } from './errors.ts'
 
 /** The options without the fields that are `undefined`, because an explicit `undefined` counts as absent. */
 export function definedOptions<T extends object>(options: T): T {
@@ -40,24 +40,29 @@ export type OptionRules<Options> = { readonly [Option in keyof Options]-?: Optio
 /**
  * Checks the options that a caller passes to a method. An unknown name is an error, because a misspelled option would have no
  * effect. An option that is `undefined` counts as absent.
- * @param parent the name of the option that holds these options, if they are nested.
+ * @param owner names the options in errors: an argument such as `set(options)`, or the option in which they are nested.
  * @throws {ConfigurationError} if `options` is something else than an object with options, for example a value that belongs into
  * an option; if an option is unknown; if the value of an option breaks its rule.
  */
-export function checkOptions(options: unknown, rules: Readonly<Record<string, OptionRule | true>>, parent?: string): void {
+export function checkOptions(options: unknown, rules: Readonly<Record<string, OptionRule | true>>, owner?: string): void {
   if (options === undefined) return
+
+  const isNested = owner !== undefined && !owner.endsWith(')')
+
   // Rejects arrays, maps, dates, signals and the like, which have their own `toStringTag`.
   if (Object.prototype.toString.call(options) !== '[object Object]') {
     const rule = `must be an object with any of: ${Object.keys(rules).join(', ')}`
-    throw new ConfigurationError(parent ?? 'options', parent === undefined ? options : withoutSecrets(options), rule)
+    throw new ConfigurationError(owner ?? 'options', isNested ? withoutSecrets(options) : options, rule)
   }
+
   for (const [name, value] of Object.entries(options as object)) {
     if (value === undefined) continue
-    const option = parent === undefined ? name : `${parent}.${name}`
+    const option = isNested ? `${owner}.${name}` : name
     const rule = Object.hasOwn(rules, name) ? rules[name] : undefined
     if (rule === undefined) {
       const known = Object.keys(rules).join(', ')
-      const message = `unknown option ${option}; the valid options for ${parent ?? 'this call'} are: ${known}`
+      const { method = owner ?? 'this call' } = splitArgumentName(owner ?? '')
+      const message = `unknown option ${option}; the valid options for ${method} are: ${known}`
       throw new ConfigurationError(option, withoutSecrets(value), `must not be set (known options: ${known})`, message)
     }
     if (rule !== true) rule(option, value)

@@ -30,7 +30,7 @@ export class SystemContext implements Context {
 
   /** @throws {CopycatError} `COPYCAT_FAKE_TIMERS` if the real timers cannot be found. */
   constructor(options: SystemContextOptions = {}) {
-    checkOptions(options, { logger: true } satisfies OptionRules<SystemContextOptions>)
+    checkOptions(options, { logger: true } satisfies OptionRules<SystemContextOptions>, 'new SystemContext(options)')
     this.logger = loggerOf(options.logger ?? warningLogger(), '')
   }
 

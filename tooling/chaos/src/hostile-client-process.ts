@@ -47,8 +47,8 @@ async function inOwnSession(path: string, work: (map: DistributedMap<unknown, un
 async function reader(client: CopycatClient): Attacks {
   const map = await client.create('/reader', DistributedMap)
   return {
-    'searches for a value': [300, () => map.hasValue('none')],
-    'searches on followers': [300, () => map.hasValue('none', { consistency: 'SERIALIZABLE' })],
+    'reads pages': [300, () => map.values().next()],
+    'reads pages on followers': [300, () => map.values({ consistency: 'SERIALIZABLE' }).next()],
     'reads huge pages': [20, () => map.entries({ pageSize: 1e9 }).next()],
     'listens to long keys': [4, async () => (await map.onChange(String(counter++).padStart(900_000), () => {})).close()],
     'leaves many listeners': [

@@ -50,7 +50,6 @@ class NotebookMachine extends StateMachine {
 /** A custom resource as a hurried application writes it: no codecs, no indexes and no limits. */
 export class Notebook extends Resource {
   static readonly type = 'notebook'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new NotebookMachine()

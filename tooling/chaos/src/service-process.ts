@@ -21,7 +21,6 @@ class BrakeMachine extends all.StateMachine {
 
 class Brake extends all.Resource {
   static readonly type = 'brake'
-  static readonly version = 1
 
   static stateMachine(): BrakeMachine {
     return new BrakeMachine()

@@ -22,7 +22,6 @@ class SluggardMachine extends StateMachine {
 /** A resource whose handler blocks each member for 600 milliseconds, without taking the processor. */
 export class Sluggard extends Resource {
   static readonly type = 'sluggard'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new SluggardMachine()

@@ -208,7 +208,7 @@ describe('The example alerts in a real Prometheus', { timeout: 600_000 }, () => 
     const failing = await application.create('/failing', DistributedJobQueue<number>)
     await expect.poll(() => prometheus.query('copycat_resource_stat{copycat_stat="failed"}'), patiently).not.toEqual([])
     await stage(['CopycatQueueGrows', 'CopycatQueueItemsFail'], async () => {
-      await times(1_100, (mail) => queue.offer(mail))
+      await times(1_100, (mail) => queue.add(mail))
       await failing.add(1, { attempts: 1 })
       await failing.work(() => Promise.reject(new Error('on purpose')))
     })

@@ -100,7 +100,7 @@ it.each<[string, Growth, boolean]>([
     }
 
     await fill('/first')
-    expect([await kept.get('a'), await kept.delete('b')]).toEqual([1, 2])
+    expect([await kept.get('a'), await kept.getAndDelete('b')]).toEqual([1, 2])
     await cluster.replace(1)
     expect(await (await client.create('/kept', DistributedMap)).get('a')).toBe(1)
     await client.delete('/first', { force: true })

@@ -158,7 +158,7 @@ it('no job fails and short jobs wait at most 5 s, through a rolling update, a ki
   const completed: JobInfo<Task, unknown>[] = []
   for await (const job of jobs.jobs('completed')) completed.push(job)
   expect(
-    completed.filter(({ attempts }) => attempts !== 1),
+    completed.filter(({ attemptsMade }) => attemptsMade !== 1),
     'neither a stop nor a stall uses an attempt',
   ).toEqual([])
 

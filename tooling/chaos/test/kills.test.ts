@@ -38,7 +38,7 @@ it(`${kills} SIGKILLs of random replicas, then of all at once: every unique key 
       const work = async (lane: number): Promise<void> => {
         for (let count = 0; !stopped; count++) {
           const key = `${at}/${lane}/${count}`
-          if ((await map.setIfAbsent(key, count)) !== undefined) unexpected.push(key)
+          if (!(await map.setIfAbsent(key, count))) unexpected.push(key)
           acknowledged.push(key)
         }
       }

@@ -78,7 +78,7 @@ describe('an operator with the manual and the command', { timeout: 240_000 }, ()
     copycat('backup monday.backup')
     // The culprit claims to be the operator.
     await start('jobs', 'delete', 'ops').said('deleted')
-    const line = /audit: delete "\/carts" \(map\/1\) by session \d+ of "ops" \(client jobs, from 127\.0\.0\.1:\d+\)/
+    const line = /audit: delete "\/carts" \(map\) by session \d+ of "ops" \(client jobs, from 127\.0\.0\.1:\d+\)/
     await vi.waitFor(() => expect(logged).toMatch(line), patience)
     const servers = [...cluster.servers.values()]
     await Promise.all(servers.map((server) => (server.kill('SIGKILL'), once(server, 'exit'))))

@@ -69,7 +69,7 @@ it.each(['all members', 'one member away', 'a learner that joins'])(
       await cluster.start(late, 2)
     }
     expect(load.noted).toBe(0)
-    expect(await copycat('upgrade')).toBe('Revision 2 of copycat is now active. Revision 2 of ledger/1 is now active. ')
+    expect(await copycat('upgrade')).toBe('Revision 2 of copycat is now active. Revision 2 of ledger is now active. ')
     await ledger.audit()
     await cluster.takeSnapshots()
     await cluster.start(1, 2)
@@ -90,7 +90,7 @@ it('the first member with a changed state machine stops within its first command
   load.note = 'urgent'
   const reason = await vi.waitUntil(() => cluster.stops.get(1), patience)
   console.log(reason)
-  expect(reason).toMatch(/the resource '\/ledger' \(ledger\/1\) ran 'book' at entry \d+.*If a state machine was edited/)
+  expect(reason).toMatch(/the resource '\/ledger' \(ledger\) ran 'book' at entry \d+.*If a state machine was edited/)
   await expect.poll(() => copycat('status'), patience).toContain(`member 1 has stopped: ${reason}`)
   // What the message advises works.
   await cluster.start(1, 1)

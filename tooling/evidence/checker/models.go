@@ -50,7 +50,7 @@ func mapStep(value int64, in *input, out *output) (bool, int64) {
 		return out.is(value), value
 	case "put":
 		return true, in.Args[0]
-	case "replaceIf":
+	case "compareAndSet":
 		if value == in.Args[0] {
 			return out.is(1), in.Args[1]
 		}

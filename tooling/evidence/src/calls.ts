@@ -58,8 +58,8 @@ export class Calls {
   async replace(key: string): Promise<void> {
     const [expected, value] = [await this.get(key), freshValue()]
     if (expected === undefined || expected === 0) return
-    await this.journal.record('map', { Key: key, Op: 'replaceIf', Args: [expected, value] }, async () => [
-      Number(await this.resources.map.replaceIf(key, expected, value)),
+    await this.journal.record('map', { Key: key, Op: 'compareAndSet', Args: [expected, value] }, async () => [
+      Number(await this.resources.map.compareAndSet(key, expected, value)),
     ])
   }
 

@@ -21,7 +21,7 @@ export interface Operation {
 export const never: number = Number.MAX_SAFE_INTEGER
 
 /** Calls that later answers depend on, even if they had no answer themselves. */
-const changes: ReadonlySet<Input['Op']> = new Set(['put', 'replaceIf', 'transfer', 'add'])
+const changes: ReadonlySet<Input['Op']> = new Set(['put', 'compareAndSet', 'transfer', 'add'])
 
 /** The calls of all journals in a folder, in the order in which they began. */
 export function readCalls(folder: string): Call[] {

@@ -10,7 +10,7 @@ export type Workload = (typeof workloads)[number]
 export interface Input {
   /** Calls with different keys do not affect each other, so they are checked separately. */
   readonly Key: string
-  readonly Op: 'get' | 'put' | 'replaceIf' | 'transfer' | 'audit' | 'acquire' | 'use' | 'add' | 'finish' | 'effects'
+  readonly Op: 'get' | 'put' | 'compareAndSet' | 'transfer' | 'audit' | 'acquire' | 'use' | 'add' | 'finish' | 'effects'
   readonly Args: readonly number[]
 }
 

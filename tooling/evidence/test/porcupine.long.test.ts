@@ -26,13 +26,13 @@ function operationsOf(text: string): Operation[] {
 
 describe.skipIf(check === undefined)('with Go and Porcupine', () => {
   it.each<[Workload, string, boolean]>([
-    ['map', 'get = 0; put 1; replaceIf 1 2 = 1; replaceIf 1 3 = 0; get = 2', true],
+    ['map', 'get = 0; put 1; compareAndSet 1 2 = 1; compareAndSet 1 3 = 0; get = 2', true],
     ['map', 'put 1 = ?; get = 0; get = 1', true],
-    ['map', 'put 1; replaceIf 1 2 = ?; get = 1', true],
+    ['map', 'put 1; compareAndSet 1 2 = ?; get = 1', true],
     ['map', 'put 1; put 2; get = 1', false],
     ['map', 'put 1 = ?; get = 1; get = 0', false],
-    ['map', 'put 1; replaceIf 2 3 = 1', false],
-    ['map', 'put 1; replaceIf 1 2 = 0', false],
+    ['map', 'put 1; compareAndSet 2 3 = 1', false],
+    ['map', 'put 1; compareAndSet 1 2 = 0', false],
     ['transactions', 'transfer 0 1 5 = 0 0; transfer 1 2 3 = ?; audit = -5 2 3 0', true],
     ['transactions', 'transfer 0 1 5 = ?; audit = -5 0 0 0', false],
     ['transactions', 'transfer 0 1 5 = ?; audit = -10 10 0 0', false],

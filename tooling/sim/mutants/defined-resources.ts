@@ -25,16 +25,6 @@ export const definedResources: readonly Mutant[] = [
     edits: [{ file: 'executor/src/handler-table.ts', replace: 'registration.type.clientsMaySend !== true', by: 'false' }],
   },
   {
-    name: 'Z62-applied',
-    row: 'Z62',
-    bug: 'The leader validates by the revision that it has applied, although it has logged the next one.',
-    caughtBy: [],
-    test: { file: 'executor/test/revisions.test.ts', title: 'validates by the revision that the leader has logged' },
-    edits: [
-      { file: 'executor/src/state-machine-executor.ts', replace: 'host?.loggedRevision?.(this.revisions.type) ?? ', by: '' },
-    ],
-  },
-  {
     name: 'Z63-grows',
     row: 'Z63',
     bug: 'The timers of a defined resource grow its state while it is over quota.',

@@ -171,8 +171,8 @@ export const resources: readonly Mutant[] = [
     edits: [
       {
         file: 'resources-collections/src/map/map-state-machine.ts',
-        replace: 'present === undefined || present.value !== opaqueText(commit.operation.input.expected)',
-        by: 'present === undefined',
+        replace: 'present.value === opaqueText(expected)',
+        by: 'true',
       },
     ],
   },

@@ -23,7 +23,6 @@ export interface Port {
  */
 export class BullMQQueues extends Resource {
   static readonly type = 'bullmq'
-  static readonly version = 1
   static readonly revision = 1
   static readonly hasMetrics = true
 

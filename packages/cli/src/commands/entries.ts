@@ -15,7 +15,7 @@ interface ParseOptions {
 }
 
 /** A map or a sorted map. A sorted map refuses keys that are no texts. */
-type AnyMap = Pick<DistributedMap<unknown, unknown>, 'get' | 'set' | 'delete' | 'watch' | typeof Symbol.asyncIterator>
+type AnyMap = Pick<DistributedMap<unknown, unknown>, 'get' | 'getAndSet' | 'getAndDelete' | 'watch' | typeof Symbol.asyncIterator>
 type AnyValue = DistributedAtomicValue<unknown>
 
 const parseFlags = '-p, --parse'
@@ -100,7 +100,7 @@ async function put(cli: Cli, path: string, words: string[], { parse, ttl }: Pars
       type === DistributedSortedMap.type ? copycat.create(path, DistributedSortedMap) : copycat.create(path, DistributedMap)
     const storing =
       words.length === 2
-        ? openMap().then((map) => map.set(key, value, options))
+        ? openMap().then((map) => map.getAndSet(key, value, options))
         : copycat.create(path, DistributedAtomicValue<unknown>).then((atomic) => atomic.getAndSet(value, options))
     const previous = await cli.change('the write', storing)
     cli.print({ previous }, type === undefined ? `Stored. ${path} was created.\n` : 'Stored.\n')
@@ -111,7 +111,7 @@ async function deleteEntry(cli: Cli, path: string, key: unknown): Promise<void> 
   await cli.useResources(async (copycat) => {
     const resource = await existing(copycat, path)
     if (!isMap(resource)) throw new CommandFailure(`${path} is an atomic value and has no keys.`)
-    const previous = await cli.change('the removal', resource.delete(key))
+    const previous = await cli.change('the removal', resource.getAndDelete(key))
     if (previous === undefined) throw new CommandFailure(`${path} has no key ${valueText(key)}.`)
     cli.print({ previous }, 'Removed.\n')
   })
@@ -167,7 +167,7 @@ async function watchValue(cli: Cli, atomic: AnyValue, initial: boolean | undefin
   })
   const printPresent = async (): Promise<void> => {
     const present = await atomic.getVersioned()
-    if (present !== undefined) notify('put', present.value, present.version)
+    if (present !== undefined) notify('set', present.value, present.version)
   }
   // Await both together: if the cluster fails, both reject.
   await Promise.all([ended, initial === true ? printPresent() : undefined])

@@ -126,7 +126,7 @@ type Details = Readonly<Record<string, unknown>>
 
 /** Details that need a query to the resource itself. */
 async function contentOf(cli: Cli, { path, type }: ResourceStatus): Promise<Details> {
-  if (type.startsWith(`${DistributedAtomicLong.type}/`))
+  if (type === DistributedAtomicLong.type)
     return cli.useResources(async (copycat) => ({
       value: await (await openResource(copycat, path, DistributedAtomicLong)).get(),
     }))

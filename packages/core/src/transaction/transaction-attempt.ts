@@ -76,7 +76,7 @@ export class TransactionAttempt implements Transaction {
     this.checkRunning()
     const context = this.contextOf(resource)
     if (typeof resource[inTransaction] !== 'function')
-      throw new ConfigurationError('resource', resource.path, 'must be of a type that supports transactions')
+      throw new ConfigurationError('on(resource)', resource.path, 'must be of a type that supports transactions')
     let parts = this.resources.get(context.id)
     if (parts === undefined) this.resources.set(context.id, (parts = new ResourceParts(this, context)))
     return resource[inTransaction](parts)

@@ -12,11 +12,13 @@ export type AwaitWithinLimit = <T>(work: T | Promise<T>, reason?: string) => Pro
 /**
  * Applies one timeout and one signal to an operation that consists of several calls and of work of the application between them.
  * @param run receives the options for each of its calls.
+ * @param describeDelay the reason for a timeout, if the caller knows it.
  */
 export async function withinLimit<O extends CallOptions, R>(
   context: Pick<ResourceContext, 'after' | 'onAbort' | 'unavailableReason'>,
   options: O,
   run: (options: O, meanwhile: AwaitWithinLimit) => Promise<R>,
+  describeDelay?: () => string | undefined,
 ): Promise<R> {
   const { timeout, signal } = options
   if ((timeout ?? Infinity) === Infinity && signal === undefined) return run(options, async (work) => work)
@@ -52,7 +54,7 @@ export async function withinLimit<O extends CallOptions, R>(
   } catch (error) {
     // The inner call only sees an abort. Report it as the timeout that it was, with the same outcome.
     if (!isLate || !CopycatError.is(error, 'COPYCAT_ABORTED')) throw error
-    const reason = waitingFor ?? context.unavailableReason
+    const reason = describeDelay?.() ?? waitingFor ?? context.unavailableReason
     throw new TimeoutError(`${reason} (no result within ${timeout} ms)`, { outcome: error.outcome, cause: error })
   } finally {
     timer?.cancel()

@@ -124,10 +124,10 @@ export const resourceScenarios: Record<string, Scenario | readonly Scenario[]> =
     (value) => value.set(1),
   ),
   'DistributedAtomicValue.update(change)': on(DistributedAtomicValue, (value, t) => value.update(t.returning(1))),
-  'MapResource.compute(change)': on(DistributedMap, (map, t) => map.compute('key', t.returning(1))),
+  'MapResource.update(change)': on(DistributedMap, (map, t) => map.update('key', t.returning(1))),
   'MapResource.computeIfAbsent(make)': on(DistributedMap, (map, t) => map.computeIfAbsent('key', t.returning(1))),
-  'MapResource.computeIfPresent(change)': on(DistributedMap, (map, t) =>
-    map.set('key', 1).then(() => map.computeIfPresent('key', t.returning(2))),
+  'MapResource.updateIfPresent(change)': on(DistributedMap, (map, t) =>
+    map.set('key', 1).then(() => map.updateIfPresent('key', t.returning(2))),
   ),
   'MapResource.onChange(listener)': [
     on(DistributedMap, (map, t) => map.onChange(t.callback), put),
@@ -138,7 +138,6 @@ export const resourceScenarios: Record<string, Scenario | readonly Scenario[]> =
     ),
   ],
   'DistributedMultiMap.onChange(listener)': on(DistributedMultiMap, (map, t) => map.onChange(t.callback), add),
-  'DistributedMultiMap.onChangeOf(listener)': on(DistributedMultiMap, (map, t) => map.onChangeOf('key', t.callback), add),
   'DistributedSet.onAdd(listener)': on(
     DistributedSet,
     (set, t) => set.onAdd(t.callback),

@@ -60,7 +60,6 @@ class PingMachine extends StateMachine {
 /** A resource of the application, whose protected methods a test may call. */
 export class OwnResource extends Resource {
   static readonly type: string = 'own'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new PingMachine()

@@ -5,6 +5,6 @@ import { serve } from './server.ts'
 const copycat = await openCopycat()
 const visits = await copycat.create('/visits', DistributedMap<string, number>)
 const app = express()
-app.get('/', async (_request, response) => void response.json(await visits.compute('all', (count = 0) => count + 1)))
+app.get('/', async (_request, response) => void response.json(await visits.update('all', (count = 0) => count + 1)))
 const server = serve(copycat, app, Number(process.env['PORT'] ?? 3000))
 server.on('listening', () => console.log(JSON.stringify(server.address())))

@@ -5,7 +5,7 @@ const { TestCluster } = require('@copycat/testing')
 /** What is tested: a seat that two customers must not both get. */
 async function reserve(copycat, seat, customer) {
   const seats = await copycat.create('/seats', DistributedMap)
-  return (await seats.setIfAbsent(seat, customer)) === undefined
+  return seats.setIfAbsent(seat, customer)
 }
 
 let cluster

@@ -25,7 +25,7 @@ export class Settings<Input extends object, Output> {
 
   /** Changes some fields, unless the result is invalid. What others change at the same time is not lost. */
   async update(changes: Partial<Input>): Promise<void> {
-    await this.map.compute(this.key, async (stored) => {
+    await this.map.update(this.key, async (stored) => {
       const changed = { ...stored, ...changes }
       await this.validate(changed)
       return changed

@@ -3,5 +3,5 @@ import { type Copycat, DistributedMap } from '@copycat/all'
 
 export async function reserve(copycat: Copycat, seat: string, customer: string): Promise<boolean> {
   const seats = await copycat.create('/seats', DistributedMap<string, string>)
-  return (await seats.setIfAbsent(seat, customer)) === undefined
+  return seats.setIfAbsent(seat, customer)
 }

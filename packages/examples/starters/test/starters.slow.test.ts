@@ -90,7 +90,7 @@ it('three processes use both starters, keep strangers out, and survive a killed 
   await copycat(['backup', 'gate.snap'])
   expect(statSync(join(cwd, 'gate.snap')).size).toBeGreaterThan(0)
   // The command loads its own resources without the BullMQ backend, and finds ours in the backup.
-  await expect(copycat(['restore', 'gate.snap'])).rejects.toThrow('gate/1')
+  await expect(copycat(['restore', 'gate.snap'])).rejects.toThrow('gate')
 
   const restarted = start(killed!.id)
   await expect.poll(() => restarted.output, patience).toMatch(/^passed$/m)

@@ -74,7 +74,7 @@ describe('The template for Next.js', { timeout: 900_000 }, () => {
     expect(output().match(/^.*(Copycat|Warning|Error| 500 ).*/gm)).toEqual([expect.stringContaining('Copycat is running alone')])
 
     edit('shop.js', '+= 1', '+= 2')
-    await expect.poll(() => ask(port, 'GET /').then(output), patiently).toMatch(/visits\/1 has changed.*restart the process/)
+    await expect.poll(() => ask(port, 'GET /').then(output), patiently).toMatch(/visits has changed.*restart the process/)
     expect(await ask(port, 'GET /')).toMatch(/^200/)
   })
 

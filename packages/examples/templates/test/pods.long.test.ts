@@ -55,7 +55,7 @@ async function application(
   let [count, last] = [0, Infinity]
   const writing = (async () => {
     for (; count < last; count++) {
-      expect((await map.set('count', count + 1)) ?? 0).toBe(count)
+      expect((await map.getAndSet('count', count + 1)) ?? 0).toBe(count)
       await delay(50)
     }
   })()
@@ -130,7 +130,7 @@ describe('The pods of cluster/kubernetes.yaml as processes, under writes,', { ti
       await pod.replace(pods)
     }
     const queue = await creating
-    await queue.offer('welcome')
+    await queue.add('welcome')
     expect(await queue.poll()).toBe('welcome')
     await finish()
   })

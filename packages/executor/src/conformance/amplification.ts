@@ -30,7 +30,7 @@ const lengthFactor = 3
  */
 export function checkAmplification(setup: StateMachineSetup, random: SeededRandom, determinismGuard: DeterminismGuard): void {
   const replica = new ModelReplica(setup, determinismGuard)
-  const large = new LargeOperations(setup.serializer, (bytes) => replica.admits(bytes))
+  const large = new LargeOperations(setup.serializer)
   const length = lengthFactor * setup.entries
   const operation: StateMachineSetup['operation'] = (_, index) => {
     const small = setup.operation(random, index)

@@ -20,14 +20,11 @@ type Value = string | Uint8Array
 /** Turns the small operations that a test supplies into the large ones that a hostile or careless client could send. */
 export class LargeOperations {
   private readonly serializer: Serializer
-  private readonly isAdmitted: (bytes: Uint8Array) => boolean
   /** The longest accepted length of each value, by operation name and path. 0: none of `valueLengths` is accepted. */
   private readonly maxLengths = new Map<string, number>()
 
-  /** @param isAdmitted whether a server would log or answer an operation. */
-  constructor(serializer: Serializer, isAdmitted: (bytes: Uint8Array) => boolean) {
+  constructor(serializer: Serializer) {
     this.serializer = serializer
-    this.isAdmitted = isAdmitted
   }
 
   /** Extends some of an operation's values. Equal values are extended equally, so long keys and ids still match each other. */
@@ -67,13 +64,13 @@ export class LargeOperations {
     return length
   }
 
-  /** @returns the operation, or undefined if its codec or its `validate` rejects it. */
+  /** @returns the operation, or undefined if its codec rejects it. */
   private accepted(operation: Operation<unknown>): Operation<unknown> | undefined {
     try {
       const bytes = operationBytes(operation, this.serializer)
       // The fields follow the operation's name and the byte that holds its length.
       typeOf(operation).codec?.read(bytes, 1 + bytes[0]!, bytes.length)
-      return bytes.length <= maxOperationBytes && this.isAdmitted(bytes) ? operation : undefined
+      return bytes.length <= maxOperationBytes ? operation : undefined
     } catch {
       return undefined
     }

@@ -75,11 +75,6 @@ export class ModelReplica {
     return step.value
   }
 
-  /** Whether an operation passes its `validate`. */
-  admits(operation: Uint8Array): boolean {
-    return this.executor.validate(operation, 0, operation.length, undefined) === undefined
-  }
-
   /** Whether a server accepts this command under any quota alarm. */
   isAlwaysAllowed(command: Uint8Array): boolean {
     return this.executor.growthOf(command, 0, command.length).length === 0

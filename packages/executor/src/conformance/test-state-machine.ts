@@ -20,7 +20,7 @@ const optionRules: OptionRules<StateMachineSuiteOptions> = {
  * runs must have the same results, events and states.
  */
 export function testStateMachine(options: StateMachineSuiteOptions): void {
-  checkOptions(options, optionRules)
+  checkOptions(options, optionRules, 'testStateMachine(options)')
   const { test, create, operation, probes, serializer = new Serializer(), logs = 50, entries = 100, seed = 1 } = options
   const setup: StateMachineSetup = { create, operation, probes, serializer, logs, entries, seed }
   test.describe('conforms to the state machine contract', () => {

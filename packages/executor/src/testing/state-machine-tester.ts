@@ -77,7 +77,7 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
   private readonly errors: unknown[] = []
 
   constructor(machine: M, options: StateMachineTesterOptions = {}) {
-    checkOptions(options, optionRules)
+    checkOptions(options, optionRules, 'new StateMachineTester(options)')
     this.machine = machine
     this.serializer = options.serializer ?? new Serializer()
     const released: LogIndex[] = []

@@ -64,7 +64,7 @@ export function codeFingerprints({ options: { resources = [] } }: Request): Map<
 }
 
 function resourceKey(type: ResourceType | URL): string {
-  return type instanceof URL ? type.href : `${type?.type}/${type?.version}`
+  return type instanceof URL ? type.href : String(type?.type)
 }
 
 function codeOf(type: ResourceType): string {

@@ -150,7 +150,7 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
   }
 
   async drain(options: ClientDrainOptions = {}): Promise<void> {
-    checkOptions(options, { timeout: (option, value) => checkDuration(option, value, { allowZero: true }) })
+    checkOptions(options, { timeout: (option, value) => checkDuration(option, value, { allowZero: true }) }, 'drain(options)')
     const { timeout = this.request.options.drainTimeout ?? 10_000 } = options
     if (this.opened === undefined || this.closed !== undefined) return this.end()
     this.quiesce()

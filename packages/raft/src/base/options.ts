@@ -256,7 +256,7 @@ export const anyAddresses: ReadonlySet<string> = new Set(['0.0.0.0', '::'])
 
 /** @throws {ConfigurationError} naming option, value and rule. */
 export function resolveRaftServerOptions(options: RaftServerOptions): ResolvedRaftServerOptions {
-  checkOptions(options, serverOptionRules)
+  checkOptions(options, serverOptionRules, 'open(options)')
   const context = options.context ?? new SystemContext()
   const maxMemoryBytes = options.maxMemoryBytes ?? Math.floor((context.memoryLimit?.() ?? Infinity) / 2)
   const resolved = {

@@ -23,7 +23,7 @@ export interface BackupContents {
  * @throws (rejects) {StorageCorruptionError} {StorageFailedError}, and what the state machine throws.
  */
 export async function readBackup(options: Pick<RecoverOptions, 'file' | 'stateMachine' | 'context'>): Promise<BackupContents> {
-  checkOptions(options, { file: true, stateMachine: true, context: true })
+  checkOptions(options, { file: true, stateMachine: true, context: true }, 'readBackup(options)')
   const { file, stateMachine, context = new SystemContext() } = options
   const backup = await new Storage({ level: 'MEMORY' }).openBackup(file, context)
   try {

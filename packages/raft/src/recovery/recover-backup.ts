@@ -68,7 +68,7 @@ const optionRules: OptionRules<RecoverOptions> = {
  * `COPYCAT_DIVERGED` when the state machine does not reproduce the hashes in the log.
  */
 export async function recoverBackup(options: RecoverOptions): Promise<BackupStatus> {
-  checkOptions(options, optionRules)
+  checkOptions(options, optionRules, 'recoverBackup(options)')
   const { directory, memberId, file, context = new SystemContext(), ignoreHashesBefore } = options
   if (ignoreHashesBefore !== undefined) checkDate('ignoreHashesBefore', ignoreHashesBefore)
   const logger = loggerOf(options.logger ?? warningLogger(), `member ${memberId}`)

@@ -19,6 +19,8 @@ export interface MemberCapabilitiesOptions {
  * had the new code.
  */
 export class MemberCapabilities {
+  /** The newest capabilities in this leader's log, applied or not. Undefined while this server does not lead. */
+  logged: Capabilities | undefined
   /** What code each member runs, learners included. The array is replaced on every change, so it can be compared by identity. */
   codes: readonly MemberCode[] = []
   pending: readonly PendingRevision[] = []
@@ -37,15 +39,6 @@ export class MemberCapabilities {
     this.state = state
     this.peers = peers
     this.options = options
-  }
-
-  /** The newest capabilities in this leader's log, applied or not. Undefined while this server does not lead. */
-  get logged(): Capabilities | undefined {
-    return this.state.loggedCapabilities
-  }
-
-  set logged(capabilities: Capabilities | undefined) {
-    this.state.loggedCapabilities = capabilities
   }
 
   /** The code revisions that all members have had for `upgradeAfter`, and that can be activated now. */
@@ -130,12 +123,12 @@ export class MemberCapabilities {
 
 const noRollbackNote = 'after the first `create`, you cannot roll back to a release without this type'
 
-/** Such as "revision 3 of order/1". */
+/** Such as "revision 3 of order". */
 function nameOf({ type, revision }: PendingRevision): string {
   return `revision ${revision} of ${type}`
 }
 
-/** Such as "order/1: revision 3 waits for member 2, which has an older release". */
+/** Such as "order: revision 3 waits for member 2, which has an older release". */
 export function waitOf({ type, revision, waitingFor }: PendingRevision): string {
   return `${type}: revision ${revision} is waiting for ${waitingFor}`
 }

@@ -66,7 +66,7 @@ const memberHello: Hello = {
   ...hello,
   memoryBytes: 2 ** 32,
   bootstrap: { clusterId: 'c1', members: [{ id: 3, incarnation: 'a1' }], bootstrappedAt: wall, restoredAtIndex: 300 },
-  capabilities: new Map([['map/1', { revision: 2, operations: new Map([['put', 1]]) }]]),
+  capabilities: new Map([['map', { revision: 2, operations: new Map([['put', 1]]) }]]),
   backup: 'b1',
   listsReceiver: true,
   initialMembers: [],

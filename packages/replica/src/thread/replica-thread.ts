@@ -199,7 +199,7 @@ async function loadTypes(resources: readonly ThreadResource[]): Promise<Resource
     const option = `resources[${at}]`
     if ('url' in each) return typesIn(each.url, option)
     if ('module' in each) return [await loadExport(each, option, importer)].flat() as ResourceType[]
-    const found = builtIn.find(({ type, version }) => `${type}/${version}` === each.builtIn)
+    const found = builtIn.find(({ type }) => type === each.builtIn)
     if (found !== undefined) return [found]
     throw new ConfigurationError(option, each.builtIn, "must be built in, or be the URL of its module, for thread: 'worker'")
   })

@@ -6,7 +6,7 @@ import type { MetricEvent } from '@copycat/utils'
 import type { ModuleReference } from './module-reference.ts'
 import type { ThrownError } from './thrown-error.ts'
 
-/** Names resources for a thread: a built-in type as `type/version`, all types of a module by its URL, or one export. */
+/** Names resources for a thread: a built-in type by its name, all types of a module by its URL, or one export. */
 export type ThreadResource = { readonly builtIn: string } | { readonly url: string } | ModuleReference
 
 /** The data with which a replica's thread starts. */

@@ -48,7 +48,7 @@ describeGolden(new URL('../golden/formats.json', import.meta.url), {
   ),
   capabilities: control({
     kind: 'capabilities',
-    active: new Map([['map/1', { revision: 2, operations: new Map([['put', 1]]) }]]),
+    active: new Map([['map', { revision: 2, operations: new Map([['put', 1]]) }]]),
   }),
   'state hash': control({
     kind: 'stateHash',

@@ -55,7 +55,11 @@ export function encodeFormats({ operations, results, machines }: Formats): Golde
  * wrote them, and members with old and new code run side by side during an update.
  */
 export function testFormats(options: FormatSuiteOptions): void {
-  checkOptions(options, { test: true, formats: true, golden: true } satisfies OptionRules<FormatSuiteOptions>)
+  checkOptions(
+    options,
+    { test: true, formats: true, golden: true } satisfies OptionRules<FormatSuiteOptions>,
+    'testFormats(options)',
+  )
   const {
     test,
     formats: { operations, results, machines },

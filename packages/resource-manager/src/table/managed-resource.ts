@@ -67,5 +67,5 @@ export class ManagedResource implements MemoryAccount {
 
 /** The result with which a client opens this resource. */
 export function creationOf({ id, type }: ManagedResource): Uint8Array {
-  return encodeCreation({ id, type: type.type, version: type.version })
+  return encodeCreation({ id, type: type.type })
 }

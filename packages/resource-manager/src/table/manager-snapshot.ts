@@ -27,8 +27,8 @@ export interface RestoredResource {
   readonly id: ResourceId
   readonly path: string
   readonly type: string
-  /** The version of the type, or 0 for a defined resource. */
-  readonly version: number
+  /** Whether it comes from `defineResource`. */
+  readonly isDefined: boolean
   /** Undefined if a release with another `hashFormat` wrote the snapshot. */
   readonly hash: number | undefined
   readonly oldestRevision: number
@@ -45,8 +45,8 @@ export interface RestoredResource {
  * Writes resources as chunks of at most `maxSnapshotChunkBytes` bytes. Each is made when it is taken. They contain records,
  * little endian. A record never spans two chunks:
  * - the header: u8 version, u8 format of the hashes, u64 order of the next timer;
- * - a small, idle resource: u8 5, u64 id, string path, string type, varint version, varint oldest revision, u32 hash of the
- *   state, varint length, state. A defined resource has the version 0, and the version of its definition as its revision;
+ * - a small, idle resource: u8 5, u64 id, string path, string type, u8 1 if it is defined, varint oldest revision, u32 hash of
+ *   the state, varint length, state. A defined resource has the version of its definition as its revision;
  * - any other resource: u8 1, and the same fields up to the hash;
  * - each session that owns something there: u8 2, u64 session;
  * - each chunk of its state machine: u8 3, u32 length, bytes. A chunk that is too long for one record is cut into pieces. All but
@@ -79,7 +79,7 @@ function* chunksOf(nextTimer: number, capture: ResourceCapture): Generator<Uint8
         .writeString(resource.path)
       out
         .writeString(resource.type.type)
-        .writeVarint(resource.isDefined ? 0 : resource.type.version)
+        .writeUint8(resource.isDefined ? 1 : 0)
         .writeVarint(captured.oldestRevision)
         .writeInt32(hash)
       if (typeof captured.state === 'string') {
@@ -137,8 +137,10 @@ export function* readResources(
   while (kind === kinds.resource || kind === kinds.idle) {
     const { buffer } = input
     const [id, path, type] = [buffer.readSafeInteger(), buffer.readString(), buffer.readString()]
-    const [typeVersion, oldestRevision, hash] = [buffer.readVarint(), buffer.readVarint(), buffer.readInt32()]
-    const resource = { id, path, type, version: typeVersion, oldestRevision, hash: hasUsableHashes ? hash : undefined }
+    const isDefined = buffer.readUint8() === 1
+    const oldestRevision = buffer.readVarint()
+    const hash = buffer.readInt32()
+    const resource = { id, path, type, isDefined, oldestRevision, hash: hasUsableHashes ? hash : undefined }
     if (kind === kinds.idle) {
       const state = latin1FromBytes(buffer.readView(buffer.readVarint()))
       kind = input.next()

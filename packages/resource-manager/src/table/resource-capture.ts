@@ -1,5 +1,4 @@
 import type { ResourceId } from '@copycat/core/internal'
-import { resourceTypeKey } from '@copycat/core/internal'
 import type { SessionId } from '@copycat/utils'
 import type { ManagedResource } from './managed-resource.ts'
 import { packed, type SmallState } from './small-state.ts'
@@ -87,7 +86,7 @@ export class ResourceCapture {
 function chunksOf({ executor, path, type }: ManagedResource): Iterator<Uint8Array> {
   const failed = (cause: unknown): Error => {
     const reason = cause instanceof Error ? cause.message : String(cause)
-    return new Error(`the state of the resource at '${path}' (${resourceTypeKey(type)}) cannot be captured: ${reason}`, { cause })
+    return new Error(`the state of the resource at '${path}' (${type.type}) cannot be captured: ${reason}`, { cause })
   }
   try {
     const chunks = executor!.snapshot()

@@ -1,5 +1,4 @@
 import type { ResourceType } from '@copycat/core'
-import { resourceTypeKey } from '@copycat/core/internal'
 import type { StateSummary } from '@copycat/protocol'
 import type { ResourceTypeMetrics, Stats } from '@copycat/utils/internal'
 import type { ManagedResource } from './managed-resource.ts'
@@ -40,7 +39,7 @@ export class ResourceStats {
       for (const resource of all) {
         if (resources.push({ path: resource.path, stats: this.statsOf(resource) }) === maxResources) break
       }
-      return { type: resourceTypeKey(type), count: all.size, resources }
+      return { type: type.type, count: all.size, resources }
     })
   }
 

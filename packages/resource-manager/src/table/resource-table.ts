@@ -1,6 +1,6 @@
 import type { ResourceType } from '@copycat/core'
 import type { DefinedStateMachine } from '@copycat/defined-state'
-import { type ResourceId, resourceTypeKey } from '@copycat/core/internal'
+import { type ResourceId } from '@copycat/core/internal'
 import type { StateMachineExecutor } from '@copycat/executor'
 import type { HealthProblem, StateSummary } from '@copycat/protocol'
 import { forEachInSlices, KeyTable, memoryOf, type SnapshotInstallation } from '@copycat/state-machine'
@@ -200,8 +200,8 @@ export class ResourceTable {
     for (const { type, isDefined, executor } of this.reporters) {
       const machine = isDefined ? (executor!.machine as DefinedStateMachine) : undefined
       if (machine?.isMigrating !== true) continue
-      const range = ranges.get(resourceTypeKey(type))
-      if (range?.oldest === machine.version) ranges.set(resourceTypeKey(type), { ...range, oldest: machine.version - 1 })
+      const range = ranges.get(type.type)
+      if (range?.oldest === machine.version) ranges.set(type.type, { ...range, oldest: machine.version - 1 })
     }
     return ranges
   }

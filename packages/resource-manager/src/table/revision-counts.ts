@@ -1,4 +1,3 @@
-import { resourceTypeKey } from '@copycat/core/internal'
 import type { StoredVersions } from '@copycat/state-machine/runtime'
 import type { ManagedResource } from './managed-resource.ts'
 
@@ -9,7 +8,7 @@ export class RevisionCounts {
   private readonly versions = new Map<string, Map<number, number>>()
 
   count({ type, isDefined, oldestRevision }: ManagedResource, change: 1 | -1): void {
-    const [key, byType] = [resourceTypeKey(type), isDefined ? this.versions : this.counts]
+    const [key, byType] = [type.type, isDefined ? this.versions : this.counts]
     const counts = byType.get(key) ?? new Map<number, number>()
     byType.set(key, counts.set(oldestRevision, (counts.get(oldestRevision) ?? 0) + change))
   }

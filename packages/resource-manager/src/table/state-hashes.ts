@@ -1,4 +1,3 @@
-import { resourceTypeKey } from '@copycat/core/internal'
 import type { StateMachineRuntime, StatePart } from '@copycat/state-machine/runtime'
 import type { ManagedResource } from './managed-resource.ts'
 
@@ -54,8 +53,7 @@ export class StateHashes {
   /** The loaded resources that changed most recently, newest first. */
   *parts(): Generator<StatePart, void, undefined> {
     for (const { path, type, executor } of [...this.recent].reverse())
-      for (const part of executor?.stateParts() ?? [])
-        yield { ...part, name: `the resource '${path}' (${resourceTypeKey(type)})` }
+      for (const part of executor?.stateParts() ?? []) yield { ...part, name: `the resource '${path}' (${type.type})` }
   }
 
   /** Hashes some resources early if very many have changed, so that the next total does not take long. */

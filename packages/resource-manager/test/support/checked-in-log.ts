@@ -33,7 +33,7 @@ export function logFileOf(create: () => StateMachine): string {
 
 /** The replicated state of a member that runs one resource. */
 export function memberOf(create: () => StateMachine): ReplicatedState {
-  const type = Object.assign(class extends Resource {}, { type: loggedType, version: 1, stateMachine: create })
+  const type = Object.assign(class extends Resource {}, { type: loggedType, stateMachine: create })
   return new ReplicatedState(new ResourceManager([type]), { memberId: 1, context: new SystemContext(), logger: silentLogger })
 }
 

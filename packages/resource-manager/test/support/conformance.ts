@@ -75,7 +75,7 @@ function recordLog({ create, operation, serializer = new Serializer() }: StateMa
     append('commands', commandRecord(session, sequence, write))
   }
   register()
-  submit(1, (out) => out.writeUint8(ManagerTag.create).writeString('/it').writeString(loggedType).writeVarint(1))
+  submit(1, (out) => out.writeUint8(ManagerTag.create).writeString('/it').writeString(loggedType))
   const resource = state.lastApplied
   while (entries.length < entryCount) {
     const index = entries.length + 1

@@ -13,6 +13,8 @@ interface OptionSamples {
   readonly argumentsOf?: Readonly<Record<string, readonly unknown[]>>
   /** Methods that return no promise, and so have tests of their own. */
   readonly synchronous?: readonly string[]
+  /** Methods that return an iterator instead of a promise, and so may throw at once. */
+  readonly iterators?: readonly string[]
   /** The types of the resources whose values can expire. */
   readonly canExpire?: readonly string[]
 }
@@ -23,14 +25,14 @@ interface OptionSamples {
  * @param exported all that the package exports.
  */
 export function describeOptions(here: string, exported: object, samples: OptionSamples = {}): void {
-  const { argumentsOf = {}, synchronous = [], canExpire = [] } = samples
+  const { argumentsOf = {}, synchronous = [], iterators = [], canExpire = [] } = samples
   const types = Object.values(exported).filter(isResourceType)
   const hidden = hiddenMethods(new URL('../src/', here))
   const cases = types.flatMap((type) =>
     [...methodsOf(type, hidden)].flatMap(([name, method]) => {
       const names = parametersOf(method)
       if (!/options$/i.test(names.pop() ?? '') || synchronous.includes(name)) return []
-      const guessed = names.map((parameter) => (/listener|handler|fn/i.test(parameter) ? (): void => undefined : 1))
+      const guessed = names.map((parameter) => (/listener|handler|fn|change|make/i.test(parameter) ? (): void => undefined : 1))
       return [[type.type, name, type, argumentsOf[name] ?? guessed] as const]
     }),
   )
@@ -41,13 +43,15 @@ export function describeOptions(here: string, exported: object, samples: OptionS
         `Make ${method}() async, and call checkOptions() first. If it does, but rejects the arguments that this test made up, `
         + 'pass better ones in `argumentsOf`'
       const expectRefusal = async (options: unknown, error: object): Promise<void> => {
-        const { outcome, hasSent } = await call(type, method, [...parameters, options])
+        const { outcome, hasSent } = await call(type, method, [...parameters, options], iterators.includes(method))
         expect(outcome, advice).toMatchObject({ code: 'COPYCAT_CONFIGURATION', ...error })
         expect(hasSent, advice).toBe(false)
       }
       const rule = expect.stringContaining('known options: ') as string
-      await expectRefusal({ timeOut: 300 }, { option: 'timeOut', value: 300, rule })
-      for (const value of [300, null, [], new AbortController().signal]) await expectRefusal(value, { option: 'options', value })
+      const message = expect.stringContaining(` ${method}()`) as string
+      await expectRefusal({ timeOut: 300 }, { option: 'timeOut', value: 300, rule, message })
+      for (const value of [300, null, [], new AbortController().signal])
+        await expectRefusal(value, { option: 'options', value, message })
       await expectRefusal({ signal: new AbortController() }, { option: 'signal' })
     })
 
@@ -61,6 +65,19 @@ export function describeOptions(here: string, exported: object, samples: OptionS
         }
       },
     )
+  })
+}
+
+/** Checks that calls with a missing, mistyped or surplus argument fail with a helpful message, and change nothing. */
+export function describeSlips(
+  type: ResourceType,
+  slips: readonly [method: string, parameters: unknown[], message: string][],
+): void {
+  it.each(slips)(`${type.type} rejects %s with %j`, async (method, parameters, message) => {
+    const { outcome, hasSent } = await call(type, method, parameters, true)
+
+    expect(outcome).toMatchObject({ code: 'COPYCAT_CONFIGURATION', message: expect.stringContaining(message) as string })
+    expect(hasSent).toBe(false)
   })
 }
 
@@ -102,14 +119,19 @@ async function create(type: ResourceType): Promise<{ resource: Resource; cluster
   return { cluster, resource: await new ResourceClient(new StateMachineClient(cluster), new Serializer()).create('/it', type) }
 }
 
-async function call(type: ResourceType, method: string, parameters: unknown[]): Promise<{ outcome: unknown; hasSent: boolean }> {
+async function call(
+  type: ResourceType,
+  method: string,
+  parameters: unknown[],
+  mayThrow: boolean,
+): Promise<{ outcome: unknown; hasSent: boolean }> {
   const { resource, cluster } = await create(type)
   const { index } = cluster
   let result: unknown
   try {
     result = (resource as unknown as Record<string, Method>)[method]!(...parameters)
   } catch (error) {
-    return { outcome: { thrownInsteadOfRejected: error }, hasSent: false }
+    return { outcome: mayThrow ? error : { thrownInsteadOfRejected: error }, hasSent: false }
   }
   const iterator = Object(result) as Partial<AsyncGenerator>
   const outcome = await Promise.resolve(iterator.next === undefined ? result : iterator.next()).then(

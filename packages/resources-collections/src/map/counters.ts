@@ -10,12 +10,12 @@ const maxNumberBytes = 9
 
 /**
  * Adds to a stored value, which is 0 if it is missing.
- * @returns the sum, and the bytes that a client would write for it, so that `replaceIf` and `hasValue` recognize it.
+ * @returns the sum, and the bytes that a client would write for it, so that `compareAndSet` and `hasValue` recognize it.
  * @throws {ApplicationError} with the outcome `not-applied`, unless the value and the sum are safe integers.
  */
 export function incremented(stored: string | undefined, by: number): { readonly sum: number; readonly value: string } {
   const present = stored === undefined ? 0 : integerOf(stored)
-  if (present === undefined) throw refusal("the key's value is not a safe integer: store a whole number there, or use compute()")
+  if (present === undefined) throw refusal("the key's value is not a safe integer: store a whole number there, or use update()")
   const sum = present + by
   if (!Number.isSafeInteger(sum)) throw refusal(`the sum of ${present} and ${by} is not a safe integer`)
   return { sum, value: opaqueText(plain.encode(sum)) }

@@ -6,6 +6,7 @@ import {
   defineCommand,
   defineQuery,
   type FieldCodec,
+  flagField,
   noField,
   noResult,
   type Opaque,
@@ -50,25 +51,28 @@ const writeField: FieldCodec<Write> = {
 /** The flag of commands that only remove something, so that they also work while the resource is over quota. */
 const frees = { allowedOverQuota: true }
 
+/** Sets the value of a key. */
+export const SetValue: CommandType<Write> = defineCommand('set', writeField, noResult)
+
 /** Sets the value of a key. Returns the previous one. */
-export const Put: CommandType<Write, Opaque | undefined> = defineCommand('put', writeField, opaqueResult)
+export const GetAndSet: CommandType<Write, Opaque | undefined> = defineCommand('getAndSet', writeField, opaqueResult)
 
-/** Sets the value of a key if it has none. Returns the existing one. */
-export const PutIfAbsent: CommandType<Write, Opaque | undefined> = defineCommand('putIfAbsent', writeField, opaqueResult)
+/** Sets the value of a key if it has none. Returns whether it did. */
+export const SetIfAbsent: CommandType<Write, boolean> = defineCommand('setIfAbsent', writeField, booleanResult)
 
-/** Sets the value of a key if it has one. Returns the previous one. */
-export const Replace: CommandType<Write, Opaque | undefined> = defineCommand('replace', writeField, opaqueResult)
+/** Sets the value of a key if it has one. Returns whether it did. */
+export const Replace: CommandType<Write, boolean> = defineCommand('replace', writeField, booleanResult)
 
-/** Sets the value of a key if the current one is `expected`. */
-export const ReplaceValue: CommandType<Write & { expected: Opaque }, boolean> = defineCommand(
-  'replaceValue',
-  { retention: retentionField, key: opaqueField, expected: opaqueField, value: restField },
+/** Sets the value of a key if the current one is `expected`, or if there is none and `acceptsNone` is set. */
+export const CompareAndSet: CommandType<Write & { expected: Opaque; acceptsNone: boolean }, boolean> = defineCommand(
+  'compareAndSet',
+  { retention: retentionField, acceptsNone: flagField, key: opaqueField, expected: opaqueField, value: restField },
   booleanResult,
 )
 
 /** Sets the value of a key if the current one was written by the entry with the index `version` (0: if there is none). */
-export const PutIfVersion: CommandType<Write & { version: LogIndex }, boolean> = defineCommand(
-  'putIfVersion',
+export const SetIfVersion: CommandType<Write & { version: LogIndex }, boolean> = defineCommand(
+  'setIfVersion',
   { retention: updateRetentionField, version: countField, key: opaqueField, value: restField },
   booleanResult,
 )
@@ -81,28 +85,28 @@ export const Increment: CommandType<{ key: Opaque; by: number; retention: Retent
 )
 
 /** Removes a key if its value was written by the entry with the index `version`. */
-export const RemoveIfVersion: CommandType<{ key: Opaque; version: LogIndex }, boolean> = defineCommand(
-  'removeIfVersion',
+export const DeleteIfVersion: CommandType<{ key: Opaque; version: LogIndex }, boolean> = defineCommand(
+  'deleteIfVersion',
   { version: countField, key: restField },
   booleanResult,
   frees,
 )
 
 /** Removes a key. Returns its previous value. */
-export const Remove: CommandType<Opaque, Opaque | undefined> = defineCommand('remove', restField, opaqueResult, frees)
+export const GetAndDelete: CommandType<Opaque, Opaque | undefined> = defineCommand('getAndDelete', restField, opaqueResult, frees)
 
 /** Removes a key. Returns whether it existed. */
-export const RemoveKey: CommandType<Opaque, boolean> = defineCommand('removeKey', restField, booleanResult, frees)
+export const Delete: CommandType<Opaque, boolean> = defineCommand('delete', restField, booleanResult, frees)
 
 /** Removes several keys. Returns how many of them existed. */
-export const RemoveKeys: CommandType<readonly Opaque[], number> = defineCommand('removeKeys', opaqueListField, countResult, {
+export const DeleteAll: CommandType<readonly Opaque[], number> = defineCommand('deleteAll', opaqueListField, countResult, {
   ...frees,
   audited: true,
 })
 
 /** Removes a key if its value is `value`. */
-export const RemoveValue: CommandType<{ key: Opaque; value: Opaque }, boolean> = defineCommand(
-  'removeValue',
+export const CompareAndDelete: CommandType<{ key: Opaque; value: Opaque }, boolean> = defineCommand(
+  'compareAndDelete',
   { key: opaqueField, value: restField },
   booleanResult,
   frees,
@@ -119,8 +123,8 @@ const entriesField: FieldCodec<readonly Opaque[]> = {
 }
 
 /** Sets several values in one step. */
-export const PutAll: CommandType<{ fields: readonly Opaque[]; retention: Retention }> = defineCommand(
-  'putAll',
+export const SetAll: CommandType<{ fields: readonly Opaque[]; retention: Retention }> = defineCommand(
+  'setAll',
   { retention: retentionField, fields: entriesField },
   noResult,
 )
@@ -135,7 +139,7 @@ export const Get: QueryType<Opaque, Opaque | undefined> = defineQuery('get', res
 export const GetVersioned: QueryType<Opaque, Versioned | undefined> = defineQuery('getVersioned', restField, versionedResult)
 
 /** Whether a key has a value. */
-export const ContainsKey: QueryType<Opaque, boolean> = defineQuery('containsKey', restField, booleanResult)
+export const Has: QueryType<Opaque, boolean> = defineQuery('has', restField, booleanResult)
 
 /** Returns the number of keys. */
 export const Size: QueryType<void, number> = defineQuery('size', noField, countResult)

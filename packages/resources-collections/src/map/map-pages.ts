@@ -1,7 +1,7 @@
 import type { ReadOptions, DecodeErrorOptions } from '@copycat/core'
 import { type Decoded, readRules, undecodable } from '@copycat/kit'
 import type { Query } from '@copycat/protocol'
-import { checkCallback, checkInteger, checkOptions, definedOptions, type OptionRules } from '@copycat/utils'
+import { checkCallback, checkInteger, definedOptions, type OptionRules } from '@copycat/utils'
 import { ReadPage } from './map-operations.ts'
 import { decodePage, type PageContent } from './map-page.ts'
 
@@ -33,7 +33,6 @@ export async function* readPages(
   content: PageContent,
   iteration: IterationOptions | undefined,
 ): AsyncGenerator<Uint8Array[], void, undefined> {
-  checkOptions(iteration, iterationRules)
   const { pageSize = pageSizeDefault } = iteration ?? {}
   let after = 0
   let through = 0

@@ -9,9 +9,9 @@ import {
   type WriteOptions,
 } from '@copycat/core'
 import {
-  booleanResult,
   callRules,
   changed,
+  checkArgumentCount,
   checkListening,
   CopySync,
   type Decoded,
@@ -21,15 +21,14 @@ import {
   opaqueText,
   type PublishedChange,
   readRules,
-  type Retention,
   retentionOf,
   undecodable,
   updateRetentionOf,
   ValueDecoder,
   writeRules,
 } from '@copycat/kit'
-import type { Command, Query } from '@copycat/protocol'
 import {
+  checkCallback,
   checkInteger,
   checkIterable,
   checkOptions,
@@ -37,40 +36,47 @@ import {
   CopycatError,
   type Listener,
   type LogIndex,
-  type OptionRules,
 } from '@copycat/utils'
 import { collectionSource } from './local-collections.ts'
 import { decodeOptionals } from './map-codecs.ts'
 import {
-  ContainsKey,
+  CompareAndDelete,
+  CompareAndSet,
+  Delete,
+  DeleteAll,
+  DeleteIfVersion,
   Get,
   GetAll,
+  GetAndDelete,
+  GetAndSet,
   GetVersioned,
+  Has,
   Increment,
-  Put,
-  PutAll,
-  PutIfAbsent,
-  PutIfVersion,
   ReadChanges,
-  Remove,
-  RemoveIfVersion,
-  RemoveKeys,
-  RemoveValue,
   Replace,
-  ReplaceValue,
+  SetAll,
+  SetIfAbsent,
+  SetIfVersion,
+  SetValue,
   Size,
+  type Write,
 } from './map-operations.ts'
 import { decodeFields, type SendQuery } from './map-pages.ts'
 import { allKeys, oneKey, type Selection } from './map-selection.ts'
 import { ChangeCounter, type MapChange, type MapGap, MapWatch, retryInNewSession, type WatchOptions } from './map-watch.ts'
 import { type MapView, mapView } from './transaction-views.ts'
-import { ContainsValue, SearchValue } from './value-search.ts'
 
 /** A value with the index of the log entry that wrote it. No other write of its key has the same index. */
 export interface VersionedEntry<V> {
   readonly value: V
   readonly version: LogIndex
 }
+
+/**
+ * What the callback of an update returns: any value but `undefined`, which usually means that a `return` is missing.
+ * @inline
+ */
+type NewValue<V> = (V & ({} | null)) | Promise<V & ({} | null)>
 
 /** Linearizable read options, for reads whose result decides a later write or the position at which a watch resumes. */
 const upToDate: ReadOptions = Object.freeze({ consistency: 'LINEARIZABLE' })
@@ -79,50 +85,53 @@ const upToDate: ReadOptions = Object.freeze({ consistency: 'LINEARIZABLE' })
 export abstract class MapResource<K, V> extends Resource {
   protected override readonly supportsRetention: boolean = true
 
-  /** Sets the value of a key and returns the previous value, if any. */
-  set(key: K, value: V, options?: WriteOptions): Promise<V | undefined> {
-    return this.write(
-      options,
-      (retention) => new Put({ key: this.encodeKey(key), value: this.bytesOf(value), retention }),
-      this.decodeValue,
-    )
+  /** Sets the value of a key. */
+  async set(key: K, value: V, options?: WriteOptions): Promise<void> {
+    checkArgumentCount('set(key, value, options?)', arguments.length, 2, 3)
+    checkOptions(options, writeRules, 'set(options)')
+
+    return this.submit(new SetValue(this.encodeWrite(key, value, options)), options)
   }
 
-  /** Sets the value of a key if it has none. Returns the existing value, or `undefined` if this call has set it. */
-  setIfAbsent(key: K, value: V, options?: WriteOptions): Promise<V | undefined> {
-    return this.write(
-      options,
-      (retention) => new PutIfAbsent({ key: this.encodeKey(key), value: this.bytesOf(value), retention }),
-      this.decodeValue,
-    )
+  /** Sets the value of a key and returns the previous value, if any. */
+  async getAndSet(key: K, value: V, options?: WriteOptions): Promise<V | undefined> {
+    checkArgumentCount('getAndSet(key, value)', arguments.length, 2)
+    checkOptions(options, writeRules, 'getAndSet(options)')
+
+    return this.submitDecoded(new GetAndSet(this.encodeWrite(key, value, options)), this.decodeValue, options)
+  }
+
+  /** Sets the value of a key if it has none. Returns whether it did. */
+  async setIfAbsent(key: K, value: V, options?: WriteOptions): Promise<boolean> {
+    checkArgumentCount('setIfAbsent(key, value)', arguments.length, 2)
+    checkOptions(options, writeRules, 'setIfAbsent(options)')
+
+    return this.submit(new SetIfAbsent(this.encodeWrite(key, value, options)), options)
   }
 
   /**
    * Sets several values in one step. Readers see either all of them or none.
    * @throws {ConfigurationError} for more than 10,000 entries: servers are blocked while they store them.
    */
-  setAll(entries: Iterable<readonly [K, V]>, options?: WriteOptions): Promise<void> {
-    return this.write(
-      options,
-      (retention) => {
-        const fields: Uint8Array[] = []
-        for (const [key, value] of entries) fields.push(this.encodeKey(key), this.bytesOf(value))
-        return new PutAll({ fields, retention })
-      },
-      () => undefined,
-    )
+  async setAll(entries: Iterable<readonly [K, V]>, options?: WriteOptions): Promise<void> {
+    checkIterable('setAll(entries)', entries)
+    checkOptions(options, writeRules, 'setAll(options)')
+
+    const fields: Uint8Array[] = []
+    for (const entry of entries) {
+      checkPair(entry)
+      fields.push(this.encodeKey(entry[0]), this.bytesOf(entry[1]))
+    }
+
+    return this.submit(new SetAll({ fields, retention: retentionOf(this.callDefaults, options) }), options)
   }
 
   /** Returns the value of a key, if it has one. */
-  get(key: K, options?: ReadOptions): Promise<V | undefined> {
-    return this.send(readRules, options, () => new Get(this.encodeKey(key)), this.decodeValue)
-  }
+  async get(key: K, options?: ReadOptions): Promise<V | undefined> {
+    checkArgumentCount('get(key)', arguments.length, 1)
+    checkOptions(options, readRules, 'get(options)')
 
-  /** Returns the value of a key, or `defaultValue` if it has none. */
-  getOrDefault<D>(key: K, defaultValue: D, options?: ReadOptions): Promise<V | D> {
-    const decode = (bytes: Uint8Array | undefined): V | D =>
-      bytes === undefined ? defaultValue : this.serializer.readObject<V>(bytes)
-    return this.send(readRules, options, () => new Get(this.encodeKey(key)), decode)
+    return this.submitDecoded(new Get(this.encodeKey(key)), this.decodeValue, options)
   }
 
   /**
@@ -130,155 +139,153 @@ export abstract class MapResource<K, V> extends Resource {
    * @throws {ConfigurationError} for more than 20,000 keys.
    */
   async getAll(keys: Iterable<K>, options?: ReadOptions): Promise<Map<K, V>> {
+    checkIterable('getAll(keys)', keys)
+    checkOptions(options, readRules, 'getAll(options)')
+
     const wanted = [...keys]
-    const values = await this.send(
-      readRules,
-      options,
-      () => new GetAll(wanted.map((key) => this.encodeKey(key))),
+    const values = await this.submitDecoded(
+      new GetAll(wanted.map((key) => this.encodeKey(key))),
       (bytes) =>
         bytes === undefined ? [] : decodeOptionals(bytes, (value) => ({ value: this.serializer.readObject<V>(value) })),
+      options,
     )
+
     const found = new Map<K, V>()
-    for (const [at, value] of values.entries()) if (value !== undefined) found.set(wanted[at]!, value.value)
+    for (const [index, value] of values.entries()) if (value !== undefined) found.set(wanted[index]!, value.value)
     return found
   }
 
   /** Whether the key has a value. */
-  has(key: K, options?: ReadOptions): Promise<boolean> {
-    return this.send(readRules, options, () => new ContainsKey(this.encodeKey(key)), booleanResult.decodeResult)
+  async has(key: K, options?: ReadOptions): Promise<boolean> {
+    checkArgumentCount('has(key)', arguments.length, 1)
+    checkOptions(options, readRules, 'has(options)')
+
+    return this.submit(new Has(this.encodeKey(key)), options)
+  }
+
+  /** Deletes a key. Returns whether it existed. */
+  async delete(key: K, options?: CallOptions): Promise<boolean> {
+    checkArgumentCount('delete(key)', arguments.length, 1)
+    checkOptions(options, callRules, 'delete(options)')
+
+    return this.submit(new Delete(this.encodeKey(key)), options)
+  }
+
+  /** Deletes a key and returns its value, if any. Only one of several callers gets the value. */
+  async getAndDelete(key: K, options?: CallOptions): Promise<V | undefined> {
+    checkArgumentCount('getAndDelete(key)', arguments.length, 1)
+    checkOptions(options, callRules, 'getAndDelete(options)')
+
+    return this.submitDecoded(new GetAndDelete(this.encodeKey(key)), this.decodeValue, options)
   }
 
   /**
-   * Whether any key has this value. The server scans every entry. A map of more than 32 MiB in memory, about 150,000 small
-   * entries, is searched in several queries. A value that is written or removed during such a search may be missed.
-   */
-  async hasValue(value: V, options?: ReadOptions): Promise<boolean> {
-    checkOptions(options, readRules)
-    const text = opaqueText(this.bytesOf(value))
-    return this.withinLimit({ ...options, operation: 'hasValue' }, async (limits) => {
-      const each = { ...options, ...limits }
-      let search = await this.submit(new ContainsValue(text), each)
-      while (search.next !== 0)
-        search = await this.submit(new SearchValue({ after: search.next, through: search.through, value: text }), each)
-      return search.isFound
-    })
-  }
-
-  /** Removes a key. Unlike `Map.delete`, it returns the previous value, if any, so only one of several callers gets it. */
-  delete(key: K, options?: CallOptions): Promise<V | undefined> {
-    return this.send(callRules, options, () => new Remove(this.encodeKey(key)), this.decodeValue)
-  }
-
-  /**
-   * Removes these keys in one step, and returns how many of them existed.
+   * Deletes these keys in one step, and returns how many of them existed.
    * @throws {ConfigurationError} for more than 20,000 keys.
    */
   async deleteAll(keys: Iterable<K>, options?: CallOptions): Promise<number> {
-    checkOptions(options, callRules)
-    checkIterable('keys', keys)
-    return this.submit(new RemoveKeys(Array.from(keys, (key) => this.encodeKey(key))), options)
+    checkIterable('deleteAll(keys)', keys)
+    checkOptions(options, callRules, 'deleteAll(options)')
+
+    return this.submit(new DeleteAll(Array.from(keys, (key) => this.encodeKey(key))), options)
   }
 
-  /** Removes a key if it has this value. Returns whether it did. */
-  deleteIf(key: K, value: V, options?: CallOptions): Promise<boolean> {
-    return this.send(
-      callRules,
-      options,
-      () => new RemoveValue({ key: this.encodeKey(key), value: this.bytesOf(value) }),
-      booleanResult.decodeResult,
-    )
+  /** Deletes a key if its current value is `expected`. Returns whether it did. */
+  async compareAndDelete(key: K, expected: V, options?: CallOptions): Promise<boolean> {
+    checkArgumentCount('compareAndDelete(key, expected)', arguments.length, 2)
+    checkOptions(options, callRules, 'compareAndDelete(options)')
+
+    return this.submit(new CompareAndDelete({ key: this.encodeKey(key), value: this.bytesOf(expected) }), options)
   }
 
-  /** Sets the value of a key if it has one. Returns the previous value. */
-  replace(key: K, value: V, options?: WriteOptions): Promise<V | undefined> {
-    return this.write(
-      options,
-      (retention) => new Replace({ key: this.encodeKey(key), value: this.bytesOf(value), retention }),
-      this.decodeValue,
-    )
+  /** Sets the value of a key if it has one. Returns whether it did. */
+  async replace(key: K, value: V, options?: WriteOptions): Promise<boolean> {
+    checkArgumentCount('replace(key, value)', arguments.length, 2)
+    checkOptions(options, writeRules, 'replace(options)')
+
+    return this.submit(new Replace(this.encodeWrite(key, value, options)), options)
   }
 
-  /** Sets the value of a key if its current value is `expected`. Returns whether it did. */
-  replaceIf(key: K, expected: V, value: V, options?: WriteOptions): Promise<boolean> {
-    return this.write(
-      options,
-      (retention) =>
-        new ReplaceValue({ key: this.encodeKey(key), expected: this.bytesOf(expected), value: this.bytesOf(value), retention }),
-      booleanResult.decodeResult,
-    )
+  /**
+   * Sets the value of a key if its current value is `expected`. If `expected` is `undefined`, it also matches a missing key.
+   * Returns whether it set the value.
+   */
+  async compareAndSet(key: K, expected: V | undefined, value: V, options?: WriteOptions): Promise<boolean> {
+    checkArgumentCount('compareAndSet(key, expected, value)', arguments.length, 3)
+    checkOptions(options, writeRules, 'compareAndSet(options)')
+
+    const write = this.encodeWrite(key, value, options)
+    const command = new CompareAndSet({ ...write, expected: this.bytesOf(expected), acceptsNone: expected === undefined })
+    return this.submit(command, options)
   }
 
   /**
    * Adds `by` to the number under a key in one command, and returns the sum. A missing key counts as 0.
-   * @param by a safe integer, which may be negative. @default 1
+   * @param by a safe integer, which may be negative. The default is 1.
    * @param options `ttl` and `persistence` apply only if this call creates the key. An existing key keeps its own.
    * @throws (rejects) {ApplicationError} without changing anything, if the value or the sum is not a safe integer. A `bigint`
    * is not one.
    */
-  increment(key: K, by: number = 1, options?: WriteOptions): Promise<number> {
-    return this.write(
-      options,
-      (retention) => {
-        if (!Number.isSafeInteger(by)) throw new ConfigurationError('by', by, 'must be a safe integer')
-        return new Increment({ key: this.encodeKey(key), by, retention })
-      },
-      Increment.codec.decodeResult,
-    )
+  async increment(key: K, by: number = 1, options?: WriteOptions): Promise<number> {
+    checkArgumentCount('increment(key, by?)', arguments.length, 1)
+    if (!Number.isSafeInteger(by)) throw new ConfigurationError('increment(by)', by, 'must be a safe integer')
+    checkOptions(options, writeRules, 'increment(options)')
+
+    const retention = retentionOf(this.callDefaults, options)
+    return this.submit(new Increment({ key: this.encodeKey(key), by, retention }), options)
   }
 
-  /** Returns the value of a key with its version, for {@link replaceIfVersion}, or `undefined` if it has none. */
-  getVersioned(key: K, options?: ReadOptions): Promise<VersionedEntry<V> | undefined> {
-    return this.send(
-      readRules,
-      options,
-      () => new GetVersioned(this.encodeKey(key)),
-      (bytes) => {
-        if (bytes === undefined) return undefined
-        const input = new OpaqueReader(bytes, 0, bytes.length)
-        const version = input.varint()
-        return { version, value: this.serializer.readObject<V>(input.restView()) }
-      },
-    )
+  /** Returns the value of a key with its version, for {@link setIfVersion}, or `undefined` if it has none. */
+  async getVersioned(key: K, options?: ReadOptions): Promise<VersionedEntry<V> | undefined> {
+    checkArgumentCount('getVersioned(key)', arguments.length, 1)
+    checkOptions(options, readRules, 'getVersioned(options)')
+
+    return this.submitDecoded(new GetVersioned(this.encodeKey(key)), (bytes) => bytes && this.decodeVersioned(bytes), options)
   }
 
   /**
    * Sets the value of a key if the key has not changed since {@link getVersioned} returned this version. Returns whether it did.
    * @param version 0: sets the value only if the key has none.
    */
-  replaceIfVersion(key: K, version: LogIndex, value: V, options?: WriteOptions): Promise<boolean> {
-    return this.write(
-      options,
-      (retention) =>
-        new PutIfVersion({ key: this.encodeKey(key), version: checkedVersion(version), value: this.bytesOf(value), retention }),
-      booleanResult.decodeResult,
-    )
+  async setIfVersion(key: K, version: LogIndex, value: V, options?: WriteOptions): Promise<boolean> {
+    checkArgumentCount('setIfVersion(key, version, value)', arguments.length, 3)
+    checkInteger('setIfVersion(version)', version, 0)
+    checkOptions(options, writeRules, 'setIfVersion(options)')
+
+    return this.submit(new SetIfVersion({ ...this.encodeWrite(key, value, options), version }), options)
   }
 
-  /** Removes a key if it has not changed since {@link getVersioned} returned this version. Returns whether it did. */
-  deleteIfVersion(key: K, version: LogIndex, options?: CallOptions): Promise<boolean> {
-    return this.send(
-      callRules,
-      options,
-      () => new RemoveIfVersion({ key: this.encodeKey(key), version: checkedVersion(version) }),
-      booleanResult.decodeResult,
-    )
+  /** Deletes a key if it has not changed since {@link getVersioned} returned this version. Returns whether it did. */
+  async deleteIfVersion(key: K, version: LogIndex, options?: CallOptions): Promise<boolean> {
+    checkInteger('deleteIfVersion(version)', version, 0)
+    checkOptions(options, callRules, 'deleteIfVersion(options)')
+
+    return this.submit(new DeleteIfVersion({ key: this.encodeKey(key), version }), options)
   }
 
   /**
-   * Replaces the value of a key with the result of `change`, and returns it. If the result is `undefined`, the key is removed. If
-   * another client writes the key in the meantime, the call starts again with the new value. This way, no write is lost.
-   * After a conflict, this client's calls for the key take turns, and their wait counts toward their `timeout`.
+   * Replaces the value of a key with the result of `change`, and returns it. If another client writes the key in the meantime,
+   * the call starts again with the new value, so no write is lost. After a conflict, this client's calls for the key take turns.
    *
    * The key keeps its time to live, its persistence and its owner, except where the options or `withOptions` set them.
    * @param change called once for each attempt, with `undefined` if the key has no value. If it throws, the call rejects with
    * this error.
+   * @param options `timeout` covers all attempts together, and defaults to the client's `callTimeout`.
+   * @throws (rejects) {ConfigurationError} without changing anything, if `change` returns `undefined`.
    */
-  compute(
-    key: K,
-    change: (value: V | undefined) => V | undefined | Promise<V | undefined>,
-    options?: WriteOptions,
-  ): Promise<V | undefined> {
-    return this.recompute(key, (present) => change(present?.value), options)
+  async update(key: K, change: (value: V | undefined) => NewValue<V>, options?: WriteOptions): Promise<V> {
+    checkCallback('update(change)', change)
+    checkOptions(options, writeRules, 'update(options)')
+
+    return (await this.runUpdate('update', key, change, options)) as V
+  }
+
+  /** Same as {@link update} if the key has a value. Otherwise it returns `undefined` and changes nothing. */
+  async updateIfPresent(key: K, change: (value: V) => NewValue<V>, options?: WriteOptions): Promise<V | undefined> {
+    checkCallback('updateIfPresent(change)', change)
+    checkOptions(options, writeRules, 'updateIfPresent(options)')
+
+    return this.runUpdate('updateIfPresent', key, (value) => change(value as V), options)
   }
 
   /**
@@ -293,31 +300,9 @@ export abstract class MapResource<K, V> extends Resource {
       | readonly [listener: (change: MapChange<K, V>) => void, options?: ListenerOptions | undefined]
       | readonly [key: K, listener: (change: MapChange<K, V>) => void, options?: ListenerOptions | undefined]
   ): Promise<Listener> {
-    // A function cannot be a key, because the serializer refuses functions.
     if (isForAll(parameters)) return this.listen(allKeys, ...parameters)
     const [key, listener, options] = parameters
     return this.listen(oneKey(this.encodeKey(key)), listener, options)
-  }
-
-  private async recompute(
-    key: K,
-    change: (present: VersionedEntry<V> | undefined) => V | undefined | Promise<V | undefined>,
-    options?: WriteOptions,
-  ): Promise<V | undefined> {
-    checkOptions(options, writeRules)
-    const retention = updateRetentionOf(this.callDefaults, options)
-    const keyText = opaqueText(this.encodeKey(key))
-    return this.retryOnConflict<V | undefined>(keyText, { ...options, operation: 'compute' }, async (limits, meanwhile) => {
-      const present = await this.getVersioned(key, { ...limits, ...upToDate })
-      const value = await meanwhile(change(present))
-      if (value === undefined && present === undefined) return { value }
-      const version = present?.version ?? 0
-      const isDone =
-        value === undefined
-          ? await this.deleteIfVersion(key, version, limits)
-          : await this.submit(new PutIfVersion({ key: keyText, version, value: this.bytesOf(value), retention }), limits)
-      return isDone ? { value } : undefined
-    })
   }
 
   /**
@@ -329,7 +314,9 @@ export abstract class MapResource<K, V> extends Resource {
     make: () => V | undefined | Promise<V | undefined>,
     options?: WriteOptions,
   ): Promise<V | undefined> {
-    checkOptions(options, writeRules)
+    checkCallback('computeIfAbsent(make)', make)
+    checkOptions(options, writeRules, 'computeIfAbsent(options)')
+
     // These calls need not take turns: after a conflict the key has a value, so the next attempt only reads.
     return this.withinLimit({ ...options, operation: 'computeIfAbsent' }, async (limits, meanwhile) => {
       let made: { readonly value: V | undefined } | undefined
@@ -338,27 +325,18 @@ export abstract class MapResource<K, V> extends Resource {
         if (present !== undefined) return present.value
         made ??= { value: await meanwhile(make()) }
         const { value } = made
-        // Not `setIfAbsent`: if another client has stored `undefined`, its result would look like no value.
-        if (value === undefined || (await this.replaceIfVersion(key, 0, value, { ...options, ...limits }))) return value
+        if (value === undefined || (await this.setIfAbsent(key, value, { ...options, ...limits }))) return value
       }
     })
   }
 
-  /** Same as {@link compute} if the key has a value. Otherwise it returns `undefined` and changes nothing. */
-  computeIfPresent(
-    key: K,
-    change: (value: V) => V | undefined | Promise<V | undefined>,
-    options?: WriteOptions,
-  ): Promise<V | undefined> {
-    return this.recompute(key, (present) => (present === undefined ? undefined : change(present.value)), options)
-  }
-
   async size(options?: ReadOptions): Promise<number> {
-    checkOptions(options, readRules)
+    checkOptions(options, readRules, 'size(options)')
     return this.submit(new Size(), options)
   }
 
   async isEmpty(options?: ReadOptions): Promise<boolean> {
+    checkOptions(options, readRules, 'isEmpty(options)')
     return (await this.size(options)) === 0
   }
 
@@ -369,31 +347,42 @@ export abstract class MapResource<K, V> extends Resource {
 
   protected abstract encodeKey(key: K): Uint8Array
 
-  /** As {@link send}, for commands that store values. */
-  private write<R>(
+  private runUpdate(
+    operation: 'update' | 'updateIfPresent',
+    key: K,
+    change: (value: V | undefined) => V | Promise<V>,
     options: WriteOptions | undefined,
-    command: (retention: Retention) => Command<unknown>,
-    decode: (bytes: Uint8Array | undefined) => R,
-  ): Promise<R> {
-    return this.send(writeRules, options, () => command(retentionOf(this.callDefaults, options)), decode)
+  ): Promise<V | undefined> {
+    const retention = updateRetentionOf(this.callDefaults, options)
+    const keyText = opaqueText(this.encodeKey(key))
+
+    return this.retryOnConflict<V | undefined>(keyText, { ...options, operation }, async (limits, meanwhile) => {
+      const present = await this.getVersioned(key, { ...limits, ...upToDate })
+      if (present === undefined && operation === 'updateIfPresent') return { value: undefined }
+
+      const value = await meanwhile(change(present?.value))
+      if (value === undefined) {
+        const advice = 'return the new value, or use deleteIfVersion() to delete the key'
+        const message = `the callback of ${operation}() on ${this.path} returned undefined: ${advice}`
+        throw new ConfigurationError('change', value, 'must return a value', message)
+      }
+
+      const write = new SetIfVersion({ key: keyText, version: present?.version ?? 0, value: this.bytesOf(value), retention })
+      return (await this.submit(write, limits)) ? { value } : undefined
+    })
   }
 
-  /** Checks the options, then encodes and submits an operation. If one of these fails, the call rejects and does not throw. */
-  private send<O extends CallOptions, R>(
-    rules: OptionRules<O>,
-    options: O | undefined,
-    operation: () => Command<unknown> | Query<unknown>,
-    decode: (bytes: Uint8Array | undefined) => R,
-  ): Promise<R> {
-    try {
-      checkOptions(options, rules)
-      return this.submitDecoded(operation(), decode, options)
-    } catch (error) {
-      return Promise.reject(error instanceof Error ? error : new Error(String(error)))
-    }
+  private encodeWrite(key: K, value: V, options: WriteOptions | undefined): Write {
+    return { key: this.encodeKey(key), value: this.bytesOf(value), retention: retentionOf(this.callDefaults, options) }
   }
 
-  private bytesOf(value: V): Uint8Array {
+  private decodeVersioned(bytes: Uint8Array): VersionedEntry<V> {
+    const input = new OpaqueReader(bytes, 0, bytes.length)
+    const version = input.varint()
+    return { version, value: this.serializer.readObject<V>(input.restView()) }
+  }
+
+  private bytesOf(value: V | undefined): Uint8Array {
     return this.serializer.encode(value)
   }
 
@@ -486,7 +475,7 @@ export abstract class MapResource<K, V> extends Resource {
     listener: (change: MapChange<K, V>) => void,
     options?: ListenerOptions,
   ): Promise<Listener> {
-    checkListening(listener, options)
+    checkListening('onChange', listener, options)
     const [counter, decoder] = [new ChangeCounter(), new ValueDecoder(this, options)]
     const tell = (published: PublishedChange): void => {
       if (!includes(published)) return undefined
@@ -516,12 +505,14 @@ export abstract class MapResource<K, V> extends Resource {
   }
 }
 
-function checkedVersion(version: LogIndex): LogIndex {
-  checkInteger('version', version, 0)
-  return version
+/** Without this check, a string would be taken for a pair of its first two characters. */
+function checkPair(entry: unknown): void {
+  if (!Array.isArray(entry) || entry.length !== 2)
+    throw new ConfigurationError('setAll(entries)', entry, 'must contain only [key, value] pairs')
 }
 
-function isForAll<Callback, Rest>(
+/** Whether `onChange` was called without a key. A function cannot be a key, because the serializer rejects functions. */
+export function isForAll<Callback, Rest>(
   parameters:
     | readonly [callback: Callback, options?: Rest | undefined]
     | readonly [key: unknown, callback: Callback, options?: Rest | undefined],

@@ -10,7 +10,7 @@ export interface Selection {
   /** Set if exactly one key is selected. The server can then filter the change history by this key. */
   readonly key?: string
   readonly includes: (change: PublishedChange) => boolean
-  /** Reads the current values, as changes of type `put`. */
+  /** Reads the current values, as changes of type `set`. */
   readonly state: (send: SendQuery, options: ReadOptions) => AsyncIterable<PublishedChange>
 }
 
@@ -28,14 +28,14 @@ export function oneKey(bytes: Uint8Array): Selection {
     includes: (change) => opaqueText(change[2]) === key,
     async *state(send, options) {
       const present = await send(new GetVersioned(key), GetVersioned.codec.decodeResult, options)
-      if (present !== undefined) yield ['put', present.version, bytes, opaqueBytes(present.value), undefined]
+      if (present !== undefined) yield ['set', present.version, bytes, opaqueBytes(present.value), undefined]
     },
   }
 }
 
-/** Turns pages with the content `versions` into changes of type `put`. */
+/** Turns pages with the content `versions` into changes of type `set`. */
 export async function* changesOfPages(pages: AsyncIterable<Uint8Array[]>): AsyncGenerator<PublishedChange, void, undefined> {
   for await (const fields of pages)
     for (let at = 0; at < fields.length; at += 3)
-      yield ['put', Number(opaqueText(fields[at]!)), fields[at + 1]!, fields[at + 2], undefined]
+      yield ['set', Number(opaqueText(fields[at]!)), fields[at + 1]!, fields[at + 2], undefined]
 }

@@ -30,34 +30,34 @@ import { incremented } from './counters.ts'
 import {
   type Changes,
   Clear,
-  ContainsKey,
+  CompareAndDelete,
+  CompareAndSet,
+  Delete,
+  DeleteAll,
+  DeleteIfVersion,
   Get,
   GetAll,
+  GetAndDelete,
+  GetAndSet,
   GetVersioned,
+  Has,
   Increment,
-  Put,
-  PutAll,
-  PutIfAbsent,
-  PutIfVersion,
   ReadChanges,
   ReadPage,
-  Remove,
-  RemoveIfVersion,
-  RemoveKey,
-  RemoveKeys,
-  RemoveValue,
   Replace,
-  ReplaceValue,
+  SetAll,
+  SetIfAbsent,
+  SetIfVersion,
+  SetValue,
   Size,
   type Write,
 } from './map-operations.ts'
 import { type Page, pageOf } from './map-page.ts'
-import { ContainsValue, search, SearchValue } from './value-search.ts'
 
 /** A command that stores a value. */
 type Store = Commit<{ readonly input: Write }>
 
-/** `clear` publishes one event per key for up to this many keys, the same limit as `putAll`. Above that, listeners get a gap. */
+/** `clear` publishes one event per key for up to this many keys, the same limit as `setAll`. Above that, listeners get a gap. */
 const maxCleared = 10_000
 
 /** The replicated state of a map. Replicas store the bytes of keys and values, and only `increment` decodes any. */
@@ -76,22 +76,19 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
     // The first subscriber starts the change history. If the map has never had a key, the history is complete from index 1.
     this.subscribers.configure(executor, (index) => this.history.start(this.values.lastOrdinal === 0 ? 1 : index))
     const check = ({ operation }: Store): void => this.checkKey(opaqueText(operation.input.key))
-    executor.register(Put, (commit) => this.put(opaqueText(commit.operation.input.key), commit), { check })
-    executor.register(PutIfAbsent, this.putIfAbsent, { check })
-    executor.register(PutAll, this.putAll)
+    executor.register(SetValue, (commit) => void this.set(opaqueText(commit.operation.input.key), commit), { check })
+    executor.register(GetAndSet, (commit) => this.set(opaqueText(commit.operation.input.key), commit))
+    executor.register(SetIfAbsent, this.setIfAbsent, { check })
+    executor.register(SetAll, this.setAll)
     executor.register(Replace, this.replace)
-    executor.register(ReplaceValue, this.replaceValue)
-    executor.register(PutIfVersion, this.putIfVersion)
+    executor.register(CompareAndSet, this.compareAndSet)
+    executor.register(SetIfVersion, this.setIfVersion)
     executor.register(Increment, this.increment)
-    executor.register(Remove, ({ operation, index }) => this.remove(opaqueText(operation.input), index))
-    executor.register(
-      RemoveKey,
-      ({ operation, index }) => this.remove(opaqueText(operation.input), index) !== undefined,
-      cannotFail,
-    )
-    executor.register(RemoveKeys, this.removeKeys)
-    executor.register(RemoveValue, this.removeValue)
-    executor.register(RemoveIfVersion, this.removeIfVersion)
+    executor.register(GetAndDelete, ({ operation, index }) => this.delete(opaqueText(operation.input), index))
+    executor.register(Delete, ({ operation, index }) => this.delete(opaqueText(operation.input), index) !== undefined, cannotFail)
+    executor.register(DeleteAll, this.deleteAll)
+    executor.register(CompareAndDelete, this.compareAndDelete)
+    executor.register(DeleteIfVersion, this.deleteIfVersion)
     executor.register(Clear, this.clear)
     executor.register(Get, ({ operation }) => this.values.get(opaqueText(operation.input))?.value)
     executor.register(
@@ -100,13 +97,7 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
       cannotFail,
     )
     executor.register(GetAll, ({ operation }) => operation.input.map((key) => this.values.get(opaqueText(key))?.value))
-    executor.register(ContainsKey, ({ operation }) => this.values.has(opaqueText(operation.input)), cannotFail)
-    executor.register(ContainsValue, ({ operation }) =>
-      search(this.values, opaqueText(operation.input), 0, this.values.lastOrdinal),
-    )
-    executor.register(SearchValue, ({ operation: { input } }) =>
-      search(this.values, opaqueText(input.value), input.after, input.through),
-    )
+    executor.register(Has, ({ operation }) => this.values.has(opaqueText(operation.input)), cannotFail)
     executor.register(Size, () => this.values.size, cannotFail)
     executor.register(ReadPage, ({ operation }): Page => pageOf(this.values, operation.input))
     executor.register(ReadChanges, (commit) => this.changesFrom(commit, executor.restoredAtIndex))
@@ -128,7 +119,7 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
   }
 
   override *recreate(time: number): Iterable<Command<unknown>> {
-    for (const [key, value, retention] of this.values.lasting(time)) yield new PutIfAbsent({ key, value, retention })
+    for (const [key, value, retention] of this.values.lasting(time)) yield new SetIfAbsent({ key, value, retention })
   }
 
   override onDelete(): void {
@@ -147,12 +138,15 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
     yield* this.parts.installInSlices(chunks)
   }
 
-  private putIfAbsent(commit: CommitOf<typeof PutIfAbsent>): string | undefined {
+  private setIfAbsent(commit: CommitOf<typeof SetIfAbsent>): boolean {
     const key = opaqueText(commit.operation.input.key)
-    return this.values.get(key)?.value ?? this.put(key, commit)
+    if (this.values.has(key)) return false
+
+    this.set(key, commit)
+    return true
   }
 
-  private putAll(commit: CommitOf<typeof PutAll>): void {
+  private setAll(commit: CommitOf<typeof SetAll>): void {
     const { fields, retention } = commit.operation.input
     // Check all keys first, so that a malformed one changes nothing.
     for (let at = 0; at < fields.length; at += 2) this.checkKey(opaqueText(fields[at]!))
@@ -160,23 +154,29 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
       this.write(opaqueText(fields[at]!), opaqueText(fields[at + 1]!), retention, commit)
   }
 
-  private replace(commit: CommitOf<typeof Replace>): string | undefined {
+  private replace(commit: CommitOf<typeof Replace>): boolean {
     const key = opaqueText(commit.operation.input.key)
-    return this.values.has(key) ? this.put(key, commit) : undefined
-  }
+    if (!this.values.has(key)) return false
 
-  private replaceValue(commit: CommitOf<typeof ReplaceValue>): boolean {
-    const key = opaqueText(commit.operation.input.key)
-    const present = this.values.get(key)
-    if (present === undefined || present.value !== opaqueText(commit.operation.input.expected)) return false
-    this.put(key, commit)
+    this.set(key, commit)
     return true
   }
 
-  private putIfVersion(commit: CommitOf<typeof PutIfVersion>): boolean {
+  private compareAndSet(commit: CommitOf<typeof CompareAndSet>): boolean {
+    const key = opaqueText(commit.operation.input.key)
+    const present = this.values.get(key)
+    const { expected, acceptsNone } = commit.operation.input
+    const matches = present === undefined ? acceptsNone : present.value === opaqueText(expected)
+    if (!matches) return false
+
+    this.set(key, commit)
+    return true
+  }
+
+  private setIfVersion(commit: CommitOf<typeof SetIfVersion>): boolean {
     const key = opaqueText(commit.operation.input.key)
     if (!isOfVersion(this.values.get(key), commit.operation.input.version)) return false
-    this.put(key, commit)
+    this.set(key, commit)
     return true
   }
 
@@ -189,23 +189,23 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
     return sum
   }
 
-  private removeKeys({ operation, index }: CommitOf<typeof RemoveKeys>): number {
+  private deleteAll({ operation, index }: CommitOf<typeof DeleteAll>): number {
     let count = 0
-    for (const key of operation.input) if (this.remove(opaqueText(key), index) !== undefined) count += 1
+    for (const key of operation.input) if (this.delete(opaqueText(key), index) !== undefined) count += 1
     return count
   }
 
-  private removeValue({ operation, index }: CommitOf<typeof RemoveValue>): boolean {
+  private compareAndDelete({ operation, index }: CommitOf<typeof CompareAndDelete>): boolean {
     const key = opaqueText(operation.input.key)
     if (this.values.get(key)?.value !== opaqueText(operation.input.value)) return false
-    this.remove(key, index)
+    this.delete(key, index)
     return true
   }
 
-  private removeIfVersion({ operation, index }: CommitOf<typeof RemoveIfVersion>): boolean {
+  private deleteIfVersion({ operation, index }: CommitOf<typeof DeleteIfVersion>): boolean {
     const key = opaqueText(operation.input.key)
     if (operation.input.version === 0 || !isOfVersion(this.values.get(key), operation.input.version)) return false
-    this.remove(key, index)
+    this.delete(key, index)
     return true
   }
 
@@ -213,7 +213,7 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
     if (this.values.size + this.values.orphanCount > maxCleared) this.notifyGap(index)
     else if (this.history.isKept) {
       for (const [key, { value }] of this.values.between(0, this.values.lastOrdinal)) {
-        this.tell({ type: 'remove', version: index, key, value: undefined, previous: value })
+        this.tell({ type: 'delete', version: index, key, value: undefined, previous: value })
       }
     }
     this.values.clear()
@@ -227,7 +227,7 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
     return { through: index, isComplete: changes !== undefined, changes: changes?.map(publishedChange) ?? [] }
   }
 
-  private put(key: string, commit: Store): string | undefined {
+  private set(key: string, commit: Store): string | undefined {
     this.checkKey(key)
     const { value, retention } = commit.operation.input
     return this.write(key, opaqueText(value), retention, commit)
@@ -240,9 +240,9 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
     return previous
   }
 
-  protected remove(key: string, index: number): string | undefined {
+  protected delete(key: string, index: number): string | undefined {
     const previous = this.values.delete(key)?.value
-    if (previous !== undefined) this.tell({ type: 'remove', version: index, key, value: undefined, previous })
+    if (previous !== undefined) this.tell({ type: 'delete', version: index, key, value: undefined, previous })
     return previous
   }
 

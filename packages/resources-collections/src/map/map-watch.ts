@@ -65,7 +65,7 @@ export interface WatchOptions<K> extends DecodeErrorOptions {
    * @default only later changes
    */
   readonly from?: LogIndex | ChangePosition
-  /** Yields the current state first, as changes of type `put`, and again after each gap. @default false */
+  /** Yields the current state first, as changes of type `set`, and again after each gap. @default false */
   readonly initial?: boolean
   /** Ends the watch. It rejects with `AbortedError`, whose `cause` is the reason of the signal. */
   readonly signal?: AbortSignal
@@ -95,7 +95,7 @@ export interface WatchPorts {
   readonly listen: (changed: (change: PublishedChange) => void, gap: () => void, deleted: () => void) => Promise<Listener>
   /** Reads the changes from an index on. The events of later changes may arrive before `received` is called. */
   readonly changes: (from: LogIndex, received: (changes: Changes) => void) => Promise<void>
-  /** The current state, as changes of type `put`. */
+  /** The current state, as changes of type `set`. */
   readonly state: () => AsyncIterable<PublishedChange>
   /** The error with which the watch of a deleted map ends. */
   readonly deletionError: () => Error
@@ -360,4 +360,15 @@ function startOf(from: LogIndex | ChangePosition | undefined, created: LogIndex)
 /** The position after all changes of a version. */
 function positionAfter(version: LogIndex): ChangePosition {
   return { version, ordinal: Infinity }
+}
+
+/**
+ * Rejects a call of `watch` with a callback. It must throw at once, because such a caller never iterates over the result.
+ * @throws {ConfigurationError}
+ */
+export function checkWatchArguments(options: unknown, count: number): void {
+  if (typeof options !== 'function' && count <= 1) return
+
+  const message = 'watch() takes only options: iterate over its result with for await, or pass a callback to onChange()'
+  throw new ConfigurationError('options', options, 'must be an object, and the only argument', message)
 }

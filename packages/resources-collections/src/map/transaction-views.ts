@@ -1,7 +1,8 @@
 import type { RetentionOptions, TransactionParts } from '@copycat/core'
-import { checkedRetention, opaqueBytes, opaqueText } from '@copycat/kit'
+import { checkArgumentCount, checkedRetention, opaqueBytes, opaqueText } from '@copycat/kit'
 import type { Serializer } from '@copycat/serializer'
-import { ContainsKey, GetVersioned, Put, PutIfAbsent, RemoveKey, Size } from './map-operations.ts'
+import { checkIterable } from '@copycat/utils'
+import { Has, GetVersioned, SetValue, SetIfAbsent, Delete, Size } from './map-operations.ts'
 
 /** A map or a sorted map in a transaction. Each key read and each key written counts toward the limit of 1,024 parts. @inline */
 export interface MapView<K, V> {
@@ -41,12 +42,12 @@ export function setView<T>(parts: TransactionParts, encode: (value: T) => Uint8A
     has: async (value) => {
       const key = opaqueText(encode(value))
       const own = parts.written.get(key)
-      return own === undefined ? parts.read(new ContainsKey(key)) : !(own instanceof RemoveKey)
+      return own === undefined ? parts.read(new Has(key)) : !(own instanceof Delete)
     },
     size: async () => {
       const changes = Array.from(
         parts.written,
-        async ([key, own]) => Number(!(own instanceof RemoveKey)) - Number(await parts.read(new ContainsKey(String(key)))),
+        async ([key, own]) => Number(!(own instanceof Delete)) - Number(await parts.read(new Has(String(key)))),
       )
       return (await Promise.all([parts.read(new Size()), ...changes])).reduce((sum, count) => sum + count)
     },
@@ -54,14 +55,14 @@ export function setView<T>(parts: TransactionParts, encode: (value: T) => Uint8A
       const key = opaqueText(encode(value))
       const retention = checkedRetention(defaults, options)
       const own = parts.written.get(key)
-      if (own === undefined) parts.write(new PutIfAbsent({ key, value: '', retention }), key)
-      // This write replaces the transaction's earlier removal of the value, so that removal is never sent. Use `Put` instead of
-      // `PutIfAbsent`, so that an existing value gets the new retention.
-      else if (own instanceof RemoveKey) parts.write(new Put({ key, value: '', retention }), key)
+      if (own === undefined) parts.write(new SetIfAbsent({ key, value: '', retention }), key)
+      // This write replaces the transaction's earlier removal of the value, so that removal is never sent. Use `SetValue` instead of
+      // `SetIfAbsent`, so that an existing value gets the new retention.
+      else if (own instanceof Delete) parts.write(new SetValue({ key, value: '', retention }), key)
     },
     delete: (value) => {
       const key = opaqueText(encode(value))
-      parts.write(new RemoveKey(key), key)
+      parts.write(new Delete(key), key)
     },
   }
 }
@@ -76,18 +77,26 @@ export function mapView<K, V>(
   const entriesOf = async (key: K): Promise<[K, V][]> => {
     const text = opaqueText(encodeKey(key))
     const own = parts.written.get(text)
-    if (own instanceof RemoveKey) return []
-    const stored = own instanceof Put ? own.input : await parts.readVersioned(new GetVersioned(text))
+    if (own instanceof Delete) return []
+    const stored = own instanceof SetValue ? own.input : await parts.readVersioned(new GetVersioned(text))
     return stored === undefined ? [] : [[key, serializer.readObject<V>(opaqueBytes(stored.value))]]
   }
   return {
     get: async (key) => (await entriesOf(key))[0]?.[1],
-    getAll: async (keys) => new Map((await Promise.all(Array.from(keys, entriesOf))).flat()),
+    getAll: async (keys) => {
+      checkIterable('getAll(keys)', keys)
+      return new Map((await Promise.all(Array.from(keys, entriesOf))).flat())
+    },
     has: keys.has,
     size: keys.size,
-    set: (key, value, options) => {
+    set(key, value, options) {
+      checkArgumentCount('set(key, value)', arguments.length, 2)
+
       const text = opaqueText(encodeKey(key))
-      parts.write(new Put({ key: text, value: serializer.encode(value), retention: checkedRetention(defaults, options) }), text)
+      parts.write(
+        new SetValue({ key: text, value: serializer.encode(value), retention: checkedRetention(defaults, options) }),
+        text,
+      )
     },
     delete: keys.delete,
   }
@@ -102,7 +111,13 @@ export function multiMapView<K, V>(
   return {
     hasEntry: (key, value) => pairs.has([key, value]),
     size: pairs.size,
-    add: (key, value, options) => pairs.add([key, value], options),
-    delete: (key, value) => pairs.delete([key, value]),
+    add(key, value, options) {
+      checkArgumentCount('add(key, value)', arguments.length, 2)
+      pairs.add([key, value], options)
+    },
+    delete(key, value) {
+      checkArgumentCount('delete(key, value)', arguments.length, 2)
+      pairs.delete([key, value])
+    },
   }
 }

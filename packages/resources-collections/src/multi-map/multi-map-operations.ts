@@ -46,6 +46,6 @@ export const ReplaceAllOf: CommandType<Pairs, readonly string[]> = defineCommand
 )
 
 /** Removes a key. Returns its pairs. */
-export const RemoveAllOf: CommandType<Opaque, readonly string[]> = defineCommand('removeAllOf', restField, pairsResult, {
+export const DeleteAllOf: CommandType<Opaque, readonly string[]> = defineCommand('deleteAllOf', restField, pairsResult, {
   allowedOverQuota: true,
 })

@@ -5,7 +5,7 @@ import type { Commit, Executor } from '@copycat/state-machine'
 import { joinBytes } from '@copycat/utils'
 import { optionalsLength } from '../map/map-codecs.ts'
 import { MapStateMachine } from '../map/map-state-machine.ts'
-import { CountOf, PairsOf, RemoveAllOf, ReplaceAllOf } from './multi-map-operations.ts'
+import { CountOf, PairsOf, DeleteAllOf, ReplaceAllOf } from './multi-map-operations.ts'
 
 /** Maximum values of a key that one operation returns or removes. */
 const maxValues = 20_000
@@ -32,11 +32,11 @@ export class MultiMapStateMachine extends MapStateMachine {
         this.checkKey(pair)
         if (!pair.startsWith(opaqueText(key))) throw new RangeError('a pair belongs to a different key')
       }
-      const before = this.removeAllOf(opaqueText(key), commit, kept)
+      const before = this.deleteAllOf(opaqueText(key), commit, kept)
       for (const pair of after) this.write(pair, '', retention, commit)
       return before
     })
-    executor.register(RemoveAllOf, (commit) => this.removeAllOf(opaqueText(commit.operation.input), commit))
+    executor.register(DeleteAllOf, (commit) => this.deleteAllOf(opaqueText(commit.operation.input), commit))
   }
 
   protected override topicOf(pair: string): string {
@@ -68,11 +68,11 @@ export class MultiMapStateMachine extends MapStateMachine {
   }
 
   /** Removes the pairs of a key, except those of `kept`. @returns all pairs that the key had. */
-  private removeAllOf(key: string, { index }: Commit<unknown>, kept?: KeyTable<true>): string[] {
+  private deleteAllOf(key: string, { index }: Commit<unknown>, kept?: KeyTable<true>): string[] {
     const before = this.pairsOf(key)
     // Throws if the previous values are too large for an answer. This must happen before anything is changed.
     optionalsLength(before)
-    for (const pair of before) if (kept?.has(pair) !== true) this.remove(pair, index)
+    for (const pair of before) if (kept?.has(pair) !== true) this.delete(pair, index)
     return before
   }
 }

@@ -17,7 +17,7 @@ import {
 const frees = { allowedOverQuota: true }
 
 /** Adds an item at the end. */
-export const Offer: CommandType<Opaque> = defineCommand('offer', restField, noResult)
+export const Add: CommandType<Opaque> = defineCommand('add', restField, noResult)
 
 /** Removes the first item permanently, and returns it. */
 export const Poll: CommandType<void, Opaque | undefined> = defineCommand('poll', noField, opaqueResult, frees)

@@ -15,7 +15,7 @@ import {
   VersionedMap,
 } from '@copycat/state-machine'
 import type { LogIndex, SessionId } from '@copycat/utils'
-import { AwaitItem, ClearQueue, IsWaiting, Offer, Peek, Poll, QueueSize, StopWaiting, Take } from './queue-operations.ts'
+import { AwaitItem, ClearQueue, IsWaiting, Add, Peek, Poll, QueueSize, StopWaiting, Take } from './queue-operations.ts'
 
 /** Notifies a waiting request that the queue has an item for it. */
 export const itemAvailable: EventType<{ readonly request: number }> = new EventType<{ readonly request: number }>('itemAvailable')
@@ -67,7 +67,7 @@ export class QueueStateMachine extends StateMachine implements Snapshottable {
   configure(executor: Executor): void {
     this.loop.configure(executor)
     this.executor = executor
-    executor.register(Offer, this.offer, cannotFail)
+    executor.register(Add, this.add, cannotFail)
     executor.register(Poll, this.removeFirst)
     executor.register(AwaitItem, this.awaitItem)
     executor.register(Take, ({ operation, session }) => {
@@ -95,7 +95,7 @@ export class QueueStateMachine extends StateMachine implements Snapshottable {
   }
 
   override *recreate(): Iterable<Command<unknown>> {
-    for (const [, item] of this.items.entries()) yield new Offer(item)
+    for (const [, item] of this.items.entries()) yield new Add(item)
   }
 
   override onDelete(): void {
@@ -121,7 +121,7 @@ export class QueueStateMachine extends StateMachine implements Snapshottable {
     )
   }
 
-  private offer({ operation }: CommitOf<typeof Offer>): void {
+  private add({ operation }: CommitOf<typeof Add>): void {
     this.lastPosition += 1
     this.items.set(this.lastPosition.toString(36).padStart(digits, '0'), opaqueText(operation.input))
     this.notifyWaiters()

@@ -1,6 +1,6 @@
 import { isWellFormed, utf8Length, writeUtf8 } from '@copycat/buffer'
 import { opaqueText } from '@copycat/kit'
-import { checkBoolean, checkInteger, checkOptions, ConfigurationError, type OptionRules } from '@copycat/utils'
+import { checkBoolean, checkInteger, ConfigurationError, type OptionRules } from '@copycat/utils'
 import {
   type IterationOptions,
   iterationRules,
@@ -39,7 +39,7 @@ export const prefixRules: OptionRules<KeyPrefix> = Object.freeze({ prefix: check
 
 export const keyRangeRules: OptionRules<KeyRange> = Object.freeze({ ...prefixRules, from: checkText, to: checkText })
 
-const rangeRules: OptionRules<RangeOptions> = Object.freeze({
+export const rangeRules: OptionRules<RangeOptions> = Object.freeze({
   ...iterationRules,
   ...keyRangeRules,
   reverse: checkBoolean,
@@ -82,7 +82,6 @@ export async function* readRange(
   content: 'keys' | 'entries' | 'versions',
   options: RangeOptions = {},
 ): AsyncGenerator<Uint8Array[], void, undefined> {
-  checkOptions(options, rangeRules)
   const { pageSize = pageSizeDefault, reverse = false, limit = Infinity } = options
   let { from, to } = boundsOf(options)
   for (let left = limit; left > 0;) {

@@ -38,8 +38,8 @@ export const ReadRange: QueryType<RangeRequest, Page> = defineQuery<RangeRequest
 )
 
 /** Removes the first keys of a range, as many as fit into one short step. Returns whether the range has more. */
-export const RemoveRange: CommandType<KeyBounds, boolean> = defineCommand<KeyBounds, boolean>(
-  'removeRange',
+export const DeleteRange: CommandType<KeyBounds, boolean> = defineCommand<KeyBounds, boolean>(
+  'deleteRange',
   { from: opaqueField, to: opaqueField },
   booleanResult,
   { allowedOverQuota: true, audited: true },

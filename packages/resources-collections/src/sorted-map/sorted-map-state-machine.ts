@@ -3,7 +3,7 @@ import { ApplicationError } from '@copycat/protocol'
 import type { Executor } from '@copycat/state-machine'
 import { addFields, type Page } from '../map/map-page.ts'
 import { MapStateMachine } from '../map/map-state-machine.ts'
-import { prefixEnd, endsWithKey, type KeyBounds, ReadRange, RemoveRange } from './sorted-map-operations.ts'
+import { prefixEnd, endsWithKey, type KeyBounds, ReadRange, DeleteRange } from './sorted-map-operations.ts'
 
 /** One step reads or removes at most this many entries or bytes, but at least one entry. */
 const maxStepEntries = 1_000
@@ -32,7 +32,7 @@ export class SortedMapStateMachine extends MapStateMachine {
   override configure(executor: Executor): void {
     super.configure(executor)
     executor.register(ReadRange, this.readRange)
-    executor.register(RemoveRange, this.removeRange)
+    executor.register(DeleteRange, this.deleteRange)
   }
 
   protected override checkKey(key: string): void {
@@ -54,11 +54,11 @@ export class SortedMapStateMachine extends MapStateMachine {
     return { through: 0, next: Number(hasMore), fields }
   }
 
-  private removeRange(commit: CommitOf<typeof RemoveRange>): boolean {
+  private deleteRange(commit: CommitOf<typeof DeleteRange>): boolean {
     const { entries, hasMore } = this.step(commit.operation.input, false, maxStepEntries)
     for (const [key, stored] of entries) {
       if (this.values.isOrphan(stored)) this.values.expire(key, commit)
-      else this.remove(key, commit.index)
+      else this.delete(key, commit.index)
     }
     return hasMore
   }

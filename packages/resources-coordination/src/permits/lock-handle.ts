@@ -94,7 +94,7 @@ export class LeasedLockHandle implements LockHandle {
   }
 
   async release(options?: CallOptions): Promise<void> {
-    checkOptions(options, callRules)
+    checkOptions(options, callRules, 'release(options)')
     this.isMissed = false
     this.end(undefined)
     this.releasing ??= withoutAsyncContext(() => this.sendRelease(options))

@@ -1,5 +1,14 @@
 import { deletion, type Opaque } from '@copycat/kit'
-import { checkInteger, checkOptions, type Listener, type LogIndex, type SessionId, withoutAsyncContext } from '@copycat/utils'
+import {
+  checkInteger,
+  checkOptions,
+  checkSignal,
+  type Listener,
+  type LogIndex,
+  type OptionRules,
+  type SessionId,
+  withoutAsyncContext,
+} from '@copycat/utils'
 import { LockLostError, type WaitOptions } from '@copycat/core'
 import { CoordinationResource, type StrongReadOptions, strongReadRules } from '../coordination-resource.ts'
 import { Acquire, Holders, IsPending, noKey, Release, Waiting, maxWait } from './permit-operations.ts'
@@ -8,6 +17,12 @@ import { LeasedLockHandle } from './lock-handle.ts'
 
 /** Options for calls that wait. */
 export type AcquireOptions = WaitOptions
+
+/** The options of `tryLock` and its relatives, whose `timeout` may be 0. */
+export const tryRules: OptionRules<AcquireOptions> = Object.freeze({
+  signal: checkSignal,
+  timeout: (option: string, value: unknown) => checkInteger(option, value, 0, maxWait),
+})
 
 /** Options of {@link PermitResource.obtain}. */
 export interface ObtainOptions extends AcquireOptions {
@@ -40,13 +55,13 @@ export abstract class PermitResource extends CoordinationResource {
 
   /** Returns the current holders of all clients, in the order of their requests. */
   async holders(options?: StrongReadOptions): Promise<LockOwner[]> {
-    checkOptions(options, strongReadRules)
+    checkOptions(options, strongReadRules, 'holders(options)')
     return (await this.submit(new Holders(this.key), options)).map(([token, session]) => ({ token, session }))
   }
 
   /** Returns the number of waiting requests from all clients. */
   async waiting(options?: StrongReadOptions): Promise<number> {
-    checkOptions(options, strongReadRules)
+    checkOptions(options, strongReadRules, 'waiting(options)')
     return this.submit(new Waiting(this.key), options)
   }
 
@@ -59,7 +74,6 @@ export abstract class PermitResource extends CoordinationResource {
    * released.
    */
   protected async obtain(permits: number, wait: Wait, options: ObtainOptions = {}): Promise<LeasedLockHandle | undefined> {
-    if (wait !== 'forever') checkInteger('timeout', wait, 0, maxWait)
     const request = this.nextRequest()
     let asked = 0
     let isJudged = false

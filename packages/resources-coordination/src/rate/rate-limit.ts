@@ -88,8 +88,8 @@ export class LocalRateLimit implements RateLimit {
   }
 
   async take(key: string, options: RateOptions = {}): Promise<RateLimitResult> {
-    checkText('key', key)
-    checkOptions(options, rateRules)
+    checkText('take(key)', key)
+    checkOptions(options, rateRules, 'take(options)')
     const { cost = 1, ...callOptions } = options
     checkInteger('cost', cost, 1, this.max)
     return (
@@ -100,8 +100,8 @@ export class LocalRateLimit implements RateLimit {
   }
 
   async reset(key: string, options?: CallOptions): Promise<void> {
-    checkText('key', key)
-    checkOptions(options, callRules)
+    checkText('reset(key)', key)
+    checkOptions(options, callRules, 'reset(options)')
     this.drop(key)
     await this.requests.reset(key, options)
   }

@@ -129,7 +129,7 @@ export class Attempt implements JobControls, StepOwner {
   }
 
   snooze(delay: number): never {
-    checkDelay('delay', delay)
+    checkDelay('snooze(delay)', delay)
     this.snoozeDelay = Math.min(this.snoozeDelay, Math.max(0, Math.ceil(delay)))
     throw this.pauseFor(this.snoozeDelay)
   }

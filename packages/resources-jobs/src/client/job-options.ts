@@ -1,6 +1,6 @@
 import { isWellFormed, utf8Length } from '@copycat/buffer'
 import type { CallOptions } from '@copycat/core'
-import { callRules, readRules } from '@copycat/kit'
+import { callRules, checkArgumentCount, readRules } from '@copycat/kit'
 import {
   checkBoolean,
   checkCallback,
@@ -130,6 +130,23 @@ export const jobRules: OptionRules<JobOptions> = {
 export const addRules: OptionRules<JobOptions & CallOptions> = { ...jobRules, ...callRules }
 export const newJobRules: OptionRules<JobOptions & { data: unknown }> = { ...jobRules, data: true }
 
+/**
+ * Rejects BullMQ's form `add(name, data, options)`, whose data would be taken for options.
+ * @throws {ConfigurationError}
+ */
+export function checkAddArguments(data: unknown, options: unknown, count: number): void {
+  const usage = 'add(data, { name, ...options })'
+  checkArgumentCount(usage, count, 0, 2)
+  if (typeof data !== 'string' || typeof options !== 'object' || options === null) return
+
+  const [unknown] = Object.entries(options).find(([name, value]) => value !== undefined && !Object.hasOwn(addRules, name)) ?? []
+  if (unknown === undefined) return
+
+  const known = Object.keys(addRules).join(', ')
+  const message = `unknown option ${unknown}. The data comes first, as in ${usage}, and the valid options are: ${known}`
+  throw new ConfigurationError(unknown, '(hidden)', 'must not be set', message)
+}
+
 export const workRules: OptionRules<WorkOptions> = {
   ...callRules,
   concurrency: integerFrom(1, limits.concurrency),
@@ -224,7 +241,7 @@ export function inputOf(data: string, options: JobOptions): JobInput {
 
 /** @throws {ConfigurationError} */
 export function settingsChangeOf(change: JobQueueSettingsChange): SettingsChange {
-  checkOptions(change ?? null, settingsRules)
+  checkOptions(change ?? null, settingsRules, 'configure(settings)')
   const { globalConcurrency, groupConcurrency, orderedGroups, rateLimit, groupRateLimit, retention } = change
   const stored = (limit: number | undefined): number | undefined => (limit === Infinity ? unlimited : limit)
   return {

@@ -72,7 +72,7 @@ export function infoOf<T, R>(context: ResourceContext, { job, steps, session }: 
     state,
     since: job.since,
     data: decoded<T>(spec.data),
-    attempts: job.attempts,
+    attemptsMade: job.attempts,
     interruptions: job.interruptions,
     dueAt: isPostponed(job) ? job.due : undefined,
     session: session === 0 ? undefined : session,

@@ -28,7 +28,7 @@ const lastValues = [59, 59, 23, 31, 12, 7]
 
 /** Converts a schedule to its stored form, still without the time zone's UTC offsets. @throws {ConfigurationError} */
 export function parseSchedule(schedule: Schedule): Omit<ScheduleSpec, 'name' | 'job'> {
-  checkOptions(schedule ?? null, scheduleRules)
+  checkOptions(schedule ?? null, scheduleRules, 'schedule(schedule)')
   const { cron, every, timeZone = 'UTC', overlap = false, missed = 'last' } = schedule
   if ((cron === undefined) === (every === undefined) || (every !== undefined && schedule.timeZone !== undefined))
     throw new ConfigurationError('schedule', schedule, 'must have either every, or cron with an optional timeZone')

@@ -23,8 +23,8 @@ export async function startWorker<T, R>(
   options: WorkOptions<T, R>,
   submit: (command: Command) => Promise<void>,
 ): Promise<JobWorker> {
-  checkCallback('handler', handler)
-  checkOptions(options, workRules)
+  checkCallback('work(handler)', handler)
+  checkOptions(options, workRules, 'work(options)')
   const queue = new QueueConnection(resource)
   const { context, client } = queue
   if (client.closing.aborted || client.stopping.aborted)

@@ -117,7 +117,11 @@ export class Worker<T, R> implements JobWorker {
   }
 
   async close(options: WorkerCloseOptions = {}): Promise<void> {
-    checkOptions(options, { timeout: (option, value) => checkDuration(option, value, { allowInfinity: true, allowZero: true }) })
+    checkOptions(
+      options,
+      { timeout: (option, value) => checkDuration(option, value, { allowInfinity: true, allowZero: true }) },
+      'close(options)',
+    )
     const { timeout = Infinity } = options
     const { context } = this.queue
     const closing = (this.closing ??= withoutAsyncContext(() => this.drain()))

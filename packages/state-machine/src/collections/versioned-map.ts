@@ -45,7 +45,7 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
   private readonly memoryOf: (value: V) => number
 
   constructor(options: VersionedMapOptions<V> = {}) {
-    checkOptions(options, { codec: true } satisfies OptionRules<VersionedMapOptions<V>>)
+    checkOptions(options, { codec: true } satisfies OptionRules<VersionedMapOptions<V>>, 'new VersionedMap(options)')
     const codec = options.codec ?? plainValues()
     this.isPlain = options.codec === undefined
     this.codec = codec

@@ -42,7 +42,7 @@ export class WebSocketClient implements Transport {
 
   /** @throws {ConfigurationError}, also if there is no `WebSocket` class. */
   constructor(options: WebSocketClientOptions = {}) {
-    checkOptions(options, optionRules)
+    checkOptions(options, optionRules, 'new WebSocketClient(options)')
     const { secure = false, webSocket, path, ...dialOptions } = options
     const WebSocketClass = webSocket ?? (globalThis.WebSocket as StandardWebSocketClass | undefined)
     if (WebSocketClass === undefined) {

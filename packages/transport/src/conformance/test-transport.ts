@@ -48,7 +48,11 @@ const allCases = [
  * suite closes its transports and disposes of it.
  */
 export function testTransport(options: TransportSuiteOptions): void {
-  checkOptions(options, { test: true, create: true, unsupported: true } satisfies OptionRules<TransportSuiteOptions>)
+  checkOptions(
+    options,
+    { test: true, create: true, unsupported: true } satisfies OptionRules<TransportSuiteOptions>,
+    'testTransport(options)',
+  )
   const { test, create, unsupported = [] } = options
   test.describe('conforms to the transport contract', () => {
     for (const { name, needs, run } of allCases) {

@@ -252,7 +252,7 @@ function serverMessages(context: SystemContext): readonly MessageSamples[] {
     incarnation: 'abc',
     host: 'one.example',
     port: 5001,
-    capabilities: new Map([['map/1', { revision: 2, operations: new Map([['put', 1]]) }]]),
+    capabilities: new Map([['map', { revision: 2, operations: new Map([['put', 1]]) }]]),
     backup: '',
     wall: 0,
     listsReceiver: false,

@@ -89,7 +89,7 @@ export class Bankers {
       refused()
       const receipt = (latest = `sent/${++this.runs}`)
       for (const { delta, branch, account } of legs) t.on(branch).set(account, ((await t.on(branch).get(account)) ?? 0) + delta)
-      t.on(bank.transfers).add(1)
+      t.on(bank.transfers).increment(1)
       t.on(bank.receipts).set(receipt, amount)
       t.on(bank.journal).add(receipt, { attempts: Infinity, backoff: { delay: 100, factor: 1 } })
       return receipt
@@ -115,7 +115,7 @@ export class Bankers {
     const body = (t: Transaction): void => {
       t.on(receipts).set(`booked/${job.data}`, 0)
       t.on(journal).complete(job)
-      t.on(bookings).add(1)
+      t.on(bookings).increment(1)
     }
     // Clients also close without a fault, and may do so while this handler rests.
     const { session } = actor

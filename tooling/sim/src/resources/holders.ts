@@ -56,7 +56,9 @@ export class Holders {
     }
     const wait = random.chance(1, 2) ? undefined : random.pick([0, random.integer(2_000)])
     const demand = { path, total: 1, permits: 1, mayBeRefused: wait !== undefined }
-    await this.hold(demand, actor, (signal) => (wait === undefined ? lock.lock({ signal }) : lock.tryLock(wait, { signal })))
+    await this.hold(demand, actor, (signal) =>
+      wait === undefined ? lock.lock({ signal }) : lock.tryLock({ timeout: wait, signal }),
+    )
   }
 
   private async lockAt(path: string, actor: Actor): Promise<DistributedLock | undefined> {
@@ -81,7 +83,7 @@ export class Holders {
       await this.calls.attempt('setPermits', actor, () => this.holds.resize(actor, demand, total, resize))
     }
     await this.hold(demand, actor, (signal) =>
-      wait === undefined ? semaphore.acquire(count, { signal }) : semaphore.tryAcquire(count, wait, { signal }),
+      wait === undefined ? semaphore.acquire(count, { signal }) : semaphore.tryAcquire(count, { timeout: wait, signal }),
     )
   }
 

@@ -21,10 +21,10 @@ export class Takers {
       const item = ++this.lastItem
       this.queues.offering(path, item, world.now())
       const outcome = await this.calls.attempt(
-        'offer',
+        'add',
         actor,
         async () => {
-          await queue.offer(item, { timeout: deadline })
+          await queue.add(item, { timeout: deadline })
           return true
         },
         () => this.queues.notOffered(item),

@@ -34,10 +34,10 @@ export class Writers {
     const kind = random.integer(4)
     if (kind === 0) {
       await this.calls.judged(
-        'put',
+        'getAndSet',
         actor,
         record({ type: 'set', value }),
-        () => map.set(key, value, { timeout: deadline }),
+        () => map.getAndSet(key, value, { timeout: deadline }),
         (previous) => ({ previous: previous ?? null }),
       )
       return
@@ -49,7 +49,7 @@ export class Writers {
       () => map.getVersioned(key, { timeout: deadline }),
       versioned,
     )
-    if (kind === 1 || present === undefined || (kind === 3 && typeof present.value !== 'number')) return
+    if (kind === 1 || present === undefined) return
     await world.sleep(random.integer(300))
     const isByVersion = kind === 2
     const { value: expected = null, version = 0 } = present
@@ -57,13 +57,13 @@ export class Writers {
       isByVersion ? { type: 'compareVersionAndSet', expected: version, value } : { type: 'compareAndSet', expected, value },
     )
     await this.calls.judged(
-      isByVersion ? 'replaceIfVersion' : 'replace',
+      isByVersion ? 'setIfVersion' : 'compareAndSet',
       actor,
       pending,
       () =>
         isByVersion
-          ? map.replaceIfVersion(key, version, value, { timeout: deadline })
-          : map.replaceIf(key, Number(expected), value, { timeout: deadline }),
+          ? map.setIfVersion(key, version, value, { timeout: deadline })
+          : map.compareAndSet(key, typeof expected === 'number' ? expected : undefined, value, { timeout: deadline }),
       (isSet) => ({ isSet }),
     )
   }
@@ -141,12 +141,12 @@ export class Writers {
     const { random, world } = actor
     const key = random.pick(['small', 'large'])
     const delta = random.between(-5, 9) * (key === 'large' ? 2 ** 29 : 13)
-    const method = random.pick(['get', 'increment', 'increment', 'compute'] as const)
+    const method = random.pick(['get', 'increment', 'increment', 'update'] as const)
     const options = { timeout: deadline }
     const calls = {
       get: () => map.get(key, options),
       increment: () => map.increment(key, delta, options),
-      compute: () => map.compute(key, (count = 0) => count + delta, options),
+      update: () => map.update(key, (count = 0) => count + delta, options),
     }
     const input = method === 'get' ? ({ type: 'get' } as const) : ({ type: 'add', delta } as const)
     const pending = this.values.counters.invoke(actor.name, `${path} ${key}`, input, world.now())
@@ -168,7 +168,7 @@ export class Writers {
       'add',
       actor,
       pending,
-      () => (isRead ? long.get({ timeout: deadline }) : long.addAndGet(delta, { timeout: deadline })),
+      () => (isRead ? long.get({ timeout: deadline }) : long.increment(delta, { timeout: deadline })),
       Number,
     )
   }

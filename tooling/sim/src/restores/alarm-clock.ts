@@ -37,7 +37,6 @@ class AlarmMachine extends StateMachine {
 /** A resource that shows the time of day, and sets timers by date. */
 export class AlarmClock extends Resource {
   static readonly type = 'alarm-clock'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new AlarmMachine()

@@ -126,7 +126,6 @@ function raise(counts: VersionedMap<number>, key: string, by: number): void {
 /** A resource that is made for tests of updates. Clients always have the newest code. */
 export class Ledger extends Resource {
   static readonly type = 'ledger'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new FirstMachine()

@@ -18,7 +18,7 @@ assert.equal(await release.get(), '1.4.1')
 
 // #region long
 const visits = await copycat.create('/visits', DistributedAtomicLong)
-console.log(await visits.incrementAndGet(), await visits.addAndGet(10)) // 1n 11n
+console.log(await visits.increment(), await visits.increment(10)) // 1n 11n
 // #endregion long
 assert.equal(await visits.get(), 11n)
 

@@ -29,7 +29,7 @@ for (const release of [NewShop, Shop, NewShop]) {
 
 // After the upgrade, a member with the old code stops, and the others keep working.
 await upgrade(cluster)
-await assert.rejects(cluster.update(1, [Shop]), /Start it with a release that has revision 2 of shop\/1/)
+await assert.rejects(cluster.update(1, [Shop]), /Start it with a release that has revision 2 of shop/)
 assert.equal(await cluster.until(shop.place('b', 10)), 101)
 await cluster.update(1, [NewShop])
 // #endregion change

@@ -12,7 +12,7 @@ const owner = await seats.get('12A') // up to date
 const sold = await seats.size({ consistency: 'SERIALIZABLE' }) // may be slightly stale
 
 // The same map, with a different default for reads:
-const statistics = seats.withDefaultConsistency('SERIALIZABLE')
+const statistics = seats.withOptions({ consistency: 'SERIALIZABLE' })
 console.log(owner, sold, await statistics.isEmpty()) // Ada 1 false
 // #endregion levels
 

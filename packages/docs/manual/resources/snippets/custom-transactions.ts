@@ -43,7 +43,6 @@ class SeatsMachine extends StateMachine {
 
 class Seats extends Resource {
   static readonly type = 'seats'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new SeatsMachine()

@@ -30,7 +30,7 @@ await orders.work(async (job) => {
 const { id } = await orders.add({ id: 'order 17' })
 await cluster.advance(45_000)
 const job = await orders.get(id)
-assert.deepEqual([job?.state, job?.attempts, charges, statuses], ['completed', 2, 1, []])
+assert.deepEqual([job?.state, job?.attemptsMade, charges, statuses], ['completed', 2, 1, []])
 
 const signups = await copycat.create('/signups', DistributedJobQueue<string>)
 const subjects: string[] = []

@@ -34,7 +34,7 @@ const receipt = await mails.result(id, { timeout: 60_000 })
 // #endregion result
 await retries
 assert.equal(receipt, 'receipt 1')
-assert.equal((await mails.get(id))?.attempts, 3)
+assert.equal((await mails.get(id))?.attemptsMade, 3)
 
 // #region options
 await mails.add(

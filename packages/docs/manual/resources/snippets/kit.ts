@@ -49,7 +49,6 @@ class VisitorsStateMachine extends StateMachine {
 
 class Visitors extends Resource {
   static readonly type = 'visitors'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new VisitorsStateMachine()

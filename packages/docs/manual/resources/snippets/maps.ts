@@ -14,7 +14,7 @@ for await (const [fruit, count] of stock) console.log(fruit, count)
 // #endregion basics
 
 // #region compute
-const sell = (fruit: string) => stock.compute(fruit, (count = 0) => Math.max(0, count - 1))
+const sell = (fruit: string) => stock.update(fruit, (count = 0) => Math.max(0, count - 1))
 await Promise.all([sell('apples'), sell('apples')])
 console.log(await stock.get('apples')) // 1
 // #endregion compute

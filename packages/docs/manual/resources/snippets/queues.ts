@@ -7,8 +7,8 @@ const [copycat, worker] = [await cluster.client(), await cluster.client()]
 
 // #region take
 const previews = await copycat.create('/previews', DistributedQueue<string>)
-await previews.offer('cat.jpg')
-await previews.offer('dog.jpg')
+await previews.add('cat.jpg')
+await previews.add('dog.jpg')
 
 // In another process:
 const wanted = await worker.create('/previews', DistributedQueue<string>)

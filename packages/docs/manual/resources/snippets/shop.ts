@@ -44,7 +44,6 @@ export class ShopMachine extends StateMachine {
 
 export class Shop extends Resource {
   static readonly type = 'shop'
-  static readonly version = 1
   static stateMachine = (): StateMachine => new ShopMachine()
 
   place(id: string, price: number, note?: string): Promise<number> {

@@ -20,7 +20,7 @@ const order = (id: string, basket: Basket) =>
     if (wanted.some(([fruit, count]) => (left.get(fruit) ?? 0) < count)) return false
     for (const [fruit, count] of wanted) t.on(stock).set(fruit, left.get(fruit)! - count)
     t.on(orders).set(id, basket)
-    t.on(sales).add(1)
+    t.on(sales).increment(1)
     return true
   })
 

@@ -5,7 +5,6 @@ import { GateStateMachine } from './state-machine.ts'
 /** A gate at which processes wait until somebody opens it. It then stays open. */
 export class Gate extends Resource {
   static readonly type = 'gate'
-  static readonly version = 1
 
   static stateMachine(): StateMachine {
     return new GateStateMachine()

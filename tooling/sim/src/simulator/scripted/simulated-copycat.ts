@@ -15,7 +15,7 @@ export function simulatedCopycat(session: CountedClient, types: readonly Resourc
     typeOf: (path, options) => resources.typeOf(path, options),
     get: (path, type, options) => resources.get(path, type, options),
     create: async (path, type, options) => {
-      const isKnown = types.some((known) => known.type === type.type && known.version === type.version)
+      const isKnown = types.some((known) => known.type === type.type)
       if (!isKnown)
         throw new ConfigurationError(
           'resources',

@@ -15,11 +15,11 @@ describe('DistributedMap, computed', () => {
     await map.set('there', 1)
     const controller = new AbortController()
     const timed = [
-      map.compute('a', () => never, { timeout: 100 }),
+      map.update('a', () => never, { timeout: 100 }),
       map.withOptions({ timeout: 100 }).computeIfAbsent('a', () => never),
-      map.computeIfPresent('there', () => never, { timeout: 100 }),
+      map.updateIfPresent('there', () => never, { timeout: 100 }),
     ]
-    const aborted = map.compute('a', () => never, { signal: controller.signal })
+    const aborted = map.update('a', () => never, { signal: controller.signal })
     await settled()
     cluster.advance(100)
     controller.abort(new Error('enough'))
@@ -27,10 +27,10 @@ describe('DistributedMap, computed', () => {
       await expect(call).rejects.toMatchObject({
         code: 'COPYCAT_TIMEOUT',
         outcome: 'not-applied',
-        message: expect.stringMatching(/^compute\w* on \S+: the callback has not returned .* 100 ms/) as unknown,
+        message: expect.stringMatching(/^(update|compute)\w* on \S+: the callback has not returned .* 100 ms/) as unknown,
       })
     await expect(aborted).rejects.toMatchObject({ code: 'COPYCAT_ABORTED', outcome: 'not-applied', cause: new Error('enough') })
-    expect(await map.compute('there', async (value) => value! + 1, { timeout: 100 })).toBe(2)
+    expect(await map.update('there', async (value) => value! + 1, { timeout: 100 })).toBe(2)
   })
 
   it('calls the callback only if there is a value, or only if there is none', async () => {
@@ -38,12 +38,12 @@ describe('DistributedMap, computed', () => {
       parties: [one],
     } = await createFixture(DistributedMap<string, number>)
     const map = one!.resource
-    expect(await map.computeIfPresent('a', (value) => value + 1)).toBe(undefined)
+    expect(await map.updateIfPresent('a', (value) => value + 1)).toBe(undefined)
     expect(await map.computeIfAbsent('a', () => 5)).toBe(5)
     expect(await map.computeIfAbsent('a', () => 6)).toBe(5)
-    expect(await map.computeIfPresent('a', (value) => value + 1)).toBe(6)
+    expect(await map.updateIfPresent('a', (value) => value + 1)).toBe(6)
     expect(await map.computeIfAbsent('b', () => undefined)).toBe(undefined)
-    expect(await map.computeIfPresent('a', () => undefined)).toBe(undefined)
+    await map.delete('a')
     expect(await map.isEmpty()).toBe(true)
   })
 
@@ -53,7 +53,7 @@ describe('DistributedMap, computed', () => {
     } = await createFixture(DistributedMap<string, number | null | undefined>)
     const map = one!.resource
     await map.set('a', undefined)
-    expect(await map.computeIfPresent('a', () => 1)).toBe(1)
+    expect(await map.updateIfPresent('a', () => 1)).toBe(1)
     const quicker = async (): Promise<number> => {
       await map.set('b', null)
       return 1
@@ -64,7 +64,7 @@ describe('DistributedMap, computed', () => {
   it('loses no update when many run at once', async () => {
     const { parties } = await createFixture(DistributedMap<string, number>, 3)
     await Promise.all(
-      parties.flatMap(({ resource }) => Array.from({ length: 8 }, () => resource.compute('a', (value = 0) => value + 1))),
+      parties.flatMap(({ resource }) => Array.from({ length: 8 }, () => resource.update('a', (value = 0) => value + 1))),
     )
     expect(await parties[0]!.resource.get('a')).toBe(24)
   })
@@ -79,7 +79,7 @@ describe('calls of compute that conflict', () => {
     const { cluster, parties } = await createFixture(DistributedMap<string, number>)
     const map = parties[0]!.resource
     let attempts = 0
-    const first = map.compute('a', async (value = 0) => {
+    const first = map.update('a', async (value = 0) => {
       if (++attempts === 2) return retry(map, value)
       if (attempts === 1) await map.set('a', 10)
       return value + 1
@@ -89,7 +89,7 @@ describe('calls of compute that conflict', () => {
     return { cluster, map, first, client: parties[0]!.client }
   }
 
-  it.each(['compute', 'computeIfPresent'] as const)('take turns in %s, across the instances of a client', async (method) => {
+  it.each(['update', 'updateIfPresent'] as const)('take turns in %s, across the instances of a client', async (method) => {
     const { cluster, parties } = await createFixture(DistributedMap<string, number>)
     const { copycat, resource } = parties[0]!
     await resource.set('a', 0)
@@ -105,10 +105,10 @@ describe('calls of compute that conflict', () => {
     const { cluster, map } = await withTurn(() => never)
     const controller = new AbortController()
     const calls = Promise.allSettled([
-      map.compute('a', add, { timeout: 100 }),
-      map.compute('a', add, { signal: controller.signal }),
+      map.update('a', add, { timeout: 100 }),
+      map.update('a', add, { signal: controller.signal }),
     ])
-    expect(await map.compute('b', add)).toBe(1)
+    expect(await map.update('b', add)).toBe(1)
     cluster.advance(100)
     controller.abort()
     const message = expect.stringContaining('earlier updates of the same value') as unknown
@@ -122,7 +122,7 @@ describe('calls of compute that conflict', () => {
   it('go on when a callback throws', async () => {
     let fail!: (error: Error) => void
     const { map, first } = await withTurn(() => new Promise((_, reject) => (fail = reject)))
-    const next = map.compute('a', add)
+    const next = map.update('a', add)
     fail(new Error('a typo'))
     await expect(first).rejects.toThrow('a typo')
     expect(await next).toBe(11)
@@ -130,7 +130,7 @@ describe('calls of compute that conflict', () => {
 
   it('go on after a second if a callback hangs', async () => {
     const { cluster, map } = await withTurn(() => never)
-    const next = map.compute('a', add)
+    const next = map.update('a', add)
     cluster.advance(999)
     await settled()
     expect(await map.get('a')).toBe(10)
@@ -141,7 +141,7 @@ describe('calls of compute that conflict', () => {
   it('go on after a second if a slow call keeps losing to another client', async () => {
     const { cluster, parties } = await createFixture(DistributedMap<string, number>)
     const [map, other] = [parties[0]!.resource, parties[1]!.resource]
-    const slow = map.compute('a', async (value) => {
+    const slow = map.update('a', async (value) => {
       await new Promise<void>((resolve) => cluster.after(300, resolve))
       return add(value)
     })
@@ -153,7 +153,7 @@ describe('calls of compute that conflict', () => {
     }
     await lose()
     let isDone = false
-    void map.compute('a', add).then(() => (isDone = true))
+    void map.update('a', add).then(() => (isDone = true))
     for (let round = 0; round < 4; round++) await lose()
     expect(isDone).toBe(true)
     cluster.advance(300)
@@ -161,20 +161,20 @@ describe('calls of compute that conflict', () => {
   })
 
   it('do not deadlock if a callback computes the same key', async () => {
-    const { cluster, first } = await withTurn(async (map) => (await map.compute('a', add))!)
+    const { cluster, first } = await withTurn(async (map) => (await map.update('a', add))!)
     cluster.advance(1_000)
     expect(await first).toBe(12)
   })
 
   it('stop waiting for each other when the client loses contact, so that each fails in its own time', async () => {
     const { client, map } = await withTurn(() => never)
-    const next = map.compute('a', add)
+    const next = map.update('a', add)
     client.end('expired')
     await expect(next).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED' })
   })
 })
 
-describe.each(['compute', 'computeIfPresent'] as const)('the key of %s', (method) => {
+describe.each(['update', 'updateIfPresent'] as const)('the key of %s', (method) => {
   it('keeps its time to live, unless the call or a default sets one', async () => {
     const { cluster, parties } = await createFixture(DistributedMap<string, number>)
     const map = parties[0]!.resource
@@ -204,4 +204,18 @@ describe.each(['compute', 'computeIfPresent'] as const)('the key of %s', (method
     owner!.client.end('closed')
     expect(await other!.resource.get('a')).toBeUndefined()
   })
+})
+
+it('an update that always loses to other writes ends at the callTimeout, and says why', async () => {
+  const { cluster, parties } = await createFixture(DistributedMap<string, number>, 1)
+  const { client, resource: map } = parties[0]!
+  Object.assign(client, { callTimeout: 1_000 })
+
+  const update = map.update('count', async (count = 0) => {
+    if (count < 100) await map.increment('count')
+    cluster.advance(100)
+    return count + 1
+  })
+
+  await expect(update).rejects.toThrow(/other writes changed the value.*1000 ms/)
 })
