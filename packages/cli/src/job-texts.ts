@@ -70,7 +70,10 @@ export function jobText(job: ListedJob): string {
   const sections = {
     Data: value(job.data),
     Progress: value(job.progress),
-    Steps: job.steps.map((step) => `${shortened(step.name)}: ${formatValue(step.value, maxLength.step)}`),
+    Steps: job.steps.map(
+      (step) =>
+        `${shortened(step.name)}: ${step.error ? 'failed with ' : ''}${formatValue(step.error ?? step.value, maxLength.step)}`,
+    ),
     Result: value(job.result),
     Error: errorChainOf(job.error).flatMap((each, depth) => `${depth > 0 ? 'Caused by ' : ''}${stackOf(each)}`.split('\n')),
   }

@@ -57,7 +57,10 @@ export function jobDetails({ error, decodeFailure, ...job }: AnyJob): JobDetails
     data: ifPresent(job.data, block),
     result: ifPresent(job.result, block),
     progress: ifPresent(job.progress, block),
-    steps: job.steps.map(({ name, value }) => ({ name: line(name), value: escapeControls(formatValue(value, maxLength.step)) })),
+    steps: job.steps.map(({ name, value, error }) => ({
+      name: line(name),
+      value: (error ? 'failed with ' : '') + escapeControls(formatValue(error ?? value, maxLength.step)),
+    })),
     errors: errorChainOf(error).map((each) => ({
       title: lines(titleOf(each)),
       stack: lines(framesOf(each).replace(/^ +/gm, '')),

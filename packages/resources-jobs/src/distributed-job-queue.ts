@@ -234,8 +234,8 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   }
 
   /**
-   * Moves a failed job back to `waiting`. It keeps its id and steps, and its attempt count is reset. Returns false if no failed
-   * job has this id, or if another job now has its key.
+   * Moves a failed job back to `waiting`. It keeps its id and steps, including their stored errors, and its attempt count is
+   * reset. Returns false if no failed job has this id, or if another job now has its key.
    */
   async retry(id: number, options?: CallOptions): Promise<boolean> {
     checkOptions(options, callRules, 'retry(options)')

@@ -129,7 +129,7 @@ export interface Job<T> extends JobMetadata, Guard {
   /**
    * Ends the attempt without counting it. After `delay` milliseconds the job goes to the back of the queue. It throws, so that
    * the handler stops; the job is snoozed even if the handler catches that error. Every call snoozes again, also inside a step;
-   * to wait only once, use {@link sleep}.
+   * to wait only once, use {@link sleep}. Once a step's error is stored, snoozing outside of a step fails the job.
    */
   snooze(delay: number): never
   /**
@@ -137,19 +137,24 @@ export interface Job<T> extends JobMetadata, Guard {
    * as it is decoded from the stored bytes. `fn` runs at least once: again if the worker stops before the value is stored. If
    * `fn` stops early, it must throw.
    *
+   * If `fn` throws and the handler goes on to another step or sleep, the error is stored too. Later attempts get an `Error` with
+   * the same name, message and primitive fields, and must go on with the same step. Steps may run in parallel, but not nested.
+   *
    * An attempt is over only when all the steps it started have settled and are stored, even if the handler has already thrown. A
    * job keeps up to 1,000 steps with 1 MiB in total, until it completes or is cancelled. While the cluster has no room for the
    * value, the call waits.
    * @throws (rejects) what `fn` throws; {ConfigurationError} when this attempt has used the name; the reason of {@link signal}
-   * when it has fired; {UnrecoverableError} when the value cannot be serialized or a limit is exceeded, in which case the job
-   * fails even if the handler catches the error.
+   * when it has fired; {UnrecoverableError} when the value cannot be serialized, a limit is exceeded or one of the rules above
+   * is broken, in which case the job fails even if the handler catches the error.
+   * @experimental
    */
   step<V>(name: string, fn: () => V | PromiseLike<V>): Promise<V>
   /**
    * Pauses the job for `delay` milliseconds without occupying a worker. The first call stores the wake-up time as a step called
    * `name`, and ends the attempt as {@link snooze} does. The handler then runs again from the top, and this time the call
-   * resolves, so put the work that comes before it into steps.
+   * resolves, so put the work that comes before it into steps. A sleep that overlaps a step or another sleep fails the job.
    * @throws (rejects) like {@link snooze} until the wake-up time, so let that error propagate; also like {@link step}.
+   * @experimental
    */
   sleep(name: string, delay: number): Promise<void>
 }
@@ -231,8 +236,8 @@ export interface JobInfo<T, R> extends JobMetadata {
   readonly session: SessionId | undefined
   /** The latest value that the latest attempt has passed to `updateProgress`. */
   readonly progress: unknown
-  /** The stored steps, in the order in which they finished. */
-  readonly steps: readonly { readonly name: string; readonly value: unknown }[]
+  /** The stored steps, in the order in which they were stored. A step has an `error` if the handler went on after it failed. */
+  readonly steps: readonly { readonly name: string; readonly value: unknown; readonly error?: JobError }[]
   /** The error of the last failed attempt. For a completed job: why its result was not kept. */
   readonly error: JobError | undefined
   readonly result: R | undefined

@@ -34,7 +34,7 @@ testStateMachine({
       new workers.FinishWithResult(report({ ...attempt, result: 'r' })),
       random.pick([
         new workers.UpdateProgress({ ...attempt, progress: 'p' }),
-        new workers.SaveStep({ ...attempt, step: { name: key, value: 'v' } }),
+        new workers.SaveSteps({ ...attempt, steps: [{ name: key, value: 'v', next: '' }] }),
       ]),
       new workers.IsActive(attempt),
       random.pick([new jobs.Cancel(byId(id)), new jobs.Cancel({ ...byId(0), key }), new jobs.Requeue(byId(id))]),
@@ -57,7 +57,7 @@ testStateMachine({
 })
 
 it('a job queue rejects hostile operations, and ignores those for things that do not exist', () => {
-  const large = { name: 'n', value: 'v'.repeat(600_000) }
+  const large = { name: 'n', value: 'v'.repeat(600_000), next: '' }
   checkMalformedOperations({
     create: () => new JobQueueStateMachine(),
     before: [startWorker(1), new jobs.Add([input(), input()])],
@@ -70,7 +70,11 @@ it('a job queue rejects hostile operations, and ignores those for things that do
       'a delay without end': new jobs.Add([input({}, { delay: Number.MAX_SAFE_INTEGER })]),
       'too long a trace context': new jobs.Add([input({ traceContext: 't'.repeat(513) })]),
       'a job with too large steps': new jobs.Add([input({}, { steps: [large, large] })]),
-      'too large a step': new workers.SaveStep({ id: 3, token: 3, step: { name: 'n', value: 'v'.repeat(1_048_576) } }),
+      'too large a step': new workers.SaveSteps({
+        id: 3,
+        token: 3,
+        steps: [{ name: 'n', value: 'v'.repeat(1_048_576), next: '' }],
+      }),
       'too large a worker': startWorker(1, 1001),
       'a result in a command that is always allowed': new workers.Finish(report({ id: 3, token: 3, result: 'r' })),
       'too long an error': new workers.Finish(report({ id: 3, token: 3, error: 'e'.repeat(4097) })),
@@ -85,7 +89,7 @@ it('a job queue rejects hostile operations, and ignores those for things that do
       new workers.Finish(report({ id: 3, token: 4 })),
       new workers.Finish(report({ id: 4, token: 3 })),
       new workers.UpdateProgress({ id: 3, token: 4, progress: 'p' }),
-      new workers.SaveStep({ id: 3, token: 4, step: large }),
+      new workers.SaveSteps({ id: 3, token: 4, steps: [large] }),
       new workers.StopWorker({ origin: 1, number: 2, stage: 'closed' }),
       new jobs.Retry(byId(3)),
       new jobs.Remove(byId(4)),

@@ -11,7 +11,7 @@ import { byId, input, page, report, schedule, startWorker } from './samples.ts'
 
 const attempt = { id: 300, token: 301 }
 const workerName = { origin: 1, number: 2 }
-const step = { name: 'sé', value: 'v\xff' }
+const step = { name: 'sé', value: 'v\xff', next: 'n' }
 const full = input(
   { name: 'n', key: 'ké', keyTtl: 5, group: 'g', priority: -2, attemptTimeout: 7, atMostOnce: true, traceContext: 't' },
   { delay: 6, runAt: 8, replaces: true, steps: [step] },
@@ -25,7 +25,7 @@ const operations = {
   finish: new workers.Finish(report({ ...attempt, outcome: 'unrecoverable', delay: 5, error: 'é' })),
   finishWithResult: new workers.FinishWithResult(report({ ...attempt, result: 'r\xff' })),
   progress: new workers.UpdateProgress({ ...attempt, progress: 'p' }),
-  step: new workers.SaveStep({ ...attempt, step }),
+  step: new workers.SaveSteps({ ...attempt, steps: [step] }),
   cancel: new jobs.Cancel({ id: 0, key: 'k', position: 2 }),
   requeue: new jobs.Requeue(byId(300)),
   retry: new jobs.Retry(byId(300)),

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import type { JobRecord } from '../src/formats/job-records.ts'
 import * as jobs from '../src/formats/operations.ts'
 import { defaultSettings, noRateLimit } from '../src/formats/settings.ts'
-import { Finish, SaveStep, StopWorker } from '../src/formats/worker-operations.ts'
+import { Finish, SaveSteps, StopWorker } from '../src/formats/worker-operations.ts'
 import type { JobState } from '../src/index.ts'
 import { JobQueueStateMachine } from '../src/server/job-queue-state-machine.ts'
 import { byId, input, page, report, startWorker } from './samples.ts'
@@ -47,7 +47,8 @@ function runRandomCalls(seed: number): void {
     () => random.pick(processes).submit(startWorker(random.integer(3), random.integer(4))),
     () => session.submit(new jobs.Cancel(random.chance(0.5) ? byId(anyId()) : { ...byId(0), key: 'k' })),
     () => session.submit(new (random.pick([jobs.Requeue, jobs.Retry, jobs.Remove]))(byId(anyId()))),
-    () => session.submit(new SaveStep({ ...anyJob('active'), step: { name: String(random.integer(3)), value: '' } })),
+    () =>
+      session.submit(new SaveSteps({ ...anyJob('active'), steps: [{ name: String(random.integer(3)), value: '', next: '' }] })),
     () =>
       session.submit(
         new jobs.Configure({ groupConcurrency: 1 + random.integer(2), rateLimit: limit(), groupRateLimit: limit() }),

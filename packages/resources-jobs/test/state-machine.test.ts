@@ -2,7 +2,7 @@ import { StateMachineTester } from '@copycat/executor/testing'
 import { describe, expect, it } from 'vitest'
 import * as jobs from '../src/formats/operations.ts'
 import { ListSchedules, SetSchedule } from '../src/formats/schedule-operations.ts'
-import { Finish, SaveStep } from '../src/formats/worker-operations.ts'
+import { Finish, SaveSteps } from '../src/formats/worker-operations.ts'
 import { JobQueueStateMachine } from '../src/server/job-queue-state-machine.ts'
 import { byId, input, page, report, schedule, startWorker } from './samples.ts'
 
@@ -58,7 +58,7 @@ describe('the state machine of a job queue', () => {
     const inputs = names.map((data) => input({ data, atMostOnce: true }, { delay: data === 'delayed' ? 500 : 0 }))
     const added = session.submit(new jobs.Add(inputs))
     const { id } = added[0]!
-    session.submit(new SaveStep({ id, token: id, step: { name: 'charge', value: 'v' } }))
+    session.submit(new SaveSteps({ id, token: id, steps: [{ name: 'charge', value: 'v', next: '' }] }))
     session.submit(new jobs.Cancel(byId(added[2]!.id)))
     const { due } = session.submit(new jobs.GetJob(byId(added[3]!.id)))!.job
 

@@ -53,25 +53,20 @@ describe('steps', () => {
 describe('a step that is still running when another one fails', () => {
   async function withSlowCharge(options?: JobOptions) {
     const charges: { readonly signal: AbortSignal; readonly finish: (id: string) => void }[] = []
-    let receipts = 0
     const scene = await withJob(({ step, signal, attempt }) => {
-      const charge = async (): Promise<string> => {
-        const id = await new Promise<string>((finish) => charges.push({ signal, finish }))
-        if (!signal.aborted) await step('receipt', () => void receipts++)
-        return id
-      }
+      const charge = (): Promise<string> => new Promise((finish) => charges.push({ signal, finish }))
       const mail = (): string => (attempt === 1 ? expect.unreachable('the mail server is busy') : 'sent')
       return Promise.all([step('charge', charge), step('mail', mail)])
     }, options)
-    return { ...scene, charges, receipts: () => receipts }
+    return { ...scene, charges }
   }
 
-  it('keeps the attempt active until it is stored, with the steps inside it (Z44)', async () => {
-    const { shop, queue, id, job, charges, receipts } = await withSlowCharge()
+  it('keeps the attempt active until it is stored (Z44)', async () => {
+    const { shop, queue, id, job, charges } = await withSlowCharge()
     await shop.pass(day)
     expect([await job(), charges[0]!.signal.aborted]).toMatchObject([{ state: 'active', attemptsMade: 1 }, false])
     charges[0]!.finish('ch_1')
-    expect([await queue.result(id), charges.length, receipts()]).toEqual([['ch_1', 'sent'], 1, 1])
+    expect([await queue.result(id), charges.length]).toEqual([['ch_1', 'sent'], 1])
   })
 
   it.each(['attemptTimeout', 'cancel', 'close'] as const)(
@@ -123,7 +118,7 @@ describe('a handler that catches the errors of its steps', () => {
     const gates: (() => void)[] = []
     const wait = (): Promise<void> => new Promise((resolve) => gates.push(resolve))
     const handler: JobHandler<string, unknown> = ({ step }) =>
-      Promise.allSettled([step('a', wait).then(() => step('refused', ignore)), step('b', () => step('inner', ignore).then(wait))])
+      Promise.allSettled([step('a', wait).then(() => step('refused', ignore)), step('b', wait)])
     const { shop, queue, worker, job } = await withJob(handler)
     void worker.close({ timeout: 100 })
     await shop.pass(50)
@@ -131,25 +126,6 @@ describe('a handler that catches the errors of its steps', () => {
     await queue.work(handler)
     await settled()
     expect([gates.length, (await job())?.state]).toEqual([0, 'completed'])
-  })
-
-  it('does the remaining steps after a deploy, although it catches their errors inside another step', async () => {
-    const sent: number[] = []
-    let finishSecond = ignore
-    const send = (to: number): unknown => sent.push(to) === 2 && new Promise<void>((resolve) => (finishSecond = resolve))
-    const handler: JobHandler<string, unknown> = ({ step }) =>
-      step('batch', async () => {
-        await Promise.resolve('the list of recipients')
-        for (const to of [1, 2, 3]) await step(`mail ${to}`, () => send(to)).catch(ignore)
-      })
-    const { shop, queue, worker, id } = await withJob(handler)
-    void worker.close({ timeout: 100 })
-    await shop.pass(50)
-    finishSecond()
-    await settled()
-    await queue.work(handler)
-    await queue.result(id)
-    expect(sent).toEqual([1, 2, 3])
   })
 
   it('runs again if its last step fails during a deploy', async () => {
@@ -166,10 +142,12 @@ describe('a handler that catches the errors of its steps', () => {
 
   it.each<[string, JobHandler<string, unknown>, RegExp]>([
     ['uses a name twice', ({ step }) => Promise.allSettled([step('a', ignore), step('a', ignore)]), /unique/],
+    ['gives a step options', ({ step }) => Reflect.apply(step, undefined, ['a', ignore, { retries: 3 }]), /too many/],
     ['sleeps for an invalid time', ({ sleep }) => sleep('a', NaN).catch(ignore), /delay/],
     ['does not await its steps', ({ step }) => void step('a', ignore).then(() => step('b', ignore).catch(ignore)), /await/],
   ])('fails if it %s', async (_, handler, message) => {
-    const { queue, id } = await withJob(handler, { attempts: 1 })
+    const { shop, queue, id } = await withJob(handler, { attempts: 1 })
+    await shop.pass(0)
     await expect(queue.result(id)).rejects.toThrow(message)
   })
 
@@ -262,99 +240,28 @@ describe('sleep', () => {
     expect(await queue.get(id)).toMatchObject({ state: 'delayed', dueAt: until })
   })
 
-  it.each([
-    ['all', [1, 7]],
-    ['all', [7, 1]],
-    ['allSettled', [7, 1]],
-  ] as const)('wakes each branch of Promise.%s on time when they sleep for %j days', async (join, days) => {
-    const done: string[] = []
-    const { shop, job } = await withJob(async ({ step, sleep }) => {
-      const branches = days.map(async (count) => {
-        await sleep(`sleep ${count}`, count * day)
-        await settled()
-        for (const name of [`${count}a`, `${count}b`]) await step(name, () => done.push(name))
-      })
-      await (join === 'all' ? Promise.all(branches) : Promise.allSettled(branches))
-      await step('end', () => done.push('end'))
-    })
-    for (const time of [day, 1_000, 1_000, 1_000]) await shop.pass(time)
-    expect([done.join(), (await job()).state]).toEqual(['1a,1b', 'delayed'])
-    await shop.pass(6 * day - 3_000)
-    await settled()
-    expect([done.join(), (await job()).state]).toEqual(['1a,1b,7a,7b,end', 'completed'])
-  })
-
-  it('does not hold up a branch that was in the middle of a step', async () => {
-    const done: string[] = []
-    const { job } = await withJob(({ step, sleep }) =>
-      Promise.all([step('a', settled).then(() => step('b', () => done.push('b'))), sleep('a day', day)]),
-    )
-    await settled()
-    expect([done, (await job()).state]).toEqual([['b'], 'delayed'])
-  })
-
-  it('does not hide the failure of a step that was started together with it', async () => {
-    const send = (): Promise<void> => settled().then(() => Promise.reject(new Error('the mail server is down')))
-    const { job } = await withJob(({ step, sleep }) => Promise.all([step('mail', send), sleep('a day', day)]), { attempts: 1 })
-    await settled()
-    expect(await job()).toMatchObject({ state: 'failed' })
-  })
-
-  it('wakes up on time while an earlier step of another branch is still running', async () => {
-    const done: string[] = []
-    const { shop } = await withJob(async ({ step, sleep }) => {
-      const remind = async (): Promise<void> => {
-        await step('first', () => done.push('first'))
-        await sleep('a second', 1_000)
-        await step('second', () => done.push('second'))
-      }
-      await Promise.all([step('export', () => new Promise(() => {})), remind()])
-    })
-    await shop.pass(1_000)
-    expect(done).toEqual(['first', 'second'])
-  })
-
-  it('does not hide the failure of a step that was already running', async () => {
-    const send = (): Promise<void> => settled().then(() => Promise.reject(new Error('the mail server is down')))
-    const { job } = await withJob(
-      ({ step, sleep }) => Promise.all([step('mail', send), step('a', () => 1).then(() => sleep('a day', day))]),
-      { attempts: 1 },
-    )
-    await settled()
-    expect(await job()).toMatchObject({ state: 'failed' })
-  })
-
-  it('does not hide the failure of a step if the handler cleans up before it throws', async () => {
-    const send = (): Promise<void> => Promise.reject(new Error('the mail server is down'))
-    const { job } = await withJob(({ step, sleep }) => Promise.all([step('mail', send), sleep('a day', day)]).finally(settled), {
-      attempts: 1,
-    })
-    await settled()
-    expect(await job()).toMatchObject({ state: 'failed' })
-  })
-
-  it('pauses the job although a step wraps its error', async () => {
-    const wrap = (cause: unknown): Promise<never> => Promise.reject(new Error('no reminder', { cause }))
-    const { job } = await withJob(({ step, sleep }) => step('outer', () => sleep('a day', day).catch(wrap)), { attempts: 1 })
-    expect(await job()).toMatchObject({ state: 'delayed' })
-  })
-
-  it('pauses the job from inside parallel steps', async () => {
-    const { job } = await withJob(({ step, sleep }) =>
-      Promise.all(['a', 'b'].map((name) => step(name, () => sleep(`${name} sleeps`, day)))),
-    )
-    expect(await job()).toMatchObject({ state: 'delayed' })
-  })
-
-  it('pauses the job from inside a step', async () => {
-    const { shop, job } = await withJob(({ step, sleep }) => step('outer', () => sleep('a day', day)))
-    expect(await job()).toMatchObject({ state: 'delayed' })
-    await shop.pass(day)
-    expect(await job()).toMatchObject({ state: 'completed' })
-  })
-
   it('does not pause for a date in the past', async () => {
     const { job } = await withJob(({ sleep }) => sleep('until yesterday', -day))
     expect(await job()).toMatchObject({ state: 'completed' })
+  })
+})
+
+describe('a pattern that cannot be replayed', () => {
+  const ignore = (): void => {}
+
+  it.each<[string, JobHandler<string, unknown>, RegExp]>([
+    ['a step in a step', ({ step }) => step('outer', () => step('inner', ignore).catch(ignore)), /'inner' .* ordinary function/],
+    ['a late step in a step', ({ step }) => step('outer', () => settled().then(() => step('inner', ignore))), /inside another/],
+    ['a sleep in a step', ({ step, sleep }) => step('outer', () => sleep('wait', day)), /'wait' .* inside another step/],
+    ['a sleep beside a step', ({ step, sleep }) => Promise.race([step('a', settled), sleep('wait', day)]), /on its own/],
+    ['a step beside a sleep', ({ step, sleep }) => Promise.allSettled([sleep('wait', day), step('a', ignore)]), /on its own/],
+    ['two sleeps', ({ sleep }) => Promise.all([sleep('short', 1), sleep('long', day)]), /on its own/],
+  ])('fails the job at once: %s', async (_, handler, message) => {
+    const { queue, id, job } = await withJob(handler)
+
+    await expect(queue.result(id)).rejects.toThrow(message)
+    const { attemptsMade, steps } = await job()
+    expect(attemptsMade).toBe(1)
+    expect(steps.map(({ name }) => name)).not.toContain('outer')
   })
 })

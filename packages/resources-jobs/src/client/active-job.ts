@@ -27,7 +27,7 @@ export class ActiveJob<T> implements Job<T> {
   data = undefined as T
   readonly updateProgress = (value: unknown): void => this.#controls.updateProgress(value)
   readonly snooze = (delay: number): never => this.#controls.snooze(delay)
-  readonly step = <V>(name: string, fn: () => V | PromiseLike<V>): Promise<V> => this.#controls.step(name, fn)
+  readonly step = <V>(...call: [name: string, fn: () => V | PromiseLike<V>]): Promise<V> => this.#controls.step(...call)
   readonly sleep = (name: string, delay: number): Promise<void> => this.#controls.sleep(name, delay)
   readonly precondition = (): Precondition => this.#controls.precondition()
   /** A `#private` field, so that it does not appear when the application logs the job. */

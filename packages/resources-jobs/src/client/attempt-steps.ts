@@ -1,62 +1,71 @@
+import { LockLostError } from '@copycat/core'
 import { checkCallback, ConfigurationError, CopycatError } from '@copycat/utils'
 import { UnrecoverableError } from '../errors.ts'
 import { limits } from '../formats/fields.ts'
 import type { Step } from '../formats/job-records.ts'
-import { type AttemptId, SaveStep } from '../formats/worker-operations.ts'
+import { type AttemptId, SaveSteps } from '../formats/worker-operations.ts'
 import { checkName } from './job-options.ts'
 import { decodeValue, encodeValue } from './job-values.ts'
 import type { QueueConnection } from './queue-connection.ts'
 import type { StepScopes } from './step-scopes.ts'
 import type { WorkerLog } from './worker-log.ts'
+import { decodeStepError, encodeStepError, findError } from './step-errors.ts'
+import { storedErrorOf } from './thrown-value.ts'
+import { decodeError } from '../formats/stored-error.ts'
 
 /** Milliseconds between two tries to store a step while the queue is over quota. */
 const quotaRetryDelay = 1_000
-
-/** Microtasks within which a branch of a handler gets from one step to its next, if it awaits nothing else. */
-const microtasksBetweenSteps = 100
 
 /** What the steps use of their attempt. */
 export interface StepOwner extends AttemptId {
   readonly description: string
   readonly interruption: Error | undefined
   readonly isReleased: boolean
+  readonly isPaused: boolean
   /** Called when the cluster answers that the attempt is no longer active. */
   lost(): void
+  /** Throws if the attempt is interrupted, paused or over, so that no step may start. */
+  checkRunning(): void
 }
 
-/** Runs and stores the steps of one attempt. */
+/**
+ * Runs and stores the steps of one attempt. A step's error is stored once the handler goes on to another step, because a later
+ * attempt must not run both a step and its fallback. Decision 0088 explains the rules.
+ */
 export class AttemptSteps {
-  /** Set once a step could not be stored. The job then fails with this error, even if the handler catches it. */
+  /** Set once a step could not be stored or broke a rule. The job then fails, even if the handler catches it. */
   failure: UnrecoverableError | undefined
   /** Set once a step was called with invalid arguments. The attempt then fails, even if the handler catches the error. */
   misuse: { readonly error: unknown } | undefined
-  /** The number of steps that this attempt has run successfully. */
-  succeeded = 0
   /** Resolves when no step is waiting to be stored any more. The attempt's report is sent only after that. */
   saving: Promise<unknown> | undefined
   private readonly owner: StepOwner
   private readonly queue: QueueConnection
   private readonly log: WorkerLog
   private readonly scopes: StepScopes
-  private readonly stored: ReadonlyMap<string, string>
+  private readonly stored: ReadonlyMap<string, Step>
   private readonly names = new Set<string>()
-  /** The steps that the job will have once the running ones have succeeded. */
+  /** The steps that the job will have once those of this attempt are stored. */
   private count: number
-  /** The running steps, each by the value that {@link calls} had before it. The promises never reject. */
-  private readonly running = new Map<number, Promise<void>>()
+  /** The running steps, by name. The promises never reject. */
+  private readonly running = new Map<string, Promise<unknown>>()
   /** One resolver for each call of {@link untilInterrupted} that is waiting. */
   private readonly waits = new Set<() => void>()
-  /** The steps that have only just started, so that their functions cannot have got past their first `await`. */
-  private readonly justStarted = new Set<number>()
-  /** How many functions of steps are on the call stack. */
-  private depth = 0
+  /** The errors that are not stored, by the name of their step. The next attempt would run these steps again. */
+  private readonly openErrors = new Map<string, unknown>()
+  /** The stored errors that the handler has received, by the name of their step. */
+  private readonly finalErrors = new Map<string, unknown>()
+  /** The steps that once followed a replayed error, and that the handler has yet to call. Each maps to the failed step. */
+  private readonly expected = new Map<string, string>()
+  /** Resolves when the errors that the handler has acted on are stored. No step starts before that. */
+  private storingErrors: Promise<void> | undefined
 
   constructor(owner: StepOwner, queue: QueueConnection, log: WorkerLog, scopes: StepScopes, stored: readonly Step[]) {
     this.owner = owner
     this.queue = queue
     this.log = log
     this.scopes = scopes
-    this.stored = new Map(stored.map(({ name, value }) => [name, value]))
+    this.stored = new Map(stored.map((step) => [step.name, step]))
     this.count = stored.length
   }
 
@@ -65,38 +74,45 @@ export class AttemptSteps {
     return this.running.size > 0
   }
 
-  /** How many steps the handler has called, including those that an earlier attempt stored. */
-  get calls(): number {
-    return this.names.size
+  /** Resolves when the running steps have settled. */
+  async whenIdle(): Promise<void> {
+    await Promise.all(this.running.values())
   }
 
-  /** How many of the first {@link calls} may contain the code that is running now. */
-  get enclosingCalls(): number {
-    if (!this.scopes.isInside(this.owner)) return 0
-    return this.depth > 0 ? this.calls : Math.min(this.calls, ...this.justStarted)
+  /** Whether a step has thrown this, and would run again in the next attempt. */
+  isOpenError(thrown: unknown): boolean {
+    return [...this.openErrors.values()].includes(thrown)
   }
 
-  /** Whether an earlier attempt stored this step. */
-  wasStored(name: string): boolean {
-    return this.stored.has(name)
+  /** Fails the job if the handler has thrown a stored error, and another attempt could only do the same. */
+  failIfFinal(thrown: unknown): void {
+    const name = findError(this.finalErrors, thrown)
+    if (name === undefined || this.openErrors.size > 0) return
+
+    const problem = `failed (${messageOf(this.finalErrors.get(name))}), and is not retried because another step has followed it`
+    this.fail(name, `${problem}. To try again, add a new job, because retry() keeps stored errors`, { cause: thrown })
   }
 
-  /**
-   * Resolves when the steps have settled, and the handler has not gone on to call further ones.
-   * @param skipped how many of the first {@link calls} not to wait for.
-   * @param patience milliseconds to wait for a further step.
-   */
-  async whenIdle(skipped: number = 0, patience: number = 0): Promise<void> {
-    for (let seen = -1; seen < this.calls;) {
-      seen = this.calls
-      for (const [call, settled] of this.running) if (call >= skipped) await settled
-      if (patience > 0) await new Promise<void>((resolve) => this.queue.context.after(patience, resolve))
-      for (let left = microtasksBetweenSteps; left > 0; left--) await Promise.resolve()
-    }
+  /** Fails the job if a replayed error has led the handler to another step than the original error did. */
+  failIfDiverged(): void {
+    const [unmet] = this.expected
+    if (unmet === undefined) return
+
+    const [next, name] = unmet
+    const advice = 'A stored error has no class, so test its name or code instead of using instanceof'
+    this.fail(name, `failed earlier and was followed by '${next}', but the handler now takes another path. ${advice}`)
+  }
+
+  /** A handler that snoozes because of a stored error would get that error and snooze for ever. */
+  checkMaySnooze(): void {
+    const [name] = this.finalErrors.keys()
+    if (name === undefined || this.scopes.mayBeInside(this.owner)) return
+
+    throw this.fail(name, 'has a stored error, so the job could snooze for ever. Call snooze() inside a step, or use sleep()')
   }
 
   /** Waits for a promise that never rejects, but only until the attempt is interrupted. */
-  untilInterrupted(done: Promise<void>): Promise<void> {
+  private untilInterrupted(done: Promise<unknown>): Promise<void> {
     return new Promise((resolve) => {
       if (this.owner.interruption !== undefined) return resolve()
       this.waits.add(resolve)
@@ -105,9 +121,9 @@ export class AttemptSteps {
   }
 
   /** Runs a check of a step's arguments, and remembers its error as {@link misuse}. */
-  validate(check: () => void): void {
+  validate<T>(check: () => T): T {
     try {
-      check()
+      return check()
     } catch (error) {
       this.scopes.refuse(this.owner, error)
       this.misuse ??= { error }
@@ -122,91 +138,163 @@ export class AttemptSteps {
 
   /** Implements `Job.step`. */
   async run<V>(name: string, fn: () => V | PromiseLike<V>): Promise<V> {
-    if (this.failure !== undefined) throw this.failure
+    this.checkMayStart()
     this.validate(() => {
-      checkName('name', name)
-      checkCallback('fn', fn)
-      if (this.names.has(name)) throw new ConfigurationError('name', name, 'must be unique among the steps of this attempt')
+      checkName('step(name)', name)
+      checkCallback('step(fn)', fn)
+      if (this.names.has(name)) throw new ConfigurationError('step(name)', name, 'must be unique among the steps of this attempt')
     })
-    const call = this.calls
     this.names.add(name)
+    this.expected.delete(name)
+
     const stored = this.stored.get(name)
-    if (stored !== undefined) return decodeValue(this.queue.context, stored)
+    if (stored !== undefined) return this.replay(stored)
+
     if (this.count >= limits.steps)
       throw this.fail(name, `was not run, because a job can have at most ${limits.steps} steps. Split the work into several jobs`)
     this.count += 1
-    let settled!: () => void
-    this.running.set(call, new Promise((resolve) => (settled = resolve)))
+
+    const result = this.execute(name, fn)
+    this.running.set(name, Promise.allSettled([result]))
     try {
-      const result = await this.scopes.run(this.owner, () => this.start(call, fn))
-      const value = await this.keep(name, result)
-      this.succeeded += 1
-      return value
-    } catch (error) {
-      this.count -= 1
-      throw error
+      return await result
     } finally {
-      this.running.delete(call)
-      settled()
+      this.running.delete(name)
     }
   }
 
-  private start<V>(call: number, fn: () => V): V {
-    this.justStarted.add(call)
-    void Promise.resolve().then(() => this.justStarted.delete(call))
-    this.depth += 1
+  /** Makes the job fail at the end of this attempt, and returns the error for the handler. */
+  fail(name: string, problem: string, options?: ErrorOptions): UnrecoverableError {
+    this.failure ??= new UnrecoverableError(`step '${name}' of ${this.owner.description} ${problem}`, options)
+    return this.failure
+  }
+
+  private checkMayStart(): void {
+    this.owner.checkRunning()
+    if (this.failure !== undefined) throw this.failure
+    if (this.misuse !== undefined) throw this.misuse.error
+  }
+
+  private async replay<V>({ name, value, next }: Step): Promise<V> {
+    // A value that this release cannot decode must not look like a failure of the step, or its fallback would run.
+    const decoded = this.validate(() => decodeValue<V>(this.queue.context, value))
+    if (next === '') return decoded
+
+    // Steps that are called together with this one do not follow its error.
+    await Promise.resolve()
+
+    const error = decodeStepError(String(decoded))
+    this.finalErrors.set(name, error)
+    if (!this.names.has(next)) this.expected.set(next, name)
+    throw error
+  }
+
+  private async execute<V>(name: string, fn: () => V | PromiseLike<V>): Promise<V> {
+    if (this.openErrors.size > 0 || this.expected.size > 0) {
+      this.storingErrors = this.settleErrors([...this.openErrors.keys()], name, this.storingErrors)
+      await this.storingErrors
+      this.checkMayStart()
+    }
+
+    let value: V
     try {
-      return fn()
-    } finally {
-      this.depth -= 1
+      value = await this.scopes.run(this.owner, fn)
+    } catch (error) {
+      if (!this.owner.isPaused) this.openErrors.set(name, error)
+      throw error
+    }
+
+    return this.storeValue(name, value)
+  }
+
+  /** Before the step `next` starts, checks the path after replayed errors, and stores the errors of the `failed` steps. */
+  private async settleErrors(failed: readonly string[], next: string, earlier: Promise<void> | undefined): Promise<void> {
+    const { context } = this.queue
+
+    // Within this turn of the event loop, an uncaught error ends the handler, and parallel branches finish their replay.
+    await Promise.all([earlier, new Promise<void>((resolve) => context.after(0, resolve))])
+    this.checkMayStart()
+    this.failIfDiverged()
+    if (this.failure !== undefined) throw this.failure
+
+    const names = failed.filter((name) => this.openErrors.has(name))
+    if (names.length === 0 || this.owner.isReleased) return
+
+    // One command stores them all, because a replay needs every one of them to reach `next`.
+    const encode = (name: string): string => encodeValue(context, encodeStepError(this.openErrors.get(name)), 'its error')
+    const isStored = await this.store(names.map((name) => ({ name, value: encode(name), next })))
+    if (!isStored) throw this.owner.interruption ?? new LockLostError(`this worker has lost ${this.owner.description}`)
+
+    for (const name of names) {
+      this.finalErrors.set(name, this.openErrors.get(name))
+      this.openErrors.delete(name)
     }
   }
 
   /** Stores a step's value, and returns it as later attempts will see it. */
-  private async keep<V>(name: string, value: V): Promise<V> {
+  private async storeValue<V>(name: string, value: V): Promise<V> {
     const { context } = this.queue
     if (this.owner.isReleased) return value
+
     let encoded: string
     let decoded: V
     try {
       encoded = encodeValue(context, value, 'its value', limits.stepBytes)
       decoded = decodeValue<V>(context, encoded)
     } catch (error) {
-      throw this.notStorable(name, error)
+      throw this.failAsNotStorable(name, error)
     }
-    const saved = this.save({ name, value: encoded })
-    this.saving = Promise.all([this.saving, saved])
-    await this.untilInterrupted(saved)
-    if (this.failure !== undefined) throw this.failure
+
+    await this.store([{ name, value: encoded, next: '' }])
     return decoded
   }
 
-  /** Sends a step until it is stored. A quota is waited out, because giving up would run the step again. Never rejects. */
-  private async save(step: Step): Promise<void> {
+  /** Waits until the steps are stored or the attempt is interrupted, and returns whether they are stored. */
+  private async store(steps: readonly Step[]): Promise<boolean> {
+    let isStored = false
+    const saved = this.save(steps).then((result) => {
+      isStored = result
+    })
+    this.saving = Promise.all([this.saving, saved])
+
+    await this.untilInterrupted(saved)
+    if (this.failure !== undefined) throw this.failure
+    return isStored
+  }
+
+  /** Sends steps until they are stored. A quota is waited out, because giving up would run them again. Never rejects. */
+  private async save(steps: readonly Step[]): Promise<boolean> {
     const { owner, queue, log } = this
-    const subject = `step '${step.name}' of ${owner.description}`
+    const { name } = steps[0]!
+    const subject = `step '${name}' of ${owner.description}`
+
     for (let tries = 1; ; tries++) {
       try {
-        if (!(await queue.submitWithRetry(new SaveStep({ id: owner.id, token: owner.token, step }), true))) owner.lost()
-        return
+        const isStored = await queue.submitWithRetry(new SaveSteps({ id: owner.id, token: owner.token, steps }), true)
+        if (!isStored) owner.lost()
+        return isStored
       } catch (error) {
-        if (owner.interruption !== undefined || owner.isReleased)
-          return log.warn(`${subject} was not stored before the attempt was interrupted, so it may run again`, error)
-        if (!CopycatError.is(error, 'COPYCAT_QUOTA')) return void this.notStorable(step.name, error)
-        if (tries === 1) log.warn(`${subject} cannot be stored yet, so the job is waiting: ${(error as Error).message}`)
+        if (owner.interruption !== undefined || owner.isReleased) {
+          log.warn(`${subject} was not stored before the attempt was interrupted, so it may run again`, error)
+          return false
+        }
+        if (!CopycatError.is(error, 'COPYCAT_QUOTA')) {
+          this.failAsNotStorable(name, error)
+          return false
+        }
+
+        if (tries === 1) log.warn(`${subject} cannot be stored yet, so the job is waiting: ${messageOf(error)}`)
         await new Promise<void>((resolve) => queue.context.after(quotaRetryDelay, resolve))
       }
     }
   }
 
-  private notStorable(name: string, cause: unknown): UnrecoverableError {
-    const reason = cause instanceof Error ? cause.message : String(cause)
-    return this.fail(name, `ran but could not be stored (${reason}). Return only the plain data that the job needs`, {
-      cause,
-    })
+  private failAsNotStorable(name: string, cause: unknown): UnrecoverableError {
+    const problem = `ran but could not be stored (${messageOf(cause)}). Return only the plain data that the job needs`
+    return this.fail(name, problem, { cause })
   }
+}
 
-  private fail(name: string, problem: string, options?: ErrorOptions): UnrecoverableError {
-    return (this.failure ??= new UnrecoverableError(`step '${name}' of ${this.owner.description} ${problem}`, options))
-  }
+function messageOf(error: unknown): string {
+  return decodeError(storedErrorOf(error)).message
 }

@@ -8,6 +8,7 @@ import {
   withoutAsyncContext,
 } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
+import { checkArgumentCount } from '@copycat/kit'
 import { UnrecoverableError } from '../errors.ts'
 import { limits } from '../formats/fields.ts'
 import type { Assignment, StopReason } from '../formats/job-records.ts'
@@ -25,7 +26,7 @@ import type { JobHandler } from '../job-types.ts'
 import type { JobProcessEnd } from '../jobs-channel.ts'
 import { ActiveJob, type JobControls } from './active-job.ts'
 import { AttemptSteps, type StepOwner } from './attempt-steps.ts'
-import { checkDelay } from './job-options.ts'
+import { checkDelay, checkName } from './job-options.ts'
 import { decodeValue, encodeValue } from './job-values.ts'
 import type { QueueConnection } from './queue-connection.ts'
 import type { StepScopes } from './step-scopes.ts'
@@ -36,8 +37,7 @@ import type { WorkerLog } from './worker-log.ts'
 /** Milliseconds between two reports of progress. */
 const progressInterval = 1_000
 
-/** Milliseconds that a branch which has just woken up may spend between two steps, while a parallel branch sleeps on. */
-const wokenBranchPatience = 1_000
+const overlapAdvice = 'Await each sleep on its own, between steps. For waits that run side by side, add delayed jobs'
 
 /** What an attempt uses of its worker. */
 export interface AttemptHost {
@@ -79,18 +79,12 @@ export class Attempt implements JobControls, StepOwner {
   private interruptedAs: 'stopped' | 'stalled' = 'stopped'
   /** Created lazily when the handler first reads `job.signal`, because many handlers never do. */
   private controller: AbortController | undefined
-  /** Set once `snooze` or `sleep` has thrown, with the number of steps that had succeeded by then. */
-  private pause: { readonly error: Error; readonly succeededSteps: number } | undefined
-  /** The shortest delay that was passed to `snooze`. */
-  private snoozeDelay = Infinity
-  /** The time of day at which each unfinished sleep ends. */
-  private sleeps: Map<string, number> | undefined
-  /** Whether any sleep was over, so that its branch went on. */
-  private hasWoken = false
+  /** Set once `snooze` or `sleep` has thrown, with the shortest delay that was asked for. */
+  private pause: { readonly error: Error; readonly delay: number } | undefined
+  /** Whether a sleep is storing or reading its wake-up time. */
+  private isFallingAsleep = false
   /** Whether the interruption kept a step from running or finishing. */
   private hasSkippedStep = false
-  /** What steps have thrown before any pause. A later pause must not hide these failures. */
-  private stepErrors: Set<unknown> | undefined
   private isHandlerDone = false
   /** Created by the first step. */
   private steps: AttemptSteps | undefined
@@ -130,78 +124,90 @@ export class Attempt implements JobControls, StepOwner {
 
   snooze(delay: number): never {
     checkDelay('snooze(delay)', delay)
-    this.snoozeDelay = Math.min(this.snoozeDelay, Math.max(0, Math.ceil(delay)))
-    throw this.pauseFor(this.snoozeDelay)
+    // After an interruption or a pause, the handler may only be reacting to our own error.
+    if (this.interruption === undefined && !this.isPaused) this.steps?.checkMaySnooze()
+
+    throw this.pauseFor(delay)
   }
 
   async step<V>(name: string, fn: () => V | PromiseLike<V>): Promise<V> {
     const steps = this.openSteps()
+    steps.validate(() => checkArgumentCount('step(name, fn)', arguments.length, 0, 2))
+
+    return this.runStep(name, fn, this.isFallingAsleep)
+  }
+
+  async sleep(name: string, delay: number): Promise<void> {
+    const steps = this.openSteps()
+    steps.validate(() => {
+      checkName('sleep(name)', name)
+      checkDelay('sleep(delay)', delay)
+    })
+
+    const overlaps = steps.isBusy || this.isFallingAsleep
+    this.isFallingAsleep = true
     try {
-      if (this.interruption !== undefined) throw this.interruption
-      // A running step may contain further steps, and must be able to finish whatever has happened to the handler.
-      if (!steps.isBusy && this.pause !== undefined) throw this.pause.error
-      steps.validate(() => {
-        if (!steps.isBusy && this.isHandlerDone)
-          throw new LockLostError(`this attempt of ${this.description} is over: is the handler missing an await?`)
-      })
+      const wakeUp = await this.runStep(name, () => new Date(this.timeOfDay + Math.max(0, delay)), overlaps)
+      const left = Math.min(Number(wakeUp) - this.timeOfDay, limits.duration)
+      if (left > 0) throw this.pauseFor(left)
+    } finally {
+      this.isFallingAsleep = false
+    }
+  }
+
+  get isPaused(): boolean {
+    return this.pause !== undefined
+  }
+
+  checkRunning(): void {
+    if (this.interruption !== undefined) throw this.interruption
+    if (this.pause !== undefined) throw this.pause.error
+
+    this.openSteps().validate(() => {
+      if (this.isHandlerDone)
+        throw new LockLostError(`this attempt of ${this.description} is over: is the handler missing an await?`)
+    })
+  }
+
+  /** @param overlapsSleep whether this is a step beside a sleep, or a sleep beside any step. */
+  private async runStep<V>(name: string, fn: () => V | PromiseLike<V>, overlapsSleep: boolean): Promise<V> {
+    const { scopes } = this.host
+    const steps = this.openSteps()
+
+    if (scopes.isInside(this)) {
+      const error = steps.fail(name, 'was called inside another step. Make the outer one an ordinary function')
+      scopes.refuse(this, error)
+      throw error
+    }
+
+    try {
+      this.checkRunning()
+      if (overlapsSleep) throw steps.fail(name, `was not run, because a sleep must not overlap a step or sleep. ${overlapAdvice}`)
+
       return await steps.run(name, fn)
     } catch (error) {
-      if (this.pause === undefined) (this.stepErrors ??= new Set()).add(error)
       // A step's own error counts too, because a shutdown also closes the connections that steps use.
       if (this.interruption !== undefined && !(error instanceof UnrecoverableError)) {
         this.hasSkippedStep = true
-        this.host.scopes.refuse(this, error)
+        scopes.refuse(this, error)
       }
       throw error
     }
   }
 
-  async sleep(name: string, delay: number): Promise<void> {
-    const steps = this.openSteps()
-    steps.validate(() => checkDelay('delay', delay))
-    const earlierCalls = steps.enclosingCalls
-    const until = Number(await this.step(name, () => new Date(this.timeOfDay + Math.max(0, delay))))
-    const left = (): number => Math.min(until - this.timeOfDay, limits.duration)
-    if (left() > 0) {
-      const sleeps = (this.sleeps ??= new Map()).set(name, until)
-      let timer: Timer | undefined
-      const elapsed = new Promise<void>((resolve) => (timer = this.host.queue.context.after(left(), resolve)))
-      await steps.untilInterrupted(Promise.race([this.otherBranches(name, earlierCalls), elapsed]))
-      timer?.cancel()
-      if (left() > 0 || this.pause !== undefined) throw this.pauseFor(Math.max(0, left()))
-      sleeps.delete(name)
-    }
-    this.hasWoken = true
-  }
-
-  /**
-   * Lets the parallel branches of the handler run their steps before a sleep stops them all. A sleep inside a step cannot wait
-   * for steps that were already under way, because they may be waiting for it.
-   */
-  private async otherBranches(sleep: string, earlierCalls: number): Promise<void> {
-    const steps = this.openSteps()
-    await steps.whenIdle(earlierCalls)
-    if (this.hasWoken && steps.wasStored(sleep)) await steps.whenIdle(earlierCalls, wokenBranchPatience)
-  }
-
   private openSteps(): AttemptSteps {
-    return (this.steps ??= new AttemptSteps(this, this.host.queue, this.host.log, this.host.scopes, this.assignment!.steps))
+    this.steps ??= new AttemptSteps(this, this.host.queue, this.host.log, this.host.scopes, this.assignment!.steps)
+    return this.steps
   }
 
   /** @returns the error that stops the handler. */
-  private pauseFor(delay: number): Error {
+  private pauseFor(milliseconds: number): Error {
+    const delay = Math.min(this.pause?.delay ?? Infinity, Math.max(0, Math.ceil(milliseconds)))
     const error = new AbortedError(`${this.description} is snoozed for ${delay} ms; let this error propagate out of the handler`)
-    this.host.scopes.refuse(this, error)
-    this.pause ??= { error, succeededSteps: this.steps?.succeeded ?? 0 }
-    return error
-  }
 
-  /** Milliseconds until the first branch of a paused handler can go on. */
-  private get pauseDelay(): number {
-    // A step has succeeded since a sleep stopped the handler. Its branch is not asleep, so the next attempt continues it.
-    if (this.snoozeDelay === Infinity && this.steps!.succeeded > this.pause!.succeededSteps) return 0
-    const firstWakeUp = Math.min(...(this.sleeps?.values() ?? []))
-    return Math.max(0, Math.min(this.snoozeDelay, firstWakeUp - this.timeOfDay, limits.duration))
+    this.host.scopes.refuse(this, error)
+    this.pause = { error, delay }
+    return error
   }
 
   /** The cluster's time of day. A sleep may end on another machine, so it cannot rely on this one's wall clock. */
@@ -223,9 +229,12 @@ export class Attempt implements JobControls, StepOwner {
    */
   completion(result: unknown): InstanceType<typeof Finish> {
     if (this.hasSkippedStep) throw this.interruption!
-    if (this.steps?.failure !== undefined) throw this.steps.failure
     const refusal = this.pause ?? this.steps?.misuse
     if (refusal !== undefined) throw refusal.error
+
+    this.steps?.failIfDiverged()
+    if (this.steps?.failure !== undefined) throw this.steps.failure
+
     const report = this.completedWith(result)
     this.isCompleting = true
     return report.result === '' ? new Finish(report) : new FinishWithResult(report)
@@ -292,6 +301,9 @@ export class Attempt implements JobControls, StepOwner {
     if (this.steps?.isBusy === true) {
       cover('attempt-steps.outlive-handler')
       await this.steps.whenIdle()
+
+      // If the handler is missing an await, its next step is called within this turn of the event loop, and fails the attempt.
+      if (report.outcome === 'completed') await new Promise<void>((resolve) => queue.context.after(0, resolve))
     }
     report = this.reportAfterSteps(report)
     this.isOver = true
@@ -302,7 +314,7 @@ export class Attempt implements JobControls, StepOwner {
   }
 
   reportOf(outcome: AttemptOutcome, error: string = '', result: string = ''): Report {
-    return { id: this.id, token: this.token, outcome, delay: outcome === 'snoozed' ? this.pauseDelay : 0, error, result }
+    return { id: this.id, token: this.token, outcome, delay: outcome === 'snoozed' ? this.pause!.delay : 0, error, result }
   }
 
   /**
@@ -333,7 +345,7 @@ export class Attempt implements JobControls, StepOwner {
   }
 
   private reportAfterThrow(error: unknown): Report {
-    if (this.pause !== undefined && this.stepErrors?.has(error) !== true) return this.reportOf('snoozed')
+    if (this.pause !== undefined && this.steps?.isOpenError(error) !== true) return this.reportOf('snoozed')
     // A handler that wraps every error of a step must not turn a deploy into a permanent failure.
     const isUnrecoverable = error instanceof UnrecoverableError && !this.hasSkippedStep
     if (this.interruption !== undefined && !isUnrecoverable) return this.reportOf(this.interruptedAs)
@@ -346,7 +358,13 @@ export class Attempt implements JobControls, StepOwner {
   /** A step that was refused, interrupted or not stored decides the outcome, whatever the handler has made of its error. */
   private reportAfterSteps(report: Report): Report {
     if (this.steps === undefined || this.isReleased) return report
-    const { failure: error, misuse } = this.steps
+
+    const { misuse } = this.steps
+    if (report.outcome === 'failed') this.steps.failIfFinal(this.failure?.error)
+    if (report.outcome === 'completed' && !this.hasSkippedStep && !this.isPaused && misuse === undefined)
+      this.steps.failIfDiverged()
+
+    const error = this.steps.failure
     if (error !== undefined) {
       if (this.failure?.error !== error) this.failed(error)
       return this.reportOf('unrecoverable', storedErrorOf(error))

@@ -3,7 +3,7 @@ import { type FieldCodec, opaqueBytes, opaqueText, restField } from '@copycat/ki
 import { TooLargeError } from '@copycat/protocol'
 import { encodeBorrowed } from '../formats/fields.ts'
 import { isPostponed, type JobSpec, type StoredJob } from '../formats/job-records.ts'
-import { decodeError } from '../formats/stored-error.ts'
+import { decodeError, parseError } from '../formats/stored-error.ts'
 import type { JobInfo, JobMetadata } from '../job-types.ts'
 import { publicLimit } from './job-options.ts'
 
@@ -77,7 +77,9 @@ export function infoOf<T, R>(context: ResourceContext, { job, steps, session }: 
     dueAt: isPostponed(job) ? job.due : undefined,
     session: session === 0 ? undefined : session,
     progress: state === 'completed' ? undefined : decoded(output),
-    steps: steps.map(({ name, value }) => ({ name, value: decoded(value) })),
+    steps: steps.map(({ name, value, next }) =>
+      next === '' ? { name, value: decoded(value) } : { name, value: undefined, error: parseError(String(decoded(value))) },
+    ),
     error: error === '' ? undefined : decodeError(error),
     result: state === 'completed' ? decoded<R>(output) : undefined,
   }

@@ -1,7 +1,6 @@
 /** One run of a step's function. */
 interface Scope {
   readonly attempt: object
-  readonly outer: Scope | undefined
   refusal?: { readonly error: unknown }
 }
 
@@ -12,18 +11,15 @@ interface ScopeStorage {
   disable(): void
 }
 
-/**
- * Knows which of a worker's steps contain the code that is running now. A step that has caught the refusal of an inner step must
- * not be stored, or the inner one would never run. A step that merely runs beside it must be stored, or it would run twice.
- */
+/** Knows which of a worker's steps contains the code that is running now. */
 export class StepScopes {
   private readonly storage = createStorage()
   private readonly running = new Set<Scope>()
 
-  /** Calls a step's function at once. Rejects if anything inside it was refused, even if the function has caught that. */
+  /** Calls a step's function at once. Rejects if it has snoozed or a call in it was refused, even if it has caught that. */
   async run<V>(attempt: object, fn: () => V | PromiseLike<V>): Promise<V> {
     const { storage, running } = this
-    const scope: Scope = { attempt, outer: storage?.getStore() }
+    const scope: Scope = { attempt }
     running.add(scope)
     try {
       const value = await (storage === undefined ? fn() : storage.run(scope, fn))
@@ -36,20 +32,27 @@ export class StepScopes {
     }
   }
 
-  /** Fails the attempt's steps that contain the caller. */
+  /** Fails the attempt's step that contains the caller, so that it is not stored. */
   refuse(attempt: object, error: unknown): void {
-    for (const scope of this.enclosing()) if (scope.attempt === attempt) scope.refusal ??= { error }
+    for (const scope of this.findEnclosing(attempt)) scope.refusal ??= { error }
   }
 
-  /** Whether one of the attempt's steps may contain the caller. */
+  /** Whether one of the attempt's steps certainly contains the caller. */
   isInside(attempt: object): boolean {
-    return [...this.enclosing()].some((scope) => scope.attempt === attempt)
+    return this.storage !== undefined && this.mayBeInside(attempt)
   }
 
-  private *enclosing(): Iterable<Scope> {
+  mayBeInside(attempt: object): boolean {
+    return this.findEnclosing(attempt).length > 0
+  }
+
+  private findEnclosing(attempt: object): Scope[] {
     // A browser has no async context, so any step may contain the caller.
-    if (this.storage === undefined) yield* this.running
-    for (let scope = this.storage?.getStore(); scope !== undefined; scope = scope.outer) yield scope
+    if (this.storage === undefined) return [...this.running].filter((scope) => scope.attempt === attempt)
+
+    // The context outlives its step, for example in the callbacks of a connection that the step has opened.
+    const scope = this.storage.getStore()
+    return scope?.attempt === attempt && this.running.has(scope) ? [scope] : []
   }
 }
 

@@ -47,6 +47,7 @@ function plainErrorOf(thrown: unknown, length: number, depth: number): JobError 
   }
 }
 
-function cut(text: string, length: number): string {
+/** Shortens a text, and makes it well-formed. */
+export function cut(text: string, length: number): string {
   return (text.length > length ? `${text.slice(0, length)}…` : text).replace(/\p{Surrogate}/gu, '\ufffd')
 }

@@ -87,23 +87,25 @@ function fromZigzag(value: number): number {
   return (value >>> 1) ^ -(value & 1)
 }
 
-/** What a step of a handler has returned. */
+/** What a step of a handler has returned or thrown. */
 export interface Step {
   readonly name: string
-  /** The step's serialized return value. */
+  /** The step's serialized return value, or its error. */
   readonly value: string
+  /** If the step failed, the name of the step with which the handler went on. Otherwise `''`. */
+  readonly next: string
 }
 
-export const stepField: FieldCodec<Step> = recordField<Step>({ name: nameField, value: opaqueField })
+export const stepField: FieldCodec<Step> = recordField<Step>({ name: nameField, value: opaqueField, next: nameField })
 export const noSteps: readonly Step[] = Object.freeze([])
 
 /** The size that a step counts toward `limits.stepBytes`. At least 1. */
-export function sizeOfStep({ name, value }: Step): number {
-  return Math.max(1, name.length + value.length)
+export function sizeOfStep({ name, value, next }: Step): number {
+  return Math.max(1, name.length + value.length) + next.length
 }
 
 /** Most jobs have no steps, and reading none allocates nothing. */
-const stepsField: FieldCodec<readonly Step[]> = {
+export const stepsField: FieldCodec<readonly Step[]> = {
   write: listField(stepField, limits.steps).write,
   read(input) {
     const length = readAtMost(input, limits.steps)

@@ -32,6 +32,16 @@ export function decodeError(stored: string): JobError {
   }
 }
 
+/** Reads the stored error of a step, which is JSON. Like {@link decodeError}, it never throws. */
+export function parseError(json: string): JobError {
+  try {
+    const value: unknown = JSON.parse(json)
+    return checked(typeof value === 'object' ? value : { message: json }, 0)
+  } catch {
+    return { name: 'Error', message: json }
+  }
+}
+
 function checked(value: unknown, depth: number): JobError {
   const { name, message, code, stack, cause } = Object(value) as Record<string, unknown>
   return {

@@ -18,7 +18,7 @@ import {
 import type { SessionId } from '@copycat/utils'
 import type { JobState } from '../job-types.ts'
 import { limits, readAtMost, readText, shortOpaque } from './fields.ts'
-import { type Assignment, assignmentField, jobStates, type Step, stepField, stopField, type StopReason } from './job-records.ts'
+import { type Assignment, assignmentField, jobStates, type Step, stepsField, stopField, type StopReason } from './job-records.ts'
 
 /** Identifies an attempt. */
 export interface AttemptId {
@@ -161,17 +161,17 @@ export const UpdateProgress: CommandType<AttemptId & { progress: string }> = def
   noResult,
 )
 
-export interface SavedStep extends AttemptId {
-  readonly step: Step
+export interface SavedSteps extends AttemptId {
+  readonly steps: readonly Step[]
 }
 
 /**
- * Stores a step, unless the job has one with this name. Returns false if the attempt has ended. A job waits until its step is
+ * Stores those of the steps that the job lacks. Returns false if the attempt has ended. A job waits until its step is
  * stored, so without the reserve a queue that is over quota could never be worked off.
  */
-export const SaveStep: CommandType<SavedStep, boolean> = defineCommand(
-  'step',
-  { ...attemptFields, step: stepField },
+export const SaveSteps: CommandType<SavedSteps, boolean> = defineCommand(
+  'steps',
+  { ...attemptFields, steps: stepsField },
   booleanResult,
   { allowedOverQuota: 'reserve' },
 )

@@ -17,7 +17,7 @@ import { definedOptions, type SessionId } from '@copycat/utils'
 import { hasEnded, isPostponed, type JobEnd } from '../formats/job-records.ts'
 import { Add, AwaitEnd, Cancel, Configure, Remove, Requeue, Retry, Wake, WakeAtDate, Withdraw } from '../formats/operations.ts'
 import type { Settings } from '../formats/settings.ts'
-import { Finish, FinishWithResult, SaveStep, StartWorker, StopWorker, UpdateProgress } from '../formats/worker-operations.ts'
+import { Finish, FinishWithResult, SaveSteps, StartWorker, StopWorker, UpdateProgress } from '../formats/worker-operations.ts'
 import { Attempts } from './attempts.ts'
 import { JobTransitions } from './job-transitions.ts'
 import { problemsOf } from './problems.ts'
@@ -100,7 +100,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
       ),
     )
     executor.register(Configure, proceeding<typeof Configure.prototype>(this.changeSettings))
-    executor.register(SaveStep, ({ operation }) => attempts.saveStep(operation.input))
+    executor.register(SaveSteps, ({ operation }) => attempts.saveSteps(operation.input))
     executor.register(UpdateProgress, this.updateProgress)
     executor.register(AwaitEnd, this.awaitEnd)
     executor.register(Withdraw, ({ operation, session }) => state.waiters.remove(session.id, operation.input))

@@ -95,12 +95,14 @@ export class QueueModel {
         const { token, outcome, delay } = operation.input
         return this.report(state.attempts.get(token)!, outcome, delay)
       }
-      case 'step': {
-        const { token, step } = operation.input
+      case 'steps': {
+        const { token, steps } = operation.input
         const { job, end } = state.attempts.get(token)!
-        if (end !== undefined || job.steps.has(step.name)) return
-        job.steps.set(step.name, token)
-        job.interruptions = 0
+        for (const { name } of steps) {
+          if (end !== undefined || job.steps.has(name)) continue
+          job.steps.set(name, token)
+          job.interruptions = 0
+        }
         return
       }
       case 'work':

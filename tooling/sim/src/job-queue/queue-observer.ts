@@ -57,7 +57,7 @@ export type QueueOperation =
   | Applied<'finish' | 'finishWithResult', AttemptId & { outcome: Outcome; delay: number }>
   | Applied<'work', WorkerName & { capacity: number; lockDuration: number }>
   | Applied<'stopWorker', WorkerName & { stage: 'draining' | 'interrupted' | 'closed' }>
-  | Applied<'step', AttemptId & { step: { name: string } }>
+  | Applied<'steps', AttemptId & { steps: readonly { name: string }[] }>
   | Applied<'connection', boolean>
   | Applied<'configure', Partial<Settings>>
   | Applied<'schedule' | 'unschedule' | 'sessionEnd' | 'timer', unknown>

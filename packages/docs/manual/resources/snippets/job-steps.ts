@@ -47,3 +47,22 @@ await signups.work(async (job) => {
 const signup = await signups.add('ada@example.org')
 await cluster.advance(1_000)
 assert.deepEqual([subjects, (await signups.get(signup.id))?.state], [['Welcome'], 'delayed'])
+
+const bills = await copycat.create('/bills', DistributedJobQueue<string>)
+let declines = 0
+const chargeCard = (_customer: string): Promise<void> => Promise.reject(new Error(`decline ${++declines}`))
+
+// #region fallback
+await bills.work(async (job) => {
+  try {
+    await job.step('charge', () => chargeCard(job.data))
+  } catch (error) {
+    if (job.attempt < job.maxAttempts) throw error // No step has followed, so the charge is retried.
+    await job.step('invoice', () => sendMail(job.data, 'Your invoice'))
+  }
+})
+// #endregion fallback
+
+await bills.add('ada@example.org', { attempts: 3 })
+await cluster.advance(10_000)
+assert.deepEqual([declines, subjects.at(-1)], [3, 'Your invoice'])
