@@ -56,23 +56,32 @@ describe('restoreResource', () => {
   })
 
   it('writes back a defined resource in the middle of a migration, which then goes on from its cursor', async () => {
-    const definition = { name: 'log', state: { cursors: [] as string[] }, commands: {} }
+    const definition = { name: 'log', state: { lines: table<number>() }, commands: {} }
     let isStuck = true
     const Log = defineResource({
       ...definition,
       version: 2,
       migrations: {
-        2(c, cursor = 'start') {
-          c.state.cursors.push(cursor)
-          if (cursor === 'start') c.continueLater('half')
-          else if (isStuck) throw new Error('not yet')
+        2: {
+          table: 'lines',
+          row(value: number, key) {
+            if (isStuck && key === '999') throw new Error('not yet')
+            return value + 1
+          },
         },
       },
-      queries: { read: (c) => c.state.cursors },
+      queries: { read: (c) => [...new Set(Array.from(c.state.lines.entries(), ([, value]) => value))] },
     })
-    const OldLog = defineResource(definition)
+    const OldLog = defineResource({
+      ...definition,
+      commands: {
+        fill(c) {
+          for (let line = 0; line < 1_500; line++) c.state.lines.set(String(line), 1)
+        },
+      },
+    })
     const [before, after] = [await open([OldLog]), await open([Log])]
-    await before.replica.create('/log', OldLog)
+    await (await before.replica.create('/log', OldLog)).fill()
     await before.backup()
     await after.restore('/log', { file: before.file })
     await expect((await after.replica.create('/log', Log)).read()).rejects.toMatchObject({ code: 'COPYCAT_MIGRATING' })
@@ -80,6 +89,6 @@ describe('restoreResource', () => {
     await after.restore('/log', { to: '/copy' })
     isStuck = false
     const copy = await after.replica.create('/copy', Log)
-    await expect.poll(() => copy.read(), { timeout: 15_000 }).toEqual(['start', 'half'])
+    await expect.poll(() => copy.read(), { timeout: 15_000 }).toEqual([2])
   })
 })

@@ -2,7 +2,7 @@ import { Resource } from '@copycat/core'
 import { encodeState } from '@copycat/defined-state'
 import { TooLargeError } from '@copycat/protocol'
 import { checkCallback, checkInteger, checkOptions, ConfigurationError } from '@copycat/utils'
-import { type AnyDefinition, type AnyHandler, type InputSchema, tableMark } from './definition.ts'
+import { type AnyDefinition, type AnyHandler, type InputSchema, tableMark, type TableMigration } from './definition.ts'
 import { InvalidValueError, measure } from './plain-value.ts'
 import { maxSteps, stepBytes } from './state-store.ts'
 
@@ -27,7 +27,7 @@ export interface CheckedDefinition {
   readonly errors: ReadonlySet<string>
   readonly onSessionEnd: AnyHandler | undefined
   /** By the version to which each leads. */
-  readonly migrations: ReadonlyMap<number, AnyHandler>
+  readonly migrations: ReadonlyMap<number, AnyHandler | TableMigration>
 }
 
 /** Valid names of fields, operations, timers and events. They become method names, and parts of keys and operation names. */
@@ -50,30 +50,46 @@ export function checkDefinition(definition: AnyDefinition): CheckedDefinition {
     throw new ConfigurationError('errors', errors, 'must list codes of 1 to 64 characters that do not start with COPYCAT_')
   checkInteger('version', version, 1)
   const fields = entriesOf('state', definition.state)
+  const tables = new Set(fields.flatMap(([field, value]) => (value === tableMark ? [field] : [])))
   return {
     name,
     version,
     values: new Map(fields.flatMap(([field, value]) => (value === tableMark ? [] : [[field, initialValue(field, value)]]))),
-    tables: new Set(fields.flatMap(([field, value]) => (value === tableMark ? [field] : []))),
+    tables,
     operations: operationsOf(definition),
     timers: new Map(handlersOf('timers', definition.timers ?? {})),
     events: new Set(entriesOf('events', definition.events ?? {}).map(([event]) => event)),
     errors: new Set(errors),
     onSessionEnd: definition.onSessionEnd as AnyHandler | undefined,
-    migrations: migrationsOf(migrations, version),
+    migrations: migrationsOf(migrations, version, tables),
   }
 }
 
-function migrationsOf(migrations: unknown, version: number): CheckedDefinition['migrations'] {
+function migrationsOf(migrations: unknown, version: number, tables: ReadonlySet<string>): CheckedDefinition['migrations'] {
   const rule = 'must be an object whose keys are the target versions, from 2 up to the version option'
   if (typeof migrations !== 'object' || migrations === null || Array.isArray(migrations))
     throw new ConfigurationError('migrations', migrations, rule)
-  const entries = Object.entries(migrations).map(([to, handler]) => {
+  const entries = Object.entries(migrations).map(([to, migration]: [string, unknown]) => {
     if (!/^[1-9]\d*$/.test(to) || Number(to) < 2 || Number(to) > version) throw new ConfigurationError('migrations', to, rule)
-    checkHandler(`migrations.${to}`, handler)
-    return [Number(to), handler as AnyHandler] as const
+    checkMigration(`migrations.${to}`, migration, tables)
+    return [Number(to), migration as AnyHandler | TableMigration] as const
   })
   return new Map(entries)
+}
+
+function checkMigration(option: string, migration: unknown, tables: ReadonlySet<string>): void {
+  const rule = 'must be a function of c alone, { table, row } or { table, keep }'
+
+  if (typeof migration !== 'object' || migration === null) {
+    checkHandler(option, migration)
+    if ((migration as AnyHandler).length > 1) throw new ConfigurationError(option, migration, rule, `${option} ${rule}`)
+    return
+  }
+
+  checkOptions(migration, { table: true, row: checkHandler, keep: checkHandler }, option)
+  const { table, row, keep } = migration as TableMigration
+  if ((row === undefined) === (keep === undefined)) throw new ConfigurationError(option, migration, rule, `${option} ${rule}`)
+  if (!tables.has(table)) throw new ConfigurationError(`${option}.table`, table, 'must name a table of the state')
 }
 
 function operationsOf({
@@ -130,6 +146,7 @@ function checkHandler(option: string, handler: unknown): void {
   }
   if (Object.prototype.toString.call(handler) === '[object AsyncFunction]')
     refuse('must not be async: await in the caller, and pass the result as input')
+  if (Object.prototype.toString.call(handler).endsWith('GeneratorFunction]')) refuse('must not be a generator')
   if ((handler as AnyHandler).length > 2) refuse('takes one input: pass an object, as in (c, { a, b })')
 }
 

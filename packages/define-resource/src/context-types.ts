@@ -85,14 +85,3 @@ export interface CommandContext<State, Code extends string = never, Events = obj
     ...value: undefined extends Events[Name] ? [value?: Frozen<Events[Name]>] : [value: Frozen<Events[Name]>]
   ): void
 }
-
-/** What the first argument of a migration has in addition to that of a command. @inline */
-export interface MigrationControl {
-  /**
-   * Says that the migration is not finished. When it returns, its changes are committed, and it is called again with `cursor`.
-   * This call does not stop the migration, so return after it. A slice fails if it repeats its cursor without deleting a row, or
-   * if it changes neither the state nor the cursor.
-   * @param cursor where to go on, such as the key of the last converted row. Up to 2,048 characters.
-   */
-  continueLater(cursor?: string): void
-}

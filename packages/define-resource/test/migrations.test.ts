@@ -1,12 +1,16 @@
 import type { ResourceType } from '@copycat/core'
 import type { TestCluster } from '@copycat/testing'
 import { describe, expect, it } from 'vitest'
+import type { TableMigration } from '../src/definition.ts'
 import { type CommandContext, defineResource, type Table, table } from '../src/index.ts'
 import { openCluster } from './clusters.ts'
 import { Machine, thrownBy } from './machines.ts'
 
-type Context = CommandContext<{ prices: Table<number>; sum: number }> & { continueLater(cursor?: string): void }
-type Migration = (c: Context, cursor: string | undefined) => void
+type Migration = ((c: CommandContext<{ prices: Table<number>; sum: number }>) => void) | TableMigration<'prices'>
+
+/** Three full slices, and a fourth. The empty key is a valid one. */
+const keys = ['', ...Array.from({ length: 3_000 }, (_, index) => String(1_000 + index))]
+const rows = keys.length
 
 const sumOf = (prices: Table<number>): number => [...prices.entries()].reduce((sum, [, price]) => sum + price, 0)
 
@@ -18,7 +22,7 @@ function shop(version: number, migrations: Record<number, Migration> = {}) {
     migrations,
     timers: { count: (c) => void (c.state.sum = sumOf(c.state.prices)) },
     commands: {
-      fill: (c) => ['a', 'b', 'c'].forEach((key) => c.state.prices.set(key, 1)),
+      fill: (c) => keys.forEach((key) => c.state.prices.set(key, 1)),
       countSoon: (c) => c.timers.count.set('', { after: 1 }),
       total: (c) => sumOf(c.state.prices),
     },
@@ -26,13 +30,7 @@ function shop(version: number, migrations: Record<number, Migration> = {}) {
   })
 }
 
-/** Converts one row in each slice. */
-const toCents: Migration = (c, after) => {
-  const [row] = c.state.prices.entries({ after })
-  if (row === undefined) return
-  c.state.prices.set(row[0], 100 * row[1])
-  c.continueLater(row[0])
-}
+const toCents: Migration = { table: 'prices', row: (euros: number) => 100 * euros }
 const addUp: Migration = (c) => void (c.state.sum = sumOf(c.state.prices))
 const [First, Second, Third] = [shop(1), shop(2, { 2: toCents }), shop(3, { 2: toCents, 3: addUp })]
 const migrating = { code: 'COPYCAT_MIGRATING', retryable: true }
@@ -61,10 +59,13 @@ describe('a missing migration', () => {
     [3, shop(4, { 2: toCents, 4: addUp })],
   ])('to version %i fails the call and changes nothing', (version, type) => {
     const machine = updatedTo(type)
-    const before = [...machine.manager.snapshot()]
     expect(totalOf(machine)).toMatchObject({ code: 'COPYCAT_MIGRATION_FAILED', outcome: 'not-applied' })
     expect(String(totalOf(machine))).toContain(`to version ${version}, which the definition lacks`)
-    expect([...machine.manager.snapshot()]).toEqual(before)
+    expect(machine.problems).toEqual(['COPYCAT_MIGRATION_FAILED'])
+
+    machine.restart(First)
+    machine.advance(1_000)
+    expect([totalOf(machine), machine.problems]).toEqual([{ returned: rows }, []])
   })
 
   it('is not skipped if it was removed halfway through', () => {
@@ -89,7 +90,7 @@ describe('a missing migration', () => {
 })
 
 describe('a migration in slices', () => {
-  it('rejects calls until it has finished, survives restarts, and runs before the next one', () => {
+  it('rejects calls until it has finished, survives restarts, and runs before the next one (Z62)', () => {
     const machine = updatedTo(Third)
     for (let slice = 0; slice < 3; slice++) {
       expect([totalOf(machine), thrownBy(() => machine.query('sum'))]).toMatchObject([migrating, migrating])
@@ -97,7 +98,7 @@ describe('a migration in slices', () => {
       expect(machine.manager.preparer.storedVersions().get('shop')).toEqual({ oldest: 1, newest: 2 })
       machine.advance(1)
     }
-    expect([machine.counts, machine.errors]).toEqual([{ prices: 3, sum: 300 }, []])
+    expect([machine.counts, machine.errors]).toEqual([{ prices: rows, sum: 100 * rows }, []])
   })
 
   it('is rejected by older code from its first slice on', () => {
@@ -108,7 +109,7 @@ describe('a migration in slices', () => {
     expect(String(totalOf(machine))).toContain('needs version 2')
     machine.restart(Second)
     runSlices(machine)
-    expect(totalOf(machine)).toEqual({ returned: 300 })
+    expect(totalOf(machine)).toEqual({ returned: 100 * rows })
   })
 
   it('can be started by a timer, which waits for it without failing', () => {
@@ -116,7 +117,7 @@ describe('a migration in slices', () => {
     machine.command('countSoon')
     machine.restart(Second)
     runSlices(machine)
-    expect([machine.counts, machine.errors]).toEqual([{ prices: 3, sum: 300 }, []])
+    expect([machine.counts, machine.errors]).toEqual([{ prices: rows, sum: 100 * rows }, []])
   })
 
   it.each(['query', 'transaction'])('can be started by a %s, and outlives its leader', async (kind) => {
@@ -129,53 +130,95 @@ describe('a migration in slices', () => {
     await expect(cluster.until<unknown>(call)).rejects.toMatchObject(migrating)
     await cluster.kill(await cluster.leader())
     await cluster.advance(3_000)
-    expect([await cluster.until(resource.sum()), errors]).toEqual([300, []])
+    expect([await cluster.until(resource.sum()), errors]).toEqual([100 * rows, []])
   })
 
-  it.each<[string, Migration, string]>([
-    ['throws', (c) => (c.state.prices.delete('b'), void JSON.parse('{')), 'SyntaxError'],
-    ['changes nothing', (c, after) => (c.state.prices.set('b', 1), c.continueLater(after)), 'would never finish'],
-    ['ignores its cursor', (c) => toCents(c, undefined), 'the cursor that it was given'],
-  ])('reports a slice that %s, and goes on from there once it is fixed', (_name, broken, message) => {
-    const machine = updatedTo(shop(2, { 2: (c, after) => (after === undefined ? toCents : broken)(c, after) }))
+  it.each<[string, () => unknown, string]>([
+    ['throws', (): unknown => JSON.parse('{'), 'SyntaxError'],
+    ['returns nothing', () => {}, 'returned nothing'],
+    ['returns a promise', () => Promise.reject(new Error('later')), 'synchronous'],
+    ['returns a function', () => Math.round, 'TypeError'],
+    ['returns too much', () => 'x'.repeat(9e6), 'maxEntrySize'],
+  ])('names the key for which it %s, and goes on from there once it is fixed', (_name, broken, message) => {
+    const row = (euros: number, key: string): number => (key === '2500' ? (broken() as number) : 100 * euros)
+    const machine = updatedTo(shop(2, { 2: { table: 'prices', row } }))
     totalOf(machine)
     for (let retry = 0; retry < 3; retry++) machine.advance(10_000)
+
     expect([machine.problems, machine.errors.length]).toEqual([['COPYCAT_MIGRATION_FAILED'], 1])
-    expect(String(totalOf(machine))).toContain(message)
+    expect(String(totalOf(machine))).toMatch(new RegExp(`"2500" of prices.*${message}`))
+
     machine.restart(Second)
     expect(totalOf(machine)).toMatchObject(migrating)
     runSlices(machine)
-    expect([totalOf(machine), machine.problems]).toEqual([{ returned: 300 }, []])
+    expect([totalOf(machine), machine.problems]).toEqual([{ returned: 100 * rows }, []])
   })
 
-  it('may keep its cursor while it deletes rows', () => {
-    const drain: Migration = (c) => {
-      const [row] = c.state.prices.entries()
-      if (row !== undefined && c.state.prices.delete(row[0])) c.continueLater('draining')
-    }
-    const machine = updatedTo(shop(2, { 2: drain }))
+  it('deletes the rows that it does not keep', () => {
+    const machine = updatedTo(shop(2, { 2: { table: 'prices', keep: (_, key) => key.endsWith('00') } }))
     totalOf(machine)
     runSlices(machine)
-    expect(totalOf(machine)).toEqual({ returned: 0 })
+
+    expect([totalOf(machine), machine.counts]).toMatchObject([{ returned: 30 }, { prices: 30 }])
   })
 
-  it('can be rolled back if its first slice changes nothing', () => {
-    const machine = updatedTo(shop(2, { 2: (c) => c.continueLater() }))
-    expect(totalOf(machine)).toMatchObject({ code: 'COPYCAT_MIGRATION_FAILED' })
+  it('deletes nothing if keep returns no boolean, and can then be rolled back', () => {
+    const machine = updatedTo(shop(2, { 2: { table: 'prices', keep: () => undefined as never } }))
+
+    expect(String(totalOf(machine))).toContain('must return true or false')
+    expect(machine.problems).toEqual(['COPYCAT_MIGRATION_FAILED'])
+
     machine.restart(First)
-    expect(totalOf(machine)).toEqual({ returned: 3 })
+    expect(totalOf(machine)).toEqual({ returned: rows })
   })
 
-  it('stops growing the state while the resource is over quota', () => {
-    const machine = updatedTo(shop(2, { 2: (c) => (c.state.prices.set(String(c.now), 1), c.continueLater()) }))
+  it('cannot be replaced by a function halfway through', () => {
+    const machine = updatedTo(Second)
+    totalOf(machine)
+    machine.restart(shop(2, { 2: addUp }))
+    runSlices(machine)
+
+    expect(String(totalOf(machine))).toContain('already converted a part of prices')
+  })
+
+  it.each([
+    ['time', 10, 1, 3],
+    ['size', 0, 300_000, 4],
+  ])('limits a slice by %s', (_, millis, length, expected) => {
+    let calls = 0
+    const row = (): string => {
+      calls += 1
+      machine.cluster.time += millis
+      return 'x'.repeat(length)
+    }
+    const machine = updatedTo(shop(2, { 2: { table: 'prices', row } })).limitTime()
+
+    expect(totalOf(machine)).toMatchObject(migrating)
+    expect({ calls, problems: machine.problems }).toEqual({ calls: expected, problems: [] })
+  })
+
+  it('waits, and is reported, while it would grow a resource that is over quota', () => {
+    const machine = updatedTo(shop(2, { 2: { table: 'prices', row: () => 1_000 } }))
     totalOf(machine)
     machine.cluster.isOverQuota = true
     runSlices(machine)
-    expect(machine.counts).toMatchObject({ prices: 4 })
+    expect([totalOf(machine), machine.problems]).toMatchObject([migrating, ['COPYCAT_MIGRATION_FAILED']])
+
     machine.cluster.isOverQuota = false
     machine.advance(1_000)
-    expect(machine.counts).toMatchObject({ prices: 5 })
+    runSlices(machine)
+    expect([totalOf(machine), machine.problems]).toEqual([{ returned: 1_000 * rows }, []])
   })
+})
+
+it.each<[string, unknown]>([
+  ['a cursor', (_c: unknown, _cursor: unknown) => {}],
+  ['a generator', function* () {}],
+  ['a field as its table', { table: 'sum', row: Number }],
+  ['no function', { table: 'prices' }],
+  ['both functions', { table: 'prices', row: Number, keep: Boolean }],
+])('a migration with %s is rejected', (_, migration) => {
+  expect(() => shop(2, { 2: migration as Migration })).toThrow('migrations.2')
 })
 
 it('migrations that are too large only together run one after the other', () => {
@@ -222,8 +265,8 @@ describe('a migration that takes too long', () => {
   it('can be rolled back', () => {
     const machine = overrun()
     machine.restart(First)
-    expect(totalOf(machine)).toEqual({ returned: 3 })
+    expect(totalOf(machine)).toEqual({ returned: rows })
     machine.advance(30_000)
-    expect([machine.counts, machine.problems]).toEqual([{ prices: 3, sum: 0 }, []])
+    expect([machine.counts, machine.problems]).toEqual([{ prices: rows, sum: 0 }, []])
   })
 })

@@ -157,7 +157,7 @@ describe('a new version', () => {
 
   it.each<[string, Parameters<typeof wallet>[0], RegExp]>([
     ['throws', (state) => ((state.euros = 0), void JSON.parse('{')), /to version 2 failed.*SyntaxError.*Fix it/],
-    ['does not fit into an entry', (state) => Object.assign(state, { euros: 'x'.repeat(9e6) }), /maxEntrySize.*continueLater/],
+    ['does not fit into an entry', (state) => Object.assign(state, { euros: 'x'.repeat(9e6) }), /maxEntrySize.*table, row/],
   ])('whose migration %s changes nothing, and can be corrected in place or rolled back', (_name, migrate, message) => {
     const machine = new Machine(OldWallet)
     machine.restart(wallet(migrate))
@@ -190,4 +190,8 @@ describe('members without the definition', () => {
     expect(await cluster.until(Promise.all([seats.held(), seats.owner('1')]))).toEqual([[], 'Ada'])
     expect(errors).toEqual([])
   })
+})
+
+it('a definition is no reason to warn about edited code after a crash', () => {
+  expect(new Machine(OldWallet).manager.hasCustomCode).toBe(false)
 })

@@ -165,7 +165,9 @@ export class DefinedStateMachine extends StateMachine implements Snapshottable, 
     const advice = 'The error is in the log of the member that was leader when it first failed. Fix the handler and redeploy'
     const since = this.migrationTimer()?.failedSince ?? 0
     if (since !== 0) {
-      const message = `a migration failed or took too long and is being retried, so calls are rejected. ${advice}`
+      const message =
+        'a migration is stuck and is being retried, so calls are rejected. '
+        + `Either the resource is over quota, or the migration failed or took too long. ${advice}`
       return [{ code: 'COPYCAT_MIGRATION_FAILED', message, since }]
     }
     const { size } = this.timers.failed

@@ -41,7 +41,7 @@ export function decodeState(stored: string): unknown {
 /** The key of the version of the definition that the state has. A resource lacks it while it is being restored. */
 export const versionKey = '\x03'
 
-/** The key that exists while the migration to the stored version is unfinished. It holds the cursor for the next slice. */
+/** The key that exists while the migration to the stored version is unfinished. It holds the key of the next row. */
 export const cursorKey = '\x03cursor'
 
 /** All keys from this one on belong to fields and tables. */

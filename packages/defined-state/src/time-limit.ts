@@ -8,9 +8,11 @@ export interface TimeLimit {
   run<T>(name: string, code: () => T, isMigration?: boolean): T
   /** Interrupts the code that is running. @throws if its time is up. */
   check(): void
+  /** Whether work that can be continued later should stop now, long before its time is up. */
+  isSliceOver(): boolean
   /** Says that the handler has returned. If that was in time, storing its changes can no longer fail it. @throws as `check`. */
   returned(): void
 }
 
 /** For resources that run without a cluster. */
-export const noTimeLimit: TimeLimit = { run: (_name, code) => code(), check() {}, returned() {} }
+export const noTimeLimit: TimeLimit = { run: (_name, code) => code(), check() {}, isSliceOver: () => false, returned() {} }

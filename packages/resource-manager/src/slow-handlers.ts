@@ -14,6 +14,9 @@ const maxFirstPause = 60_000
 /** Later waits double up to this many milliseconds, or up to what `pauseFactor` demands if that is more. */
 const maxPause = 300_000
 
+/** The share of the time limit that a slice of a migration aims to take, so that heartbeats stay on time. */
+const sliceShare = 0.05
+
 /** The most entries in each table of {@link SlowHandlers}. */
 const maxRemembered = 1_024
 
@@ -80,6 +83,7 @@ export class SlowHandlers {
     }
     return {
       check,
+      isSliceOver: () => clock.monotonic() > deadline - limit + limit * sliceShare,
       returned() {
         check()
         deadline = Infinity
@@ -139,7 +143,7 @@ export class SlowHandlers {
   /** Remembers an overrun even if the run has succeeded, because its outcome may be lost in an election. */
   private overran(run: Run, millis: number, limit: number, hasFailed: boolean): void {
     const { request, resource } = run
-    const advice = run.isMigration ? 'convert less at a time, and call c.continueLater()' : 'do less work in each call'
+    const advice = run.isMigration ? 'make it faster, or convert large tables with { table, row }' : 'do less work in each call'
     const message =
       `${handlerOf(run)} exceeded its time limit of ${limit} ms (it took ${Math.ceil(millis)} ms), so it had no effect. `
       + `Unless the process was paused, ${advice}`

@@ -138,4 +138,14 @@ export const definedResources: readonly Mutant[] = [
     test: { file: outcomes, title: 'does not run if a command in flight cancels it' },
     edits: [{ file: 'resource-manager/src/preparations.ts', replace: 'if (chains.isWritten(id, timer.key)) continue', by: '' }],
   },
+  {
+    name: 'Z62',
+    row: 'Z62',
+    bug: 'A slice of a migration begins with the last row of the slice before it.',
+    caughtBy: ['I85'],
+    profile: ['defined'],
+    edits: [
+      { file: 'define-resource/src/table-migration.ts', replace: 'key = next', by: 'if (count < maxSliceRows - 1) key = next' },
+    ],
+  },
 ]

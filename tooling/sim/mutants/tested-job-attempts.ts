@@ -77,8 +77,8 @@ export const testedJobAttempts: readonly Mutant[] = [
   }),
   tested('Z23-step', 'A step that has failed with its session is not repeated.', 'repeats steps and reports', {
     file: 'resources-jobs/src/client/attempt-steps.ts',
-    replace: 'queue.submitWithRetry(new SaveStep(',
-    by: 'queue.submit(new SaveStep(',
+    replace: 'queue.submitWithRetry(new SaveSteps(',
+    by: 'queue.submit(new SaveSteps(',
   }),
   tested(
     'Z24-late',

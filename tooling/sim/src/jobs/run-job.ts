@@ -37,7 +37,9 @@ export function runWithResult(job: Job, hooks: Pick<RunHooks, 'hasChart'> = {}):
 
 function workloadOf({ options }: Job, ports: WorkloadPorts): Workload {
   if (options.profile === 'transactions') return new ResourceWorkload(options, ports, ['bank'])
-  if (options.profile === 'defined') return new ResourceWorkload(options, ports, ['vault'])
+  // After a migration only the second release can lead, so half of the runs have none.
+  if (options.profile === 'defined')
+    return new ResourceWorkload(options, ports, options.seed % 2 === 0 ? ['vault'] : ['vault', 'vault', 'catalog'])
   if (options.profile === 'bullmq') return new BullMQWorkload(options, ports)
   if (options.profile === 'edits') return new EditWorkload(options, ports)
   if (options.profile === 'quiet') return new QuietWorkload(options, ports)

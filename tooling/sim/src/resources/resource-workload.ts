@@ -16,6 +16,7 @@ import {
 } from '../simulator/index.ts'
 import type { StateMachine } from '@copycat/state-machine'
 import { CopycatError, type Logger, type MemberId, silentLogger } from '@copycat/utils'
+import { catalogReleases, CatalogUsers } from '../defined/catalog-users.ts'
 import { VaultUsers } from '../defined/vault-users.ts'
 import { Bookkeepers } from '../upgrade/bookkeepers.ts'
 import { Journal, ledgerReleases } from '../upgrade/ledger.ts'
@@ -46,7 +47,7 @@ const kinds = [
   'counter',
   'lock-keys',
 ] as const
-type Kind = (typeof kinds)[number] | 'bank' | 'ledger' | 'vault'
+type Kind = (typeof kinds)[number] | 'bank' | 'ledger' | 'vault' | 'catalog'
 
 const types: readonly ResourceType[] = [
   DistributedMap,
@@ -82,6 +83,7 @@ export class ResourceWorkload implements Workload {
   private readonly writers: Writers
   private readonly lifetimes: Lifetimes
   private readonly bookkeepers: Bookkeepers
+  private readonly catalogs: CatalogUsers
   private readonly vaults: VaultUsers
   /** The release with which each server was started last, and that of the state machine that is made next. */
   private readonly releases = new Map<MemberId, 1 | 2>()
@@ -109,14 +111,15 @@ export class ResourceWorkload implements Workload {
     this.takers = new Takers(calls, this.queues)
     this.writers = new Writers(calls, this.values)
     this.lifetimes = new Lifetimes(calls, this.endedAt)
+    this.catalogs = new CatalogUsers(calls)
     this.vaults = new VaultUsers(calls)
     this.bookkeepers = new Bookkeepers(calls, () => ![...this.releases.values()].includes(1))
     this.replicas = new Replicas<Iterable<StateMachine>>({
       make: (timerThrew) => {
         // In some runs of `defined`, one member has no definition at all until it gets the second release.
         const lacksVault = this.release === 1 && this.member === 1 && options.seed % 4 === 0
-        if (mix.includes('vault'))
-          return resourceReplica([...types, ...(lacksVault ? [] : [this.vaults.releases[this.release]])], timerThrew)
+        const definitions = lacksVault ? [] : [this.vaults.releases[this.release], catalogReleases[this.release]]
+        if (mix.includes('vault')) return resourceReplica([...types, ...definitions], timerThrew)
         const own = [ledgerReleases[this.release], ...(this.release === 2 ? [Journal] : [])]
         return resourceReplica([...types, ...own], timerThrew)
       },
@@ -228,6 +231,8 @@ export class ResourceWorkload implements Workload {
     switch (kind) {
       case 'ledger':
         return this.bookkeepers.act(actor)
+      case 'catalog':
+        return this.catalogs.act(actor)
       case 'vault':
         return this.vaults.act(actor)
       case 'lock':

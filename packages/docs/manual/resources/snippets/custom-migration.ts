@@ -42,13 +42,7 @@ const Catalog = defineResource({
   version: 2,
   state: { prices: table<number>() },
   migrations: {
-    2(c, after) {
-      let count = 0
-      for (const [item, euros] of c.state.prices.entries({ after })) {
-        c.state.prices.set(item, Math.round(100 * euros))
-        if (++count === 1_000) return c.continueLater(item)
-      }
-    },
+    2: { table: 'prices', row: (euros: number) => Math.round(100 * euros) },
   },
   commands: {},
   queries: { cents: (c, item: string) => c.state.prices.get(item) },
