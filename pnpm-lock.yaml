@@ -1291,6 +1291,9 @@ importers:
       '@copycat/replicated-state':
         specifier: workspace:*
         version: link:../replicated-state
+      '@copycat/serializer':
+        specifier: workspace:^
+        version: link:../serializer
       '@copycat/state-machine':
         specifier: workspace:*
         version: link:../state-machine
@@ -1319,9 +1322,6 @@ importers:
       '@copycat/client':
         specifier: workspace:^
         version: link:../client
-      '@copycat/serializer':
-        specifier: workspace:^
-        version: link:../serializer
       '@copycat/transport-local':
         specifier: workspace:^
         version: link:../transport-local

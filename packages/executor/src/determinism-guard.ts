@@ -73,7 +73,7 @@ interface Replacement {
  * sees that. It cannot see `process.env`, promises, or what a handler imports from modules of Node.js.
  *
  * Once a handler has used such a function, the server halts, even if the handler caught the error: the other servers would have
- * diverged from it.
+ * diverged from it. With `warn`, the call goes through instead, since it may be as harmless as the timestamp of a log line.
  */
 export class DeterminismGuard {
   /** Describes the handler that runs now. Undefined when none runs. */
@@ -82,6 +82,15 @@ export class DeterminismGuard {
   private isInstalled = false
   /** The guarded versions of the forbidden functions. Cached, because creating them takes much longer than installing them. */
   private replacements: readonly Replacement[] | undefined
+  private readonly warn: ((message: string) => void) | undefined
+  private readonly warnedSites = new Set<string>()
+  /** These wait until the handler has returned, because the logger reads the clock too. */
+  private readonly warnings: string[] = []
+
+  /** @param warn called once for each call site, instead of halting the server. */
+  constructor(warn?: (message: string) => void) {
+    this.warn = warn
+  }
 
   /** A handler begins: forbidden functions throw from now on. @param running describes it, as in `the handler of 'put'`. */
   enter(running: string): void {
@@ -99,7 +108,9 @@ export class DeterminismGuard {
     this.running = undefined
     if (this.isInstalled) for (const { object, property, original } of this.replacements!) object[property] = original
     this.isInstalled = false
+
     if (this.violation !== undefined) this.rethrow()
+    for (const warning of this.warnings.splice(0)) this.warn?.(warning)
   }
 
   private makeReplacements(): Replacement[] {
@@ -152,16 +163,24 @@ export class DeterminismGuard {
     return stack?.includes('node:internal/console/') === true
   }
 
-  private reportViolation(name: string, advice: string, by: (...values: never[]) => unknown): never {
+  private reportViolation(name: string, advice: string, by: (...values: never[]) => unknown): void {
     const { running } = this
     // Making the error may call forbidden functions itself.
     this.running = undefined
     const place = new Error()
     Error.captureStackTrace(place, by)
     const line = /^\s*at (.*)$/m.exec(place.stack ?? '')?.[1]
-    const error = new HaltError(
-      `${running} used ${name}${line === undefined ? '' : `, at ${line}`}, which differs from server to server. ${advice}`,
-    )
+    const site = line === undefined ? name : `${name}, at ${line}`
+    const message = `${running} used ${site}, which differs from server to server. ${advice}`
+
+    if (this.warn !== undefined) {
+      if (!this.warnedSites.has(site)) this.warnings.push(`${message} You can ignore this if the call is only for logging.`)
+      this.warnedSites.add(site)
+      this.running = running
+      return
+    }
+
+    const error = new HaltError(message)
     Error.captureStackTrace(error, by)
     this.violation ??= error
     this.running = running

@@ -128,3 +128,17 @@ describe('DeterminismGuard', () => {
     expect(Math.random).toBe(fake)
   })
 })
+
+it('a guard that only warns does so once for each call site, after the handler has returned', () => {
+  const warnings: string[] = []
+  const guard = new DeterminismGuard((message) => warnings.push(`${Date.now()} ${message}`))
+  const { machine, submit } = puppet(undefined, { determinismGuard: guard })
+  const seen: number[] = []
+  machine.work = () => Date.now() + Date.now() + seen.push(warnings.length)
+
+  submit(new Do())
+  submit(new Do())
+
+  expect(seen).toEqual([0, 2])
+  expect(warnings).toEqual([expect.stringContaining('used Date.now()'), expect.stringContaining('used Date.now()')])
+})

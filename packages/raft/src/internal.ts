@@ -2,7 +2,7 @@
 
 // A replica checks the options of its server, and operates it through a worker thread.
 export type { ClusterPorts } from './admin/cluster.ts'
-export { checksDeterminismByDefault } from './base/development.ts'
+export { createDeterminismGuard } from './base/development.ts'
 export { raftServerDefaults, serverOptionRules } from './base/options.ts'
 export { copycatVersion } from './base/version.ts'
 

@@ -65,7 +65,7 @@ export class Cluster {
 
   async client(
     options: Partial<
-      Pick<RaftClientOptions, 'name' | 'sessionTimeout' | 'strategy' | 'transport' | 'recovery' | 'openTimeout'>
+      Pick<RaftClientOptions, 'name' | 'sessionTimeout' | 'strategy' | 'transport' | 'recovery' | 'openTimeout' | 'serializer'>
     > = {},
   ): Promise<RaftClient> {
     const client = await RaftClient.open({

@@ -2,6 +2,7 @@ import { afterEach, expect, it } from 'vitest'
 import { Command } from '@copycat/protocol'
 import { type Executor, StateMachine } from '@copycat/state-machine'
 import { MemoryFileSystem } from '@copycat/storage'
+import { Serializer } from '@copycat/serializer'
 import { Cluster } from './cluster.ts'
 
 /** Milliseconds that a command takes. It is quick at first, because a server takes a snapshot after slow commands. */
@@ -49,4 +50,26 @@ it('a member that the others cannot reach at its address says that it waits for 
   const moved = { listen: { host: 'elsewhere' }, logger: { info: (line: string) => void lines.push(line) } }
   await expect(cluster.open(3, 6_000, moved)).rejects.toThrow('to connect back to host3:5001')
   expect(lines.join('\n')).toMatch(/still opening; it is waiting for members 1 and 2 to connect back to host3:5001.*DNS/)
+})
+
+it('a server uses the serializer that it is given', async () => {
+  class Money {
+    cents = 5
+  }
+  class Pay extends Command<Money> {
+    static readonly operation = 'pay'
+    amount = new Money()
+  }
+  class Till extends Thinker {
+    override configure(executor: Executor): void {
+      executor.register(Pay, ({ operation }) => operation.amount)
+    }
+  }
+  const serializer = new Serializer().register(Money)
+  cluster = new Cluster([new MemoryFileSystem()], () => new Till(), { serializer })
+  await cluster.openAll()
+
+  const client = await cluster.client({ serializer })
+
+  expect(await client.submit(new Pay())).toStrictEqual(new Money())
 })

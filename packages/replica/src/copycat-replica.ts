@@ -2,10 +2,9 @@ import type { RaftSession, SessionRecovery, SessionState } from '@copycat/client
 import type { ClientDrainOptions, ClientStall } from '@copycat/client/internal'
 import { type CallOptions, type Copycat, CopycatClient, type Resource, type ResourceType } from '@copycat/core'
 import { ForwardingCopycat, type ResourceCalls } from '@copycat/core/internal'
-import { DeterminismGuard } from '@copycat/executor'
 import type { Health, HealthProblem } from '@copycat/protocol'
 import { type DrainOptions, RaftServer } from '@copycat/raft'
-import { checksDeterminismByDefault } from '@copycat/raft/internal'
+import { createDeterminismGuard } from '@copycat/raft/internal'
 import { ResourceManager } from '@copycat/resource-manager'
 import {
   bindAsyncContext,
@@ -366,12 +365,12 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
 /** Runs the server in this thread. @throws {ConfigurationError} */
 function inThisThread(options: CopycatReplicaOptions): StartServer {
   const { resources, serializer } = options
-  const checkDeterminism = options.checkDeterminism ?? checksDeterminismByDefault(options.context)
+  const determinismGuard = createDeterminismGuard(options)
   const make = (): ResourceManager =>
     new ResourceManager(resources, {
       ...(serializer === undefined ? {} : { serializer }),
       ...(options.logger === undefined ? {} : { logger: options.logger }),
-      ...(checkDeterminism ? { determinismGuard: new DeterminismGuard() } : {}),
+      ...(determinismGuard && { determinismGuard }),
     })
   // Construct it once here, so that invalid resource types make the replica's constructor throw.
   make()

@@ -14,7 +14,7 @@ import type { ThreadOptions } from './thread/server-thread.ts'
 import type { ThreadResource, ThreadStart } from './thread/thread-messages.ts'
 
 /** Options for a `CopycatReplica`, wherever its server runs. */
-interface CommonOptions extends Omit<RaftServerOptions, 'stateMachine' | 'transport' | 'storage' | 'context'> {
+interface CommonOptions extends Omit<RaftServerOptions, 'stateMachine' | 'serializer' | 'transport' | 'storage' | 'context'> {
   /**
    * What the replica's own client does when the cluster has ended its session: `close`, after which every call fails, `recover`,
    * or a function that decides.
@@ -83,7 +83,7 @@ export interface WorkerReplicaOptions extends CommonOptions {
 /** Options of a `CopycatReplica`, wherever it runs. */
 export type AnyReplicaOptions = CopycatReplicaOptions | WorkerReplicaOptions
 
-const { stateMachine: _stateMachine, ...commonRules } = serverOptionRules
+const { stateMachine: _stateMachine, serializer: _serializer, ...commonRules } = serverOptionRules
 
 const optionRules: OptionRules<CopycatReplicaOptions> = Object.freeze({
   ...commonRules,
@@ -134,8 +134,8 @@ export function checkIsListed(wanted: ResourceType, options: AnyReplicaOptions):
 /** The options that a replica passes on to its server. */
 export function serverOptionsOf<Options extends AnyReplicaOptions>(
   options: Options,
-): Pick<Options, keyof RaftServerOptions & keyof Options> {
-  return picked(options, ...(Object.keys(commonRules) as (keyof RaftServerOptions & keyof Options)[]))
+): Pick<Options, Exclude<keyof RaftServerOptions, 'serializer'> & keyof Options> {
+  return picked(options, ...(Object.keys(commonRules) as (Exclude<keyof RaftServerOptions, 'serializer'> & keyof Options)[]))
 }
 
 /** The named options that are present. */

@@ -430,6 +430,22 @@ describe('CopycatReplica', () => {
     expect(replica.server.state).toBe(state)
   })
 
+  it('only warns by default when a handler reads the clock', async () => {
+    const warnings: string[] = []
+    const logger = { warn: (message: string) => void warnings.push(message) }
+    // The default applies only without a custom context.
+    const members = [{ id: 1, host: 'a', port: 1 }]
+    const { context: _context, ...options } = replicaOptions(new LocalNetwork(), members, 1, new SystemContext())
+    const replica = await CopycatReplica.open({ ...options, resources: [Misbehaving], logger })
+    onTestFinished(() => replica.close())
+
+    const misbehaving = await replica.create('/a', Misbehaving)
+    await misbehaving.readClock().catch(() => undefined)
+
+    expect(replica.server.state).toBe('leader')
+    expect(warnings.filter((line) => line.includes('used Date.now()'))).toHaveLength(1)
+  })
+
   it('closes without a majority', async () => {
     const {
       replicas: [one, two, three],

@@ -388,7 +388,9 @@ function fieldsBefore(end: string, value: Record<string, unknown>): Record<strin
 
 /** Returns the fields of an instance that are written. */
 function keysOf({ fields, isError }: RegisteredClass, value: object): readonly string[] {
-  const keys = fields === undefined ? Object.keys(value) : [...fields].filter((key) => Object.hasOwn(value, key))
+  // A reader sets missing listed fields to `undefined`. Writing those would give an older value new bytes, and fail comparisons.
+  const isSet = (key: string): boolean => Object.hasOwn(value, key) && Reflect.get(value, key) !== undefined
+  const keys = fields === undefined ? Object.keys(value) : [...fields].filter(isSet)
   if (!isError) return keys
   return [...hiddenErrorFields.filter((key) => Object.hasOwn(value, key) && !keys.includes(key)), ...keys]
 }

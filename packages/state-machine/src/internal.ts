@@ -3,6 +3,7 @@
 // How the executor captures, hashes, counts and installs the collections of this package.
 export { withWriteBacks } from './collections/write-backs.ts'
 export { containerKind } from './containers.ts'
+export { detach } from './detach-chunks.ts'
 export { installationOf } from './installation.ts'
 export type { Installable } from './installation.ts'
 export { listChunks } from './list-chunks.ts'

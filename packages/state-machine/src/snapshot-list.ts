@@ -1,4 +1,5 @@
 import { containerKind } from './containers.ts'
+import type { Detachable } from './detach-chunks.ts'
 import { decodeExactly, encodeExactly } from './exact-values.ts'
 import { listChunks } from './list-chunks.ts'
 import { hashPlain } from './plain-hash.ts'
@@ -38,8 +39,11 @@ export class SnapshotList<T> implements Snapshottable {
   snapshot(): HashedChunks {
     const { hash } = this
     const items = this.list()
-    const chunks = listChunks(items, { encode })
-    const iterator: HashedChunks = {
+    let chunks = listChunks(items, { encode })
+    const iterator: HashedChunks & Detachable = {
+      '~detach': () => {
+        chunks = listChunks(items.map(copyItem), { encode })
+      },
       get stateHash() {
         return hash(items)
       },
@@ -65,6 +69,14 @@ function hashEnds(items: readonly unknown[]): number {
 /** Most lists hold simple records, for which the exact encoding would only be slower. */
 function encode(value: unknown): Uint8Array {
   return isSimple(value, 0) ? plainSerializer.encode(value) : encodeExactly(value, 'SnapshotList')
+}
+
+function copyItem(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value
+  if (!isSimple(value, 0)) return decodeExactly(encodeExactly(value, 'SnapshotList'))
+  if (Array.isArray(value)) return value.map(copyItem)
+
+  return Object.fromEntries(Object.entries(value).map(([key, field]) => [key, copyItem(field)]))
 }
 
 function isSimple(value: unknown, depth: number): boolean {

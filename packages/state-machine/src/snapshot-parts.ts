@@ -2,6 +2,7 @@ import { readVarint, varintLength, writeVarint } from '@copycat/buffer'
 import { runToEnd, type Installable, installationOf } from './installation.ts'
 import type { SnapshotInstallation, Snapshottable } from './snapshottable.ts'
 import { type HashedChunks, hashSnapshot, mixHash } from './state-hash.ts'
+import { detach, type Detachable } from './detach-chunks.ts'
 
 /**
  * Combines several `Snapshottable` parts of a state into one. `snapshot()` captures all parts at once; their chunks follow one
@@ -40,7 +41,10 @@ export function partChunks(parts: Iterable<Pick<Snapshottable, 'snapshot'>>): Ha
     throw error
   }
   let at = 0
-  const iterator: HashedChunks = {
+  const iterator: HashedChunks & Detachable = {
+    '~detach': () => {
+      for (const [part, capture] of captures.entries()) captures[part] = detach(capture)
+    },
     get stateHash() {
       let hash = captures.length
       for (; at < captures.length; at++) hash = mixHash(hash, hashSnapshot({ [Symbol.iterator]: () => captures[at]! }))

@@ -4,9 +4,9 @@
  */
 export interface Snapshottable {
   /**
-   * Captures the state as it is now. The call itself must be quick: `VersionedMap` captures at once, whatever its size, and small
-   * state may be copied. The chunks are made one by one, when the caller takes them. Commands continue to change the state
-   * in the meantime; their changes must not show in the chunks. The caller takes all chunks, or ends the iteration by `return()`.
+   * Captures the state as it is now. The server copies all chunks at once, which blocks the event loop, unless they are
+   * `HashedChunks`, such as those of a `VersionedMap`. It takes these one by one while commands continue, so later changes must
+   * not show in them. It takes all chunks, or ends the iteration by `return()`.
    *
    * Equal states give equal chunks, regardless of the order of the commands was.
    * @returns chunks of at most `maxSnapshotChunkBytes` bytes each. The caller may keep them.

@@ -5,7 +5,10 @@
  */
 export const hashFormat: number = 1
 
-/** Snapshot chunks that carry the hash of the captured state, so that it can be read without encoding them. */
+/**
+ * Snapshot chunks that carry the hash of the captured state, so that it can be read without encoding them. The server takes them
+ * lazily, so they must not show later changes of the state.
+ */
 export interface HashedChunks extends IterableIterator<Uint8Array> {
   /** Hash of the captured state. Read either this or the chunks, because reading the hash may end the iteration. */
   readonly stateHash: number

@@ -49,7 +49,10 @@ const brokenMachines: Readonly<Record<string, () => StateMachine>> = {
     })(),
   'a snapshot that shows commands that are applied while its chunks are taken': () =>
     new (class extends Registers {
-      override *snapshot(): Generator<Uint8Array> {
+      override snapshot(): Iterable<Uint8Array> {
+        return Object.assign(this.lateChunks(), { stateHash: 0 })
+      }
+      *lateChunks(): Generator<Uint8Array> {
         yield new Uint8Array(0)
         yield* this.values.snapshot()
       }

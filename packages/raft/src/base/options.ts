@@ -2,6 +2,7 @@ import { checkPermissions, type Permission } from '@copycat/client-service'
 import type { Member } from '@copycat/protocol'
 import { checkClusterId } from '@copycat/protocol/internal'
 import { clusterLimitNames, clusterLimitRules, defaultLimits } from '@copycat/replicated-state'
+import type { Serializer } from '@copycat/serializer'
 import type { StateMachine } from '@copycat/state-machine'
 import type { StateMachineRuntime } from '@copycat/state-machine/runtime'
 import type { Storage } from '@copycat/storage'
@@ -24,7 +25,6 @@ import {
   warningLogger,
 } from '@copycat/utils'
 import { defaultsOf, oneOf, type OptionTable, rulesOf, withTuning } from '@copycat/utils/flow'
-import { checksDeterminismByDefault } from './development.ts'
 
 /**
  * Options of `RaftServer.open`. The {@link ClusterLimits} among them take effect only at bootstrap: the first leader writes its
@@ -161,9 +161,15 @@ export interface RaftServerOptions extends Partial<ClusterLimits> {
    * Stops the server when a handler of its state machine uses a clock, random numbers, a timer or I/O, because these differ from
    * server to server. The error names the line. For this, it replaces these functions while such a handler runs. It also
    * reports commands that leave something in the state that a snapshot would lose. That is meant for development.
-   * @default true, unless `NODE_ENV` is `production` or a `context` is given
+   * @default the same checks, but such a call only logs a warning; none if `NODE_ENV` is `production` or a `context` is given
    */
   readonly checkDeterminism?: boolean
+  /**
+   * Encodes the operations, results and events that have no codec. It must know the same classes as the clients' serializers.
+   * `readBackup` and `recoverBackup` need it too, so give them `new StateMachineExecutor(machine, { serializer })`.
+   * @default `new Serializer()`
+   */
+  readonly serializer?: Serializer
   /** Milliseconds after which `open` rejects if it has found no leader. @default 30_000 */
   readonly openTimeout?: number
   /** Aborts the opening: `open` rejects with `AbortedError`. It has no effect afterwards. */
@@ -189,7 +195,7 @@ interface HostOptions {
 }
 
 /** The options whose absence has a meaning of its own. */
-type OptionalAfterResolving = 'signal' | 'restore' | 'clusterId' | 'ignoreHashesBefore'
+type OptionalAfterResolving = 'signal' | 'restore' | 'clusterId' | 'ignoreHashesBefore' | 'checkDeterminism' | 'serializer'
 
 /** Options with every default filled in, and the constants of a server. */
 export type ResolvedRaftServerOptions = Required<Omit<RaftServerOptions & HostOptions, OptionalAfterResolving | 'logger'>>
@@ -240,6 +246,7 @@ const table: OptionTable<Omit<RaftServerOptions & HostOptions, keyof ClusterLimi
   maxMemoryBytes: { check: (option, value) => (value === Infinity ? undefined : checkInteger(option, value, 1)) },
   permissions: { check: (_option, value) => checkPermissions(value), default: Object.freeze([]) },
   checkDeterminism: { check: checkBoolean },
+  serializer: {},
   openTimeout: { check: (option, value) => checkDuration(option, value, { allowInfinity: true }), default: 30_000 },
   signal: {},
   connectTimeout: { check: checkDuration, default: 1_000 },
@@ -262,7 +269,6 @@ export function resolveRaftServerOptions(options: RaftServerOptions): ResolvedRa
   const resolved = {
     ...raftServerDefaults,
     ...withTuning(constants, options),
-    checkDeterminism: checksDeterminismByDefault(options.context),
     context,
     maxMemoryBytes,
     maxUnacknowledgedBytes: Math.min(defaultLimits.maxUnacknowledgedBytes, Math.ceil(maxMemoryBytes / 2)),

@@ -2,11 +2,10 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { inspect } from 'node:util'
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
 import type { ResourceType } from '@copycat/core'
-import { DeterminismGuard } from '@copycat/executor'
 import type { ClusterAdmin } from '@copycat/protocol'
 import type { AdminCall } from '@copycat/protocol/wire'
 import { RaftServer } from '@copycat/raft'
-import { checksDeterminismByDefault } from '@copycat/raft/internal'
+import { createDeterminismGuard } from '@copycat/raft/internal'
 import { ResourceManager, type ResourceManagerOptions } from '@copycat/resource-manager'
 import type { Storage } from '@copycat/storage'
 import type { Transport } from '@copycat/transport'
@@ -93,11 +92,10 @@ class ReplicaThread {
     const { context, logger } = this
     this.transport = (await load(transport, 'transport', { logger }, importer)) as Transport
     const types = await loadTypes(resources)
+    const determinismGuard = createDeterminismGuard({ checkDeterminism: options.checkDeterminism, logger })
     const manager = new ResourceManager(types, {
       logger,
-      ...((options.checkDeterminism ?? checksDeterminismByDefault(undefined))
-        ? { determinismGuard: new DeterminismGuard() }
-        : {}),
+      ...(determinismGuard && { determinismGuard }),
       ...(serializer === undefined
         ? {}
         : { serializer: (await load(serializer, 'serializer')) as NonNullable<ResourceManagerOptions['serializer']> }),
