@@ -114,7 +114,7 @@ export class DistributedIdGenerator extends Resource {
     checkOptions(options, idRules, 'nextId(options)')
     const { blockSize = blockSizeDefault, ...callOptions } = options
     for (;;) {
-      const id = this.take()
+      const id = this.#take()
       if (id !== undefined) return id
       const { signal, timeout } = { ...this.callDefaults, ...definedOptions(callOptions) }
       // A shared fetch would ignore the signal and timeout of this call.
@@ -123,7 +123,7 @@ export class DistributedIdGenerator extends Resource {
     }
   }
 
-  private take(): number | undefined {
+  #take(): number | undefined {
     const epoch = this.eventEpoch
     while (this.blocks.length > 0 && this.blocks[0]!.epoch !== epoch) this.blocks.shift()
     const [block] = this.blocks

@@ -136,7 +136,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
    * not kept, or no job has the key; {TimeoutError} {AbortedError}
    */
   async result(job: JobReference, options: WaitOptions = {}): Promise<R> {
-    const selector = selectorOf(job)
+    const selector = selectorOf('result', job)
     checkOptions(options, callRules, 'result(options)')
     const request = this.nextRequest()
     // Resolve the key to a job id only once, because a newer job may take over the key during the wait.
@@ -178,7 +178,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   /** Returns a job, or `undefined` if it never existed, is no longer kept, or no job has the key. */
   async get(job: JobReference, options?: ReadOptions): Promise<JobInfo<T, R> | undefined> {
     checkOptions(options, readRules, 'get(options)')
-    const stored = await this.submit(new GetJob(selectorOf(job)), options)
+    const stored = await this.submit(new GetJob(selectorOf('get', job)), options)
     return stored && infoOf(this['~context'], stored)
   }
 
@@ -221,7 +221,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
    */
   async cancel(job: JobReference, options?: CallOptions): Promise<boolean> {
     checkOptions(options, callRules, 'cancel(options)')
-    return this.submit(new Cancel(selectorOf(job)), options)
+    return this.submit(new Cancel(selectorOf('cancel', job)), options)
   }
 
   /**
@@ -230,7 +230,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
    */
   async requeue(id: number, options?: CallOptions): Promise<boolean> {
     checkOptions(options, callRules, 'requeue(options)')
-    return this.submit(new Requeue(selectorOfId(id)), options)
+    return this.submit(new Requeue(selectorOfId('requeue', id)), options)
   }
 
   /**
@@ -239,13 +239,13 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
    */
   async retry(id: number, options?: CallOptions): Promise<boolean> {
     checkOptions(options, callRules, 'retry(options)')
-    return this.submit(new Retry(selectorOfId(id)), options)
+    return this.submit(new Retry(selectorOfId('retry', id)), options)
   }
 
   /** Removes a finished job, such as a failed one. Returns false if no such job has this id. */
   async remove(id: number, options?: CallOptions): Promise<boolean> {
     checkOptions(options, callRules, 'remove(options)')
-    return this.submit(new Remove(selectorOfId(id)), options)
+    return this.submit(new Remove(selectorOfId('remove', id)), options)
   }
 
   /**
@@ -364,12 +364,12 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
         parts.write(new Add(traced?.inputs ?? inputs))
       },
       cancel: (job) => {
-        const selector = selectorOf(job)
+        const selector = selectorOf('cancel', job)
         parts.write(new Cancel(selector), `cancel ${selector.id} ${selector.key}`)
       },
-      requeue: (id) => parts.write(new Requeue(selectorOfId(id)), `requeue ${id}`),
-      retry: (id) => parts.write(new Retry(selectorOfId(id)), `retry ${id}`),
-      remove: (id) => parts.write(new Remove(selectorOfId(id)), `remove ${id}`),
+      requeue: (id) => parts.write(new Requeue(selectorOfId('requeue', id)), `requeue ${id}`),
+      retry: (id) => parts.write(new Retry(selectorOfId('retry', id)), `retry ${id}`),
+      remove: (id) => parts.write(new Remove(selectorOfId('remove', id)), `remove ${id}`),
       complete: (job, result) => {
         parts.consume(job)
         const { resource, attempt } = job.precondition() as JobPrecondition

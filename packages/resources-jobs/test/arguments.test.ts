@@ -5,4 +5,5 @@ describeSlips(DistributedJobQueue, [
   ['add', ['welcome', {}, { delay: 5_000 }], 'add(data, { name'],
   ['add', ['welcome', undefined, { delay: 5_000 }], 'add(data, { name'],
   ['add', ['welcome', { to: 'ada' }], 'add(data, { name'],
+  ['cancel', ['17'], 'the id argument of cancel()'],
 ])

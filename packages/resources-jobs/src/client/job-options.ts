@@ -184,15 +184,15 @@ const settingsRules: OptionRules<JobQueueSettingsChange> = {
 }
 
 /** @throws {ConfigurationError} */
-export function selectorOfId(id: number): JobSelector {
-  checkInteger('id', id, 1)
+export function selectorOfId(method: string, id: number): JobSelector {
+  checkInteger(`${method}(id)`, id, 1)
   return { id, key: '', position: 0 }
 }
 
 /** @throws {ConfigurationError} */
-export function selectorOf(job: JobReference): JobSelector {
-  if (typeof job !== 'object') return selectorOfId(job)
-  checkOptions(job, { key: true })
+export function selectorOf(method: string, job: JobReference): JobSelector {
+  if (typeof job !== 'object') return selectorOfId(method, job)
+  checkOptions(job, { key: true }, `${method}(job)`)
   checkName('key', job.key)
   return { id: 0, key: job.key, position: 0 }
 }
