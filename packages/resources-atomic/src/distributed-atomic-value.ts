@@ -149,7 +149,7 @@ export class DistributedAtomicValue<T> extends Resource {
    * @throws (rejects) {ConfigurationError} without changing anything, if `change` returns `undefined`.
    */
   async update(
-    change: (value: T | undefined) => (T & ({} | null)) | Promise<T & ({} | null)>,
+    change: (value: T | undefined) => NonNullable<T> | (T & null) | Promise<NonNullable<T> | (T & null)>,
     options?: WriteOptions,
   ): Promise<T> {
     checkCallback('update(change)', change)

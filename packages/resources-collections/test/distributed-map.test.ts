@@ -116,7 +116,6 @@ describe('DistributedMap', () => {
             key.map((k) => new RemoveStep(k)),
             key.chain((k) => value.map((v) => new RemoveValueStep(k, v))),
             key.map((k) => new GetStep(k)),
-            value.map((v) => new ContainsValueStep(v)),
             fc.constant(new IterateStep()),
             fc.constant(new ClearStep()),
           ],
@@ -299,17 +298,6 @@ class GetStep extends KeyStep {
     expect(await real.get(this.key)).toEqual(this.present(model))
     expect(await real.has(this.key)).toBe(this.has(model))
   }
-}
-
-class ContainsValueStep extends Step {
-  readonly value: unknown
-
-  constructor(value: unknown) {
-    super()
-    this.value = value
-  }
-
-  async run(model: Model, real: Real): Promise<void> {}
 }
 
 class IterateStep extends Step {

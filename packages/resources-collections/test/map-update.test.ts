@@ -161,7 +161,7 @@ describe('calls of compute that conflict', () => {
   })
 
   it('do not deadlock if a callback computes the same key', async () => {
-    const { cluster, first } = await withTurn(async (map) => (await map.update('a', add))!)
+    const { cluster, first } = await withTurn(async (map) => map.update('a', add))
     cluster.advance(1_000)
     expect(await first).toBe(12)
   })

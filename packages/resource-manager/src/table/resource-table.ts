@@ -1,6 +1,6 @@
 import type { ResourceType } from '@copycat/core'
 import type { DefinedStateMachine } from '@copycat/defined-state'
-import { type ResourceId } from '@copycat/core/internal'
+import type { ResourceId } from '@copycat/core/internal'
 import type { StateMachineExecutor } from '@copycat/executor'
 import type { HealthProblem, StateSummary } from '@copycat/protocol'
 import { forEachInSlices, KeyTable, memoryOf, type SnapshotInstallation } from '@copycat/state-machine'

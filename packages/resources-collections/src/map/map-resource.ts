@@ -76,7 +76,7 @@ export interface VersionedEntry<V> {
  * What the callback of an update returns: any value but `undefined`, which usually means that a `return` is missing.
  * @inline
  */
-type NewValue<V> = (V & ({} | null)) | Promise<V & ({} | null)>
+type NewValue<V> = NonNullable<V> | (V & null) | Promise<NonNullable<V> | (V & null)>
 
 /** Linearizable read options, for reads whose result decides a later write or the position at which a watch resumes. */
 const upToDate: ReadOptions = Object.freeze({ consistency: 'LINEARIZABLE' })

@@ -56,8 +56,8 @@ export function setView<T>(parts: TransactionParts, encode: (value: T) => Uint8A
       const retention = checkedRetention(defaults, options)
       const own = parts.written.get(key)
       if (own === undefined) parts.write(new SetIfAbsent({ key, value: '', retention }), key)
-      // This write replaces the transaction's earlier removal of the value, so that removal is never sent. Use `SetValue` instead of
-      // `SetIfAbsent`, so that an existing value gets the new retention.
+      // This write replaces the transaction's earlier removal of the value, so that removal is never sent. Use `SetValue`
+      // instead of `SetIfAbsent`, so that an existing value gets the new retention.
       else if (own instanceof Delete) parts.write(new SetValue({ key, value: '', retention }), key)
     },
     delete: (value) => {
