@@ -12,7 +12,7 @@ export const style: Linter.Config[] = [
     linterOptions: { reportUnusedDisableDirectives: 'error' },
     plugins: { '@stylistic': stylistic },
     rules: {
-      'max-lines': ['error', 800],
+      'max-lines': ['error', { max: 800, skipBlankLines: true, skipComments: true }],
       // A URL on a line of its own cannot be broken.
       '@stylistic/max-len': ['error', { code: 130, ignorePattern: '^\\W*https?://\\S+$' }],
       'no-restricted-syntax': ['error', ...restrictedEverywhere],

@@ -23,7 +23,10 @@ export function versionOf(root: string): string {
 
 /** The folders of `packages/` that are published: all but the private ones, such as the manual. */
 export function publishedFolders(root: string): string[] {
-  return readdirSync(path.join(root, 'packages')).filter((folder) => manifestOf(root, folder).private !== true)
+  return readdirSync(path.join(root, 'packages'), { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => name)
+    .filter((folder) => manifestOf(root, folder).private !== true)
 }
 
 /**

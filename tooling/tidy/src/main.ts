@@ -10,7 +10,7 @@ import { cataloguePath, checkFaultCatalogue, withFaultTable } from './fault-cata
 import type { Finding } from './finding.ts'
 import { checkInternalImports } from './internal-imports.ts'
 import { checkManifests, checkPackageMap } from './manifests.ts'
-import { checkPackageTable, packagesPagePath, withPackageTable } from './package-table.ts'
+import { checkPackageTable, packagesPagePath, packagesReadmePath, withPackageTable } from './package-table.ts'
 import { checkFileNames, checkWording } from './wording.ts'
 import { readWorkspace } from './workspace.ts'
 import type { Workspace } from './workspace.ts'
@@ -24,6 +24,7 @@ const checks: readonly ((workspace: Workspace) => Finding[])[] = [
   checkErrorCodes,
   checkExportedNames,
   checkPackageTable,
+  (workspace: Workspace) => checkPackageTable(workspace, packagesReadmePath),
   checkEmbeddedCode,
   checkFaultCatalogue,
   checkDecisionRecords,
@@ -47,6 +48,7 @@ function fix(root: string): void {
   const workspace = readWorkspace(root)
   for (const { folder } of workspace.packages) rewrite(path.join(root, 'packages', folder, 'package.json'), withEntryPoints)
   rewrite(path.join(root, packagesPagePath), (text) => withPackageTable(text, workspace))
+  rewrite(path.join(root, packagesReadmePath), (text) => withPackageTable(text, workspace, packagesReadmePath))
   rewrite(path.join(root, cataloguePath), (text) => withFaultTable(text, workspace))
   rewrite(path.join(root, recordListPath), (text) => withRecordTable(text, workspace))
   const read = (source: string): string => readFileSync(path.join(root, source), 'utf8')

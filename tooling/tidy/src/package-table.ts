@@ -25,21 +25,73 @@ const installed: readonly string[] = [
   'client',
 ]
 
-/** Checks that the table of packages is up to date. */
-export function checkPackageTable(workspace: Workspace): Finding[] {
-  const page = workspace.files.find((file) => file.path === packagesPagePath)
-  if (page === undefined) return [fault(packagesPagePath, 'is missing')]
+/** The page that a visitor sees in the folder `packages`. */
+export const packagesReadmePath = 'packages/README.md'
+
+/** Who needs which folders. A package is listed under the first group that matches. */
+const readers: readonly (readonly [title: string, folders: RegExp])[] = [
+  ['For applications', /^(all|define-resource|testing)$/],
+  ['For applications that install only what they use', /^(open|replica|core|resources-.*|transport-(tcp|ws))$/],
+  ['For users of other libraries', /^(bullmq|keyv|express-session|socket\.io-adapter)$/],
+  ['For operators', /^(cli|console|metrics)$/],
+  ['For authors of resource classes, state machines and transports', /^(kit|state-machine|raft|client|serializer|transport.*)$/],
+  ['For contributors', /./],
+]
+
+/** The packages in the diagram. */
+const landmarks = ['all', 'open', 'replica', 'resources-collections', 'kit', 'core', 'client', 'raft', 'consensus', 'storage']
+
+const generators = { [packagesPagePath]: packageTable, [packagesReadmePath]: packageGuide }
+
+type PagePath = keyof typeof generators
+
+/** Checks that a page's list of packages is up to date. */
+export function checkPackageTable(workspace: Workspace, path: PagePath = packagesPagePath): Finding[] {
+  const page = workspace.files.find((file) => file.path === path)
+  if (page === undefined) return [fault(path, 'is missing')]
+
   const section = sectionOf(page.text)
-  if (section === undefined) return [fault(packagesPagePath, 'has no section for the package table')]
-  return section === packageTable(workspace)
-    ? []
-    : [fault(packagesPagePath, 'its package table is out of date: run `pnpm tidy --fix`')]
+  if (section === undefined) return [fault(path, 'has no section for the package table')]
+
+  return section === generators[path](workspace) ? [] : [fault(path, 'its package table is out of date: run `pnpm tidy --fix`')]
 }
 
-/** Returns `page` with a new package table. It does not change a page without a section for the table. */
-export function withPackageTable(page: string, workspace: Workspace): string {
+/** Returns `page` with a new list of packages. It does not change a page without a section for the list. */
+export function withPackageTable(page: string, workspace: Workspace, path: PagePath = packagesPagePath): string {
   if (sectionOf(page) === undefined) return page
-  return page.slice(0, page.indexOf(begin) + begin.length) + packageTable(workspace) + page.slice(page.indexOf(end))
+  return page.slice(0, page.indexOf(begin) + begin.length) + generators[path](workspace) + page.slice(page.indexOf(end))
+}
+
+/** Returns a diagram, and a line for each package, grouped by reader and with the highest layer first. */
+function packageGuide({ map, packages }: Workspace): string {
+  const ordered = Object.keys(map)
+    .toReversed()
+    .flatMap((name) => packages.filter(({ folder }) => folder === name))
+
+  const groups = readers.map((group) => {
+    const members = ordered.filter(({ folder }) => readers.find(([, folders]) => folders.test(folder)) === group)
+    const lines = members.map(({ folder, manifest }) => `- [\`${folder}\`](${folder}): ${manifest.description ?? ''}`)
+    return `## ${group[0]}\n\n${lines.join('\n')}`
+  })
+
+  return ['', drawDiagram(packages), ...groups, ''].join('\n\n')
+}
+
+/** Draws the dependencies among the landmarks, except those that follow from others. */
+function drawDiagram(packages: readonly Package[]): string {
+  const dependenciesOf = (name: string): string[] => {
+    const { dependencies = {} } = packages.find(({ folder }) => folder === name)?.manifest ?? {}
+    return landmarks.filter((other) => `@copycat/${other}` in dependencies)
+  }
+  const reaches = (from: string, to: string): boolean => dependenciesOf(from).some((next) => next === to || reaches(next, to))
+
+  const arrows = landmarks.flatMap((from) => {
+    const all = dependenciesOf(from)
+    const direct = all.filter((to) => !all.some((other) => reaches(other, to)))
+    return direct.map((to) => `  ${from} --> ${to}`)
+  })
+
+  return ['```mermaid', 'flowchart LR', ...arrows, '```'].join('\n')
 }
 
 /** Returns two tables: the packages that most people install, and all others with the lowest layer first. */

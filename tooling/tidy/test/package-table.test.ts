@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { checkPackageTable, packagesPagePath, withPackageTable } from '../src/package-table.ts'
+import { checkPackageTable, packagesPagePath, packagesReadmePath, withPackageTable } from '../src/package-table.ts'
 import { plantedPackage, plantedWorkspace } from './planted.ts'
 
 const frame = (section: string): string =>
@@ -35,6 +35,16 @@ describe('the table of packages', () => {
   it('is out of date when a description has changed', () => {
     const before = plantedWorkspace([plantedPackage('lower', {}, { description: 'Before.' }), plantedPackage('upper')])
     expect(messages(withPackageTable(frame(''), before))).toEqual(['its package table is out of date: run `pnpm tidy --fix`'])
+  })
+
+  it('is grouped by reader in the README, whose diagram leaves out the arrows that follow from others', () => {
+    const all = plantedPackage('all', {}, { dependencies: { '@copycat/open': '*', '@copycat/core': '*' } })
+    const open = plantedPackage('open', {}, { dependencies: { '@copycat/core': '*' } })
+
+    const readme = withPackageTable(frame(''), plantedWorkspace([plantedPackage('lower'), all, open]), packagesReadmePath)
+
+    expect(readme).toContain('flowchart LR\n  all --> open\n  open --> core\n```')
+    expect(readme).toContain('## For contributors\n\n- [`lower`](lower): About lower.')
   })
 
   it('must have a section', () => {
