@@ -66,7 +66,7 @@ export class StateField {
     this.isObject = isObject(state) && containerKind(state) === 'object' && !isSnapshottable(state)
     for (const [name, value] of Object.entries(this.properties)) {
       const isPart = isObject(value) && isSnapshottable(value)
-      const chunks = isPart ? [...value.snapshot()] : [this.encode({ [name]: value })]
+      const chunks = isPart ? Array.from(value.snapshot(), (chunk) => new Uint8Array(chunk)) : [this.encode({ [name]: value })]
       this.declared.set(name, { isPart, chunks, hash: hashOf(value, isPart) })
     }
     this.encodePlainData()
