@@ -8,6 +8,12 @@ import { finishedServers, withRemovedIds } from './configuration/change.ts'
 import { Voters } from './configuration/voters.ts'
 
 /**
+ * The most milliseconds that a round of catching up may take. Under steady writes, an entry waits for the sync before its own, so
+ * a round lasts two or three syncs however small it is. This leaves room for syncs of a second.
+ */
+const maxRoundMillis = 5_000
+
+/**
  * Advances a membership change by one step once the current configuration is committed, whichever leader began it. Runs at the
  * end of each step of a leader.
  */
@@ -53,14 +59,19 @@ export function configure(state: RaftState, next: Configuration): void {
 /**
  * Whether a joining server is fast enough to vote (§4.2.1). It catches up in rounds, each of which must bring it to where the log
  * ended when the round began. It is ready when a round takes at most an election timeout, or when it has the whole log. A slower
- * voter could hold up commits.
+ * voter could hold up commits. But more rounds don't make a slow disk faster, so each one may take twice as long as the last.
  */
 function keepsUp(state: RaftState, joining: Progress): boolean {
   const { matchIndex, catchUp } = joining
   if (catchUp !== undefined && matchIndex < catchUp.through) return false
-  if (catchUp !== undefined && state.now - catchUp.startedAt <= state.options.electionTimeout) return true
+
+  const { electionTimeout } = state.options
+  const isResponding = state.now - joining.heardAt <= electionTimeout
+  if (catchUp !== undefined && isResponding && state.now - catchUp.startedAt <= catchUp.allowedMillis) return true
+
   // Start a new catch-up round, because there was none yet or the last one took too long.
-  joining.catchUp = { through: state.log.lastIndex, startedAt: state.now }
+  const doubled = Math.min(2 * (catchUp?.allowedMillis ?? 0), maxRoundMillis)
+  joining.catchUp = { through: state.log.lastIndex, startedAt: state.now, allowedMillis: Math.max(electionTimeout, doubled) }
   return matchIndex === state.log.lastIndex
 }
 

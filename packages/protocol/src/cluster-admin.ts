@@ -121,6 +121,9 @@ export abstract class ClusterAdmin {
    * Removes a member, whether or not it is running. A running one stops with `COPYCAT_REMOVED`. To come back, it needs
    * `join: true` at its next start; an initial member also needs an empty data directory.
    *
+   * If it is the only voter, a connected learner that is waiting for its promotion takes over, once it has caught up. A member
+   * that was configured as a learner never does.
+   *
    * In a cluster of two voters, neither has a quorum alone. If one is lost, call this on the other with `force: true`. That one
    * has everything that was acknowledged, and continues as the only voter; then a new server can join. With `force`, **you
    * promise that the lost voter is gone permanently**, or at least that nobody makes the same call on it. Otherwise both accept

@@ -239,6 +239,7 @@ describe('members with empty directories', () => {
     await cluster.open(1, 10_000, { members: [one!], bootstrap: 'single' })
     await cluster.join(2, 1, { members: [two!, one!] })
     await cluster.join(3, 1, { members: [three!, one!] })
+    await cluster.servers.get(3)!.cluster.join(three!)
     await cluster.servers.get(1)!.close()
     await cluster.open(1, 10_000, { members: [one!], ...inMemory() })
     expect(idsAt(1)).toEqual([1, 2, 3])

@@ -1,3 +1,4 @@
+import { AdminClient } from '@copycat/client'
 import { RaftServer } from '@copycat/raft'
 import { MemoryFileSystem, Storage } from '@copycat/storage'
 import { silentLogger } from '@copycat/utils'
@@ -59,7 +60,7 @@ describe('a member that joins a single voter', () => {
     await cluster.join(2, 1, { storage: new Storage({ level: 'MEMORY' }) })
     expect(typesAt(2)).toBe('1 voter, 2 learner')
     await cluster.join(3, 1)
-    expect(typesAt(3)).toBe('1 voter, 2 voter, 3 voter')
+    await cluster.time.waitFor(() => expect(typesAt(3)).toBe('1 voter, 2 voter, 3 voter'))
     await first.close()
     expect(await client.submit(new Add(1))).toBe(1)
   })
@@ -93,6 +94,98 @@ describe('a member that joins a single voter', () => {
     await cluster.join(3, 1)
     await cluster.time.sleep(5_000)
     expect(typesAt(1)).toBe('1 voter, 2 learner, 3 learner')
+  })
+})
+
+/** A disk on which each sync takes `disk.syncMillis`. */
+function slowDisk(): { storage: Storage; syncMillis: number } {
+  const fileSystem = new MemoryFileSystem()
+  const disk = { storage: new Storage({ directory: 'data', fileSystem }), syncMillis: 0 }
+  const open = fileSystem.open.bind(fileSystem)
+  fileSystem.open = async (path, options) => {
+    const file = await open(path, options)
+    const sync = file.sync.bind(file)
+    file.sync = () => cluster.time.sleep(disk.syncMillis).then(sync)
+    return file
+  }
+  return disk
+}
+
+/** A voter that gets ten writes a second for half a minute, and a learner with a slow disk. */
+async function voterAndSlowLearner(syncMillis: number): Promise<RaftServer> {
+  cluster = new Cluster([new MemoryFileSystem()])
+  const first = await cluster.open(1)
+  const disk = slowDisk()
+  await cluster.join(2, 1, { storage: disk.storage })
+  disk.syncMillis = syncMillis
+
+  const client = await cluster.client()
+  const { context } = cluster.time
+  for (let delay = 0; delay < 30_000; delay += 100)
+    context.timer(context.monotonic() + delay, () => void client.submit(new Add(1)).catch(() => undefined))
+  await cluster.time.sleep(500)
+  return first
+}
+
+describe('a third member beside a slow learner, under steady writes', () => {
+  it('opens without waiting for its promotion', async () => {
+    await voterAndSlowLearner(8_000)
+    await cluster.join(3, 1, { openTimeout: 2_000 })
+    expect(typesAt(3)).toBe('1 voter, 2 learner, 3 learner')
+  })
+
+  it.each([300, 700, 1_000])('is promoted together with it at syncs of %d ms', async (syncMillis) => {
+    await voterAndSlowLearner(syncMillis)
+    await cluster.join(3, 1)
+    await cluster.time.waitFor(() => expect(typesAt(1)).toBe('1 voter, 2 voter, 3 voter'), 15_000)
+  })
+
+  it('is promoted if both have syncs of a second', async () => {
+    await voterAndSlowLearner(1_000)
+    const disk = slowDisk()
+    await cluster.join(3, 1, { storage: disk.storage })
+    disk.syncMillis = 1_000
+    await cluster.time.waitFor(() => expect(typesAt(1)).toBe('1 voter, 2 voter, 3 voter'), 25_000)
+  })
+})
+
+describe('removing the only voter', () => {
+  it.each(['the voter', 'the learner', 'a client'])('hands over to the waiting learner, if %s asks', async (who) => {
+    const [first, second] = await voterAndLearner()
+    const client = await cluster.client()
+    await client.submit(new Add(1))
+
+    await using admin = new AdminClient({
+      members: cluster.members,
+      transport: cluster.transport(),
+      context: cluster.time.context,
+    })
+    await { 'the voter': first.cluster, 'the learner': second.cluster, 'a client': admin }[who]!.remove(1)
+    expect(typesAt(2)).toBe('2 voter')
+    expect(await client.submit(new Add(1))).toBe(2)
+    await cluster.time.waitFor(() => expect(first.status.failure).toMatchObject({ code: 'COPYCAT_REMOVED' }), 5_000)
+  })
+
+  it('is rejected while the learner is down', async () => {
+    const [first, second] = await voterAndLearner()
+    await second.close()
+    await cluster.time.sleep(100)
+    await expect(first.cluster.remove(1)).rejects.toThrow('Start member 2, which is not connected')
+  })
+
+  it('never promotes a member that was configured as a learner', async () => {
+    cluster = new Cluster([new MemoryFileSystem()])
+    const first = await cluster.open(1)
+    await cluster.join(2, 1, { type: 'learner' })
+    await expect(first.cluster.remove(1)).rejects.toThrow('Promote a learner first')
+    expect(typesAt(1)).toBe('1 voter, 2 learner')
+  })
+
+  it('waits for a learner that lags, and is called off by removing that', async () => {
+    const first = await voterAndSlowLearner(8_000)
+    await expect(first.cluster.remove(1, { timeout: 2_000 })).rejects.toThrow('member 2 has yet to confirm')
+    await first.cluster.remove(2)
+    expect(typesAt(1)).toBe('1 voter')
   })
 })
 

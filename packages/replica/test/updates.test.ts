@@ -162,6 +162,53 @@ describe('a new revision', () => {
   })
 })
 
+describe('a learner that is switched off', () => {
+  async function withLearnerOff(next: ResourceType, type: 'voter' | 'learner' = 'voter') {
+    const opened = await open({ size: 1, bootstrap: 'single', upgradeAfter: 10_000 })
+    const { cluster, add, update } = opened
+    const startLearner = () => cluster.start(2, [memberAt(1), memberAt(2)], { join: true, type })
+    await startLearner()
+    await add(1)
+    await cluster.kill(2)
+    await update([1], next)
+    return { ...opened, startLearner }
+  }
+
+  it('holds up a new operation only for upgradeAfter, and stops if it returns with the old release', async () => {
+    const { cluster, counter, startLearner } = await withLearnerOff(release({ hasDouble: true }))
+    await cluster.time.sleep(7_000)
+    await expect(counter.double()).rejects.toThrow('is not known to member 2')
+
+    await cluster.time.sleep(5_000)
+    expect(await counter.double()).toBe(2)
+
+    await expect(startLearner()).rejects.toThrow(/needs operation 'double'/)
+    await cluster.time.sleep(100)
+    expect(await counter.double()).toBe(4)
+  })
+
+  it('does not hold up a new revision for good', async () => {
+    const { cluster, counter, startLearner } = await withLearnerOff(second)
+    await cluster.time.sleep(23_000)
+    expect(await counter.reset()).toBe(0)
+    await expect(startLearner()).rejects.toThrow('Start it with a release that has revision 2')
+  })
+
+  it('counts again after a reboot, however long it then runs the old release', async () => {
+    const { cluster, startLearner, upgrade } = await withLearnerOff(second)
+    await cluster.time.sleep(7_000)
+    await startLearner()
+    await cluster.time.sleep(23_000)
+    await expect(upgrade()).rejects.toThrow('member 2, which is running an older release')
+  })
+
+  it('still counts if it was configured as a learner', async () => {
+    const { cluster, counter } = await withLearnerOff(release({ hasDouble: true }), 'learner')
+    await cluster.time.sleep(12_000)
+    await expect(counter.double()).rejects.toThrow('is not known to member 2')
+  })
+})
+
 describe('a state machine that was changed without a new revision', () => {
   it.each([2, 3])('keeps one of %i members from opening if its log shows the change', async (size) => {
     const { add, update } = await open({ size })

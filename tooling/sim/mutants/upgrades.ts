@@ -11,8 +11,8 @@ export const upgrades: readonly Mutant[] = [
     edits: [
       {
         file: 'raft/src/upgrades/member-capabilities.ts',
-        replace: 'core.configuration.servers.map(',
-        by: "core.configuration.servers.filter(({ role }) => role === 'voter').map(",
+        replace: 'counted.map(',
+        by: "counted.filter(({ role }) => role === 'voter').map(",
       },
     ],
   },

@@ -33,8 +33,8 @@ export class Progress {
   isVoter = false
   /** Whether the follower will be a voter when the current change of members is finished. */
   willVote = false
-  /** A joining server's current round of catching up: the index that it must reach, and when the round began. */
-  catchUp: { readonly through: LogIndex; readonly startedAt: number } | undefined
+  /** A joining server's current round of catching up: the index that it must reach, from when, and in what time. */
+  catchUp: { readonly through: LogIndex; readonly startedAt: number; readonly allowedMillis: number } | undefined
   readonly window: InFlightWindow
   state: 'probe' | 'replicate' | 'snapshot' = 'probe'
   /** How far the transfer of a snapshot has come. It is set only in the state `snapshot`. */

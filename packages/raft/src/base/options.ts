@@ -69,7 +69,8 @@ export interface RaftServerOptions extends Partial<ClusterLimits> {
   readonly rejoin?: 'automatic' | 'manual'
   /**
    * Milliseconds for which all members must have had the code of a new revision before the cluster upgrades to it. Until then, a
-   * rollback is possible. With `Infinity`, only `cluster.upgrade()` upgrades. The leader's option decides.
+   * rollback is possible. With `Infinity`, only `cluster.upgrade()` upgrades. The leader's option decides. A learner that is
+   * waiting for its promotion no longer holds up new code once it has been disconnected for this long.
    * @default 600_000, ten minutes
    */
   readonly upgradeAfter?: number

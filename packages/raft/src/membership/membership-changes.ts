@@ -18,7 +18,15 @@ import {
   type MembershipAnswer,
   type MembershipRequest,
 } from '../wire/membership.ts'
-import { areSame, isCandidate, withoutSecondVoter, withPromotionDeferred, withPromotions, withRole } from './membership-goals.ts'
+import {
+  areSame,
+  isCandidate,
+  withoutMember,
+  withoutSecondVoter,
+  withPromotionDeferred,
+  withPromotions,
+  withRole,
+} from './membership-goals.ts'
 import type { Upgrades } from '../upgrades/upgrades.ts'
 
 /** Milliseconds after which the leader answers a pending membership request with the reason for the wait. The caller retries. */
@@ -171,7 +179,7 @@ export class MembershipChanges {
   private advance(request: MembershipRequest): MembershipAnswer {
     const { configuration } = this.view.core
     const servers = finishedServers(configuration)
-    const goal = request.type === 'join' ? this.withJoiningMember(servers, request) : withRole(servers, request)
+    const goal = this.goalOf(servers, request)
     if (typeof goal === 'string') return { isDone: false, reason: goal }
     if (!areSame(goal, servers)) {
       const isPromotion = request.type === 'role' && request.role === 'voter'
@@ -181,6 +189,15 @@ export class MembershipChanges {
     const applied = this.view.state.configuration?.configuration
     if (applied !== undefined && !isChanging(applied) && areSame(goal, applied.servers)) return { isDone: true }
     return { isDone: false, reason: this.unavailableReason() }
+  }
+
+  /** @returns the servers that the request asks for, or why it has to wait. */
+  private goalOf(servers: readonly Server[], request: MembershipRequest): readonly Server[] | string {
+    if (request.type === 'join') return this.withJoiningMember(servers, request)
+    if (request.role !== 'removed') return withRole(servers, request)
+
+    const { core, peers } = this.view
+    return withoutMember(core.configuration, request.id, ({ incarnation }) => peers.isReached(incarnation))
   }
 
   private change(servers: readonly Server[]): string | undefined {

@@ -1,4 +1,5 @@
-import { ConfigurationError } from '@copycat/utils'
+import { finishedServers } from '@copycat/consensus'
+import { ConfigurationError, type MemberId } from '@copycat/utils'
 import type { Configuration, Server } from '@copycat/raft-types'
 import type { RoleRequest } from '../wire/membership.ts'
 
@@ -15,8 +16,41 @@ export function withRole(servers: readonly Server[], { id, role }: Omit<RoleRequ
   const others = servers.filter((server) => server !== member)
   const { isPromotionDeferred: _, ...sound } = member
   const changed = role === 'removed' ? others : servers.map((server) => (server === member ? { ...sound, role } : server))
-  if (!changed.some((server) => server.role === 'voter')) throw new ConfigurationError('id', id, 'must not be the last voter')
+  if (!changed.some((server) => server.role === 'voter'))
+    throw lastVoterError(id, others.length === 0 ? 'Add another member first' : 'Promote a learner first')
   return changed
+}
+
+function lastVoterError(id: MemberId, advice: string): ConfigurationError {
+  const rule = 'must not be the last voter'
+  return new ConfigurationError('id', id, rule, `member ${id} is the last voter, and no other member can take over. ${advice}`)
+}
+
+/**
+ * Returns the servers that remain when member `id` is removed. If it is the only voter, a waiting learner that responds gets its
+ * vote in the same change. The core completes that change only once the learner has caught up.
+ * @throws {ConfigurationError} when nobody would be left to vote.
+ */
+export function withoutMember(
+  configuration: Configuration,
+  id: MemberId,
+  responds: (server: Server) => boolean,
+): readonly Server[] {
+  const servers = finishedServers(configuration)
+  const removal = { id, role: 'removed' } as const
+  if (votersOf(servers).some((voter) => voter.id !== id)) return withRole(servers, removal)
+
+  // Removing a successor that is still catching up calls the handover off.
+  const isSuccessor = configuration.servers.some((server) => server.id === id && isCandidate(server))
+  if (isSuccessor && configuration.isJoint !== true) return withRole(withPromotionDeferred(configuration), removal)
+
+  const waiting = servers.filter((server) => server.isPromotionDeferred === true)
+  if (waiting.length === 0) return withRole(servers, removal)
+
+  const successor = waiting.find(responds)
+  if (successor === undefined) throw lastVoterError(id, `Start member ${waiting[0]!.id}, which is not connected, and try again`)
+
+  return withRole(withRole(servers, { id: successor.id, role: 'voter' }), removal)
 }
 
 /**

@@ -66,15 +66,17 @@ export class OwnMembership {
   }
 
   /**
-   * Whether the configuration lists this server, and the server is not about to be promoted. Beside a single voter, a learner may
-   * wait for a third member indefinitely, so it counts as settled once its disk has the configuration.
+   * Whether this server is a member, and may open. A learner does not wait for its promotion, which can depend on other learners.
+   * Only one that replaces a wiped voter does: until it votes, wiping the next member could cost the majority for good.
    */
   get isSettled(): boolean {
     const own = this.listed
-    if (own === undefined || own.targetRole === 'voter') return false
-    if (own.isPromotionDeferred !== true) return true
-    const { configuration, configurationIndex, durableIndex } = this.core
-    return votersOf(configuration.servers).length === 1 && durableIndex >= configurationIndex
+    if (own === undefined) return false
+    if (own.targetRole !== 'voter' && own.isPromotionDeferred !== true) return true
+
+    const { configuration, configurationIndex, durableIndex, commitIndex } = this.core
+    const replacesVoter = votersOf(configuration.servers).some(({ id }) => id === own.id)
+    return !replacesVoter && Math.min(durableIndex, commitIndex) >= configurationIndex
   }
 
   /** What this server waits for to become a member, as text. Empty if nothing. */

@@ -1,6 +1,7 @@
 import type { Alarm } from '@copycat/client-service'
 import type { RaftCore } from '@copycat/consensus'
 import type { RevisionStatus } from '@copycat/protocol'
+import type { Server } from '@copycat/raft-types'
 import { missingRevision, type ReplicatedState } from '@copycat/replicated-state'
 import { type Capabilities, definitionPrefix } from '@copycat/state-machine/runtime'
 import type { Context, LogIndex } from '@copycat/utils'
@@ -21,7 +22,10 @@ export interface MemberCapabilitiesOptions {
 export class MemberCapabilities {
   /** The newest capabilities in this leader's log, applied or not. Undefined while this server does not lead. */
   logged: Capabilities | undefined
-  /** What code each member runs, learners included. The array is replaced on every change, so it can be compared by identity. */
+  /**
+   * What code each member runs, except for waiting learners that have been away for long. The array is replaced on every change,
+   * so it can be compared by identity.
+   */
   codes: readonly MemberCode[] = []
   pending: readonly PendingRevision[] = []
   /** The capabilities that were active at the last {@link check}. */
@@ -33,12 +37,14 @@ export class MemberCapabilities {
   /** For each pending code revision, keyed by {@link nameOf}: the monotonic time since which all members have announced it. */
   private announcedAt = new Map<string, number>()
   private changedAt = 0
+  private readonly startedAt: number
 
   constructor(core: RaftCore, state: ReplicatedState, peers: Peers, options: MemberCapabilitiesOptions) {
     this.core = core
     this.state = state
     this.peers = peers
     this.options = options
+    this.startedAt = options.context.monotonic()
   }
 
   /** The code revisions that all members have had for `upgradeAfter`, and that can be activated now. */
@@ -58,7 +64,7 @@ export class MemberCapabilities {
       .filter(([key]) => !key.includes(' ') && this.codes.some(({ code }) => code?.has(key) === false))
       .map(([, unavailableReason]) => `${unavailableReason}, so no resource of this type can be created yet; ${noRollbackNote}`)
     const since = this.changedAt
-    const stopped = this.codes.flatMap(({ id }) => {
+    const stopped = this.core.configuration.servers.flatMap(({ id }) => {
       const stop = this.peers.hellos.stopOf(id)
       return stop === undefined
         ? []
@@ -100,7 +106,8 @@ export class MemberCapabilities {
   check(): void {
     const { core, peers, state } = this
     const { active } = state.control
-    const codes = core.configuration.servers.map(({ id, incarnation }): MemberCode => {
+    const counted = core.configuration.servers.filter((server) => !this.isAbandoned(server))
+    const codes = counted.map(({ id, incarnation }): MemberCode => {
       const code = peers.hellos.capabilitiesOf(id, incarnation)
       const isOutdated = peers.hellos.stopOf(id)?.isOutdated === true || missingRevision(code ?? active, active) !== undefined
       return { id, code, isOutdated, isConnected: incarnation === core.incarnation || peers.isReached(incarnation) }
@@ -113,6 +120,18 @@ export class MemberCapabilities {
     const announced = this.pending.filter(({ isAnnounced }) => isAnnounced).map(nameOf)
     this.announcedAt = new Map(announced.map((name) => [name, this.announcedAt.get(name) ?? this.changedAt]))
     state.unavailableReasons = unavailableReasonsOf(active, codes)
+  }
+
+  /**
+   * Whether this is a waiting learner that has been disconnected for `upgradeAfter`. No majority needs it, so it must not hold up
+   * new code. The time before this server's start is unknown and doesn't count, so that a reboot of both doesn't strand it.
+   */
+  private isAbandoned({ id, incarnation, isPromotionDeferred }: Server): boolean {
+    const { core, peers, options } = this
+    if (isPromotionDeferred !== true || incarnation === core.incarnation || peers.isReached(incarnation)) return false
+
+    const disconnectedAt = Math.max(peers.reachedAt(id), this.startedAt)
+    return options.context.monotonic() - disconnectedAt >= options.upgradeAfter
   }
 
   private millisLeft(pending: PendingRevision): number {

@@ -66,7 +66,7 @@ describe('deferred promotions', () => {
 describe('another role for a member', () => {
   it('is refused for unknown members, and for the last voter', () => {
     expect(() => withRole(servers('1', '2l'), { id: 3, role: 'voter' })).toThrow(/must be a member \(1, 2\)/)
-    expect(() => withRole(servers('1', '2l'), { id: 1, role: 'removed' })).toThrow(/must not be the last voter/)
+    expect(() => withRole(servers('1', '2l'), { id: 1, role: 'removed' })).toThrow(/member 1 is the last voter/)
     expect(withRole(servers('1', '2l'), { id: 2, role: 'voter' })).toEqual(servers('1', '2'))
     expect(withRole(servers('1', '2l'), { id: 3, role: 'removed' })).toEqual(servers('1', '2l'))
   })

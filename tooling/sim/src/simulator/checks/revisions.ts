@@ -5,7 +5,7 @@ import type { ServerView } from './server-view.ts'
 
 /**
  * Checks invariant I60: a leader activates a new code revision only when every member, learners included, has been started with
- * it.
+ * it. A learner that waits for its promotion is exempt, because the leader ignores one that has been away (decision 0085).
  * @returns a description of the violation, or undefined.
  */
 export function earlyUpgrade(
@@ -17,7 +17,8 @@ export function earlyUpgrade(
   for (const { kind, body, firstIndex } of blocks) {
     const record = kind === 'control' ? decodeControlRecord(body) : undefined
     if (record?.kind !== 'capabilities' || [...record.active.values()].every(({ revision }) => revision === 1)) continue
-    const old = core.configuration.servers.find(({ id }) => !viewOf(id).server.wasUpdated)
+    const counted = core.configuration.servers.filter(({ isPromotionDeferred }) => isPromotionDeferred !== true)
+    const old = counted.find(({ id }) => !viewOf(id).server.wasUpdated)
     if (old !== undefined)
       return `member ${core.id} logs a new revision at entry ${firstIndex}, but ${old.role} ${old.id} has never had it`
   }
