@@ -8,7 +8,13 @@ import {
   parseAddress,
   type ReadableSnapshot,
 } from '@copycat/protocol'
-import { type AdminMethods, checkClientName, checkClusterId, claimedName } from '@copycat/protocol/internal'
+import {
+  type AdminMethods,
+  checkClientName,
+  checkClusterId,
+  claimedName,
+  defaultMembershipTimeout,
+} from '@copycat/protocol/internal'
 import { decodeJson, decodeResponse, encodeAdminCall, encodeSnapshotRead, MessageType } from '@copycat/protocol/wire'
 import type { Address, Connection, Transport } from '@copycat/transport'
 import {
@@ -62,6 +68,9 @@ const askAgainMillis = 100
 
 /** Extra milliseconds, on top of the timeout of a membership change, for its response to arrive. */
 const answerMillis = 2_000
+
+/** The calls for which the member keeps the timeout, and then answers with what the change is waiting for. */
+const membershipChanges: ReadonlySet<keyof AdminMethods> = new Set(['join', 'promote', 'demote', 'remove', 'replace'] as const)
 
 /** Milliseconds to connect for a call that any member can serve, so that a dead one doesn't use up the call's timeout. */
 const quickDialMillis = 1_000
@@ -118,7 +127,7 @@ export class AdminClient extends ClusterAdmin implements AsyncDisposable {
 
   /**
    * Reads a consistent snapshot of the cluster's state while the cluster keeps running, with everything that was acknowledged
-   * before. Write the bytes to a file, ideally with `publishFile` from `@copycat/storage`, which makes it durable. To restore it,
+   * before. Write the bytes to a temporary file, and sync and rename it once it is complete. To restore it,
    * pass the file as the `restore` option to the replicas of a new cluster.
    * @param write called with the bytes in order. Called with an offset of 0 once more if the backup restarts.
    * @throws (rejects) as all methods do, and what `write` throws.
@@ -186,9 +195,10 @@ export class AdminClient extends ClusterAdmin implements AsyncDisposable {
   protected async call<Result>(
     method: keyof AdminMethods,
     args: readonly unknown[],
-    { timeout }: MembershipOptions = {},
+    options: MembershipOptions = {},
   ): Promise<Result> {
     checkFinite(method, args)
+    const timeout = options.timeout ?? (membershipChanges.has(method) ? defaultMembershipTimeout : undefined)
     const { result } = await this.ask(method, args, timeout === undefined ? this.timeout : timeout + answerMillis)
     return result as Result
   }
@@ -213,7 +223,9 @@ export class AdminClient extends ClusterAdmin implements AsyncDisposable {
       const ordered = [...this.addresses].sort((a, b) => Number(isSameAddress(b, leader)) - Number(isSameAddress(a, leader)))
       for (const address of ordered) {
         try {
-          const left = Math.max(1, end - this.context.monotonic())
+          // The time spent on dialing dead members must not cut off the explanation of the first one that takes the change.
+          const needsFullTime = membershipChanges.has(method) && outcome === 'not-applied'
+          const left = needsFullTime ? timeout : Math.max(1, end - this.context.monotonic())
           const result = (await this.request(address, method, args, left)) as ReturnType<AdminMethods[Name]>
           return { result, address }
         } catch (error) {
@@ -227,7 +239,9 @@ export class AdminClient extends ClusterAdmin implements AsyncDisposable {
       if (isUnauthenticated) throw [...reasons.values()][0]!
       if (this.context.monotonic() >= end) {
         const each = [...reasons].map(([address, { message }]) => `${address}: ${message}`).join('; ')
-        throw new TimeoutError(`no member completed the request within ${timeout} ms: ${each}`, { outcome })
+        const hasNoLeader = [...reasons.values()].some(({ code }) => code === 'COPYCAT_NOT_LEADER')
+        const advice = hasNoLeader ? '. If a majority is gone for good, "Lost majority" in the manual says how to recover' : ''
+        throw new TimeoutError(`no member completed the request within ${timeout} ms: ${each}${advice}`, { outcome })
       }
       await new Promise<void>((resolve) => void this.context.timer(this.context.monotonic() + askAgainMillis, resolve))
     }

@@ -112,6 +112,29 @@ describe('a member with an address', () => {
     await expect(clone!.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
   })
 
+  it('refuses a token as an image that was started before, even at an address in that token', async () => {
+    const [first, second, image] = await boxes(3)
+    await (await image!.open({ bootstrap: 'single' })).close()
+    cpSync(image!.dataDir, first!.dataDir, { recursive: true })
+    const { all, token } = await grow([first!, second!])
+    await expect(image!.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
+
+    await all[1]!.close()
+    const asReplacement = { join: await all[0]!.joinToken(), address: second!.address }
+    await expect(image!.open(asReplacement)).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
+  })
+
+  it.each([0, 1])('starts with its old token after the cluster has shrunk to box %i', async (kept) => {
+    const both = await boxes(2)
+    const { all } = await grow(both)
+    const token = await all[0]!.joinToken()
+    await all[kept]!.server!.cluster.remove(2 - kept)
+    await expect.poll(() => both[kept]!.file.members.length, eventually).toBe(1)
+    await all[kept]!.close()
+
+    expect(await read(await both[kept]!.open({ join: token }))).toBe('stored')
+  })
+
   it('refuses to start as a clone, and moves with the member list from its error', async () => {
     const [first, second, clone] = await boxes(3)
     const { all } = await grow([first!, second!])
@@ -157,7 +180,8 @@ describe('a member with an address', () => {
     const [first, second] = await boxes(2)
     const { all } = await grow([first!, second!])
     await all[0]!.close()
-    await new Box(first!.address).open({ bootstrap: 'single' })
+    const reinstalled = await new Box(first!.address).open({ bootstrap: 'single' })
+    await expect.poll(() => problemsOf(reinstalled), eventually).toContain('COPYCAT_SPLIT_BRAIN')
     await expect.poll(() => problemsOf(all[1]!), eventually).toContain('COPYCAT_TRANSPORT_AUTHENTICATION')
     expect(second!.warnings.filter((line) => line.includes("rejects this member's secret"))).toHaveLength(1)
   })

@@ -270,3 +270,6 @@ export interface SnapshotRead {
   readonly index: LogIndex
   readonly offset: number
 }
+
+/** The default of {@link MembershipOptions.timeout}, in milliseconds. */
+export const defaultMembershipTimeout = 30_000

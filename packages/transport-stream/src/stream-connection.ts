@@ -97,6 +97,11 @@ export class StreamConnection extends BaseConnection {
     return this.handshake.identity
   }
 
+  /** Whether the peer has asked for this side's member id, and was rejected for its secret. */
+  get wasSoughtWithWrongSecret(): boolean {
+    return this.handshake.wasSoughtWithWrongSecret
+  }
+
   /**
    * Sets the callback for the result of the handshake. It is called once: with an error, or without one when the connection is
    * open. No message is delivered before the next turn.

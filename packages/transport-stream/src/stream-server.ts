@@ -18,6 +18,7 @@ export interface ServerOwner {
   bind(address: Address, accept: AcceptStream): StreamListener | Promise<StreamListener>
   certificateEnd(): number | undefined
   onConnection(connection: Connection): void
+  readonly onWrongSecret: ((host: string) => void) | undefined
   closed(): void
 }
 
@@ -125,6 +126,7 @@ export class StreamServer implements TransportServer {
       const opening = (connection = new TrackedConnection(opened, { ...options, ...own }, ended))
       opening.onOpen((error) => {
         if (error === undefined && admitted.opened(opening.identity)) this.#owner.onConnection(opening)
+        if (opening.wasSoughtWithWrongSecret) this.#owner.onWrongSecret?.(host)
       })
     }
     if (!('upgrade' in incoming)) return start(incoming)

@@ -95,7 +95,7 @@ export abstract class StreamTransport implements Transport {
   async listen(
     address: Address,
     onConnection: (connection: Connection) => void,
-    { memberId }: TransportServerOptions = {},
+    { memberId, onWrongSecret }: TransportServerOptions = {},
   ): Promise<TransportServer> {
     if (this.#dialer.isClosed) throw transportClosedError()
     const server: StreamServer = new StreamServer({
@@ -105,6 +105,7 @@ export abstract class StreamTransport implements Transport {
       bind: (at, accept) => this.bind(at, accept),
       certificateEnd: () => this.certificateEnd,
       onConnection,
+      onWrongSecret,
       closed: () => void this.#servers.delete(server),
     })
     this.#servers.add(server)

@@ -1,6 +1,7 @@
 import { TestAuthority } from '@copycat-tooling/vitest-config/certificates'
-import { afterEach, describe, expect, it } from 'vitest'
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest'
 import type { TransportServer } from '@copycat/transport'
+import { silentLogger } from '@copycat/utils'
 import { TcpTransport } from '../src/index.ts'
 import type { TcpTransportOptions } from '../src/index.ts'
 import { collector, ended, goodPreface, messageFrame, rawSocket, tlsSocket } from './raw.ts'
@@ -82,3 +83,18 @@ async function listen(options: TcpTransportOptions): Promise<{ server: Transport
   })
   return { server, lines, seen }
 }
+
+it('reports a peer with another secret only if it has asked for the listening member', async () => {
+  const own = new TcpTransport({ secrets: { members: ['the secret of this cluster'] }, logger: silentLogger })
+  const other = new TcpTransport({ secrets: { members: ['the secret of another cluster'] }, logger: silentLogger })
+  onTestFinished(() => own.close())
+  onTestFinished(() => other.close())
+  const hosts: string[] = []
+  const options = { memberId: 1, onWrongSecret: (host: string) => void hosts.push(host) }
+  const { address } = await own.listen({ host: '127.0.0.1', port: 0 }, () => {}, options)
+
+  await own.connect(address, { memberId: 1, timeout: 10_000 })
+  for (const wanted of [{}, { memberId: 2 }, { memberId: 1 }])
+    await expect(other.connect(address, { ...wanted, timeout: 10_000 })).rejects.toThrow('different secret')
+  expect(hosts).toEqual(['127.0.0.1'])
+})

@@ -179,4 +179,10 @@ export interface TransportServerOptions {
    * @default the id is not checked
    */
   readonly memberId?: MemberId
+  /**
+   * Called with the host of a peer that has asked for `memberId`, but was rejected because it has another secret. That is how a
+   * reinstalled member notices its former cluster. The peer has proven nothing. A transport without secrets never calls it.
+   * @default none
+   */
+  readonly onWrongSecret?: (host: string) => void
 }

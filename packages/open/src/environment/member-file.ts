@@ -22,6 +22,13 @@ export interface MemberFile {
   readonly secrets: readonly string[]
   /** All members, including this one. */
   readonly members: readonly Member[]
+  /** Tells a cluster that has shrunk to one member from one that never grew. Absent until the member has opened. */
+  readonly hasHadPeers?: boolean
+}
+
+/** Whether the member has ever known another one. */
+export function hasHadPeers(file: MemberFile): boolean {
+  return file.hasHadPeers === true || file.members.length > 1
 }
 
 export function memberFilePath(directory: string): string {
@@ -65,7 +72,7 @@ export class MemberFileUpdater {
   private readonly server: ReplicaServer
   private readonly logger: Pick<Logger, 'warn'>
   private readonly listener: Listener
-  private secrets: readonly string[] | undefined
+  #secrets: readonly string[] | undefined
   private writing = Promise.resolve()
   private retry: NodeJS.Timeout | undefined
   private hasWarned = false
@@ -82,7 +89,7 @@ export class MemberFileUpdater {
    * @param secrets replace the stored ones.
    */
   update(secrets?: readonly string[]): Promise<void> {
-    this.secrets = secrets ?? this.secrets
+    this.#secrets = secrets ?? this.#secrets
     return (this.writing = this.writing.then(() => this.write()))
   }
 
@@ -104,7 +111,8 @@ export class MemberFileUpdater {
       const { memberId, clusterId = stored.clusterId } = server.status
       const peers = server.cluster.members.filter(({ id }) => id !== memberId)
       const members = [server.address, ...peers].map(({ id, host, port }) => ({ id, host, port })).sort((a, b) => a.id - b.id)
-      const current = { memberId, clusterId, secrets: this.secrets ?? stored.secrets, members }
+      const secrets = this.#secrets ?? stored.secrets
+      const current = { memberId, clusterId, secrets, members, hasHadPeers: hasHadPeers(stored) || peers.length > 0 }
       if (JSON.stringify(current) !== JSON.stringify(stored)) await writeMemberFile(directory, current)
       this.hasWarned = false
     } catch (error) {

@@ -116,7 +116,9 @@ function explained(error: unknown): unknown {
   if (CopycatError.is(error, 'COPYCAT_UNREACHABLE_ADDRESS'))
     return unreachableAddress(`${error.message}. Check this machine's address, and that no firewall is blocking its port`)
   if (!CopycatError.is(error, 'COPYCAT_TIMEOUT') && !CopycatError.is(error, 'COPYCAT_INDETERMINATE')) return error
-  const message = 'the cluster cannot admit a member without a majority of its voters. Start them, and try again'
+  const message =
+    'the cluster cannot admit a member without a majority of its voters. Start them, and try again. '
+    + 'If they are gone for good, the log of a surviving member says how to recover'
   return new TimeoutError(message, { outcome: 'not-applied', cause: error })
 }
 

@@ -10,7 +10,7 @@ import type { Address, Transport } from '@copycat/transport'
 import { checksumTable, ConfigurationError, CopycatError } from '@copycat/utils'
 import type { JoinToken } from './join-token.ts'
 import { createIgnoredDirectory, hasMemberData } from './local-cluster.ts'
-import { type MemberFile, memberFilePath, readMemberFile, writeMemberFile } from './member-file.ts'
+import { hasHadPeers, type MemberFile, memberFilePath, readMemberFile, writeMemberFile } from './member-file.ts'
 import { isSameAddress } from './member-list.ts'
 import { listenOf } from './placement.ts'
 import { requestId } from './request-id.ts'
@@ -119,6 +119,7 @@ function withFile(given: Settings, file: MemberFile, directory: string, ports: S
   const { join: _, ...withoutToken } = given
   const token = tokenOf(given)
   if (token !== undefined && token.clusterId !== clusterId) throw otherCluster(directory, clusterId, token)
+  if (token !== undefined) checkIsNoImage(given, file, token, directory)
   if ((given.memberId ?? memberId) !== memberId)
     throw new ConfigurationError(given.sources.memberId, given.memberId, `must be ${memberId}, the member in ${directory}`)
   const settings = {
@@ -136,11 +137,24 @@ function withFile(given: Settings, file: MemberFile, directory: string, ports: S
   return { ...settings, members }
 }
 
-/** A sole member may move. But with a token for its old address, this is a copy that was meant to join the original. */
-function copiedMember(directory: string, original: Member): IdentityError {
+/**
+ * A founder that has always been alone needs no token. If it has one of its own cluster that names another address, then that
+ * cluster also runs elsewhere, and this directory came from an image.
+ */
+function checkIsNoImage(given: Settings, file: MemberFile, token: JoinToken, directory: string): void {
+  if (hasHadPeers(file)) return
+
+  const present = given.address ?? given.members?.find(({ id }) => id === file.memberId) ?? ownEntryOf(file)
+  const other = token.addresses.find((address) => !isSameAddress(address, present))
+  if (other !== undefined) throw copiedMember(directory, other)
+}
+
+/** A sole member may move. But with a token for another address, this is a copy that was meant to join the original. */
+function copiedMember(directory: string, original: Address): IdentityError {
   return new IdentityError(
-    `${directory} is a copy of the data directory of the member at ${formatAddress(original)}, so it would run as a second `
-      + 'cluster instead of joining. Give this machine an empty data directory. If that member has only moved, unset join',
+    `${directory} is a copy of a data directory of the cluster at ${formatAddress(original)}, perhaps from an image or a VM `
+      + 'snapshot, so it would run as a second cluster instead of joining. Move it aside, and start again with the token. '
+      + "If this is the cluster's only machine and its address has merely changed, unset join (COPYCAT_JOIN) instead",
   )
 }
 
@@ -198,12 +212,22 @@ async function checkIsEmpty(given: Settings, directory: string): Promise<void> {
     const rule = `must list the members, because the member in ${directory} was not set up with ${sources.address}`
     throw new ConfigurationError(sources.members, undefined, rule)
   }
+  if (token !== undefined && given.restore !== undefined) throw restoreWithToken(given)
   if (token !== undefined || bootstrap !== undefined) return
   checkIsReadable(directory)
   const message =
     `${directory} holds no member. If it should, check that its volume is mounted. Otherwise, set join (COPYCAT_JOIN) to a join `
     + "token, or start a new cluster by setting bootstrap (COPYCAT_BOOTSTRAP) to 'single' for one start"
   throw new ConfigurationError('bootstrap', undefined, 'or join must be set for an empty data directory', message)
+}
+
+/** The token would win, and the member would open with the very data that the backup is meant to replace. */
+function restoreWithToken({ restore, sources }: Settings): ConfigurationError {
+  const rule = `must not be set together with a join token (${sources.join})`
+  const message =
+    `${sources.restore} ${rule}, because a restore starts a new cluster. To restore, stop all members and unset ${sources.join}. `
+    + `To join a cluster, unset ${sources.restore}`
+  return new ConfigurationError(sources.restore, restore, rule, message)
 }
 
 /** A directory that another user has set up, perhaps with sudo, would otherwise look empty. */

@@ -45,7 +45,7 @@ const registryKey = Symbol.for('copycat.instances')
  * @throws (rejects) {ConfigurationError} naming the variable or option, or when an earlier call had different options; and as
  * `CopycatReplica.open` and `CopycatClient.open` do. Joining with a token fails with `COPYCAT_INVALID_TOKEN`,
  * `COPYCAT_TRANSPORT_AUTHENTICATION` (a wrong secret), `COPYCAT_TRANSPORT_CONNECT_FAILED` (no member answers), `COPYCAT_TIMEOUT`
- * (no majority), `COPYCAT_UNREACHABLE_ADDRESS` or `COPYCAT_IDENTITY` (the directory belongs to another cluster).
+ * (no majority), `COPYCAT_UNREACHABLE_ADDRESS` or `COPYCAT_IDENTITY` (the directory belongs to another cluster, or is a copy).
  */
 export function openCopycat(options: OpenCopycatOptions = {}): Promise<CopycatInstance> {
   return openWithResources([], options)

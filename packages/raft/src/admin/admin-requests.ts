@@ -29,6 +29,7 @@ import {
 import type { ClusterLimits } from '@copycat/raft-types'
 import { UnreachableAddressError } from '../base/errors.ts'
 import type { MemberChange, MemberListeners } from '../membership/member-listeners.ts'
+import { lostMajorityAdvice, recoveryAdvice } from '../peers/lost-majority.ts'
 import type { BackupStatus } from '../recovery/backup-status.ts'
 import { decodeMembershipAnswer, encodeMembershipRequest, type MembershipRequest } from '../wire/membership.ts'
 import type { AdminTarget, MemberRequest } from './admin-target.ts'
@@ -202,7 +203,10 @@ export class AdminRequests implements ClusterPorts {
       if (reason === undefined) return
       if (context.monotonic() >= end) {
         const outcome = obstacle === undefined ? 'unknown' : 'not-applied'
-        throw new TimeoutError(`the membership change did not complete within ${timeout} ms: ${reason}`, { outcome })
+        const peers = this.server.target()?.peers
+        const advice = peers === undefined || obstacle !== undefined ? '' : lostMajorityAdvice(peers)
+        const explanation = advice === '' ? reason : `${reason}; ${advice}`
+        throw new TimeoutError(`the membership change did not complete within ${timeout} ms: ${explanation}`, { outcome })
       }
       await this.pause()
     }
@@ -225,10 +229,15 @@ export class AdminRequests implements ClusterPorts {
     // The member was removed already, or is a learner, which no quorum needs.
     if (lost === undefined) return undefined
     const refusal = target.core.singleVoterRefusalOf(id)
-    if (refusal === 'not-of-two')
-      throw new ConfigurationError('force', true, 'is allowed only on the remaining member of a cluster with two voters')
-    if (refusal === 'lost-writes')
-      throw new ConfigurationError('force', true, 'is not allowed on a member that has lost entries it had acknowledged')
+    if (refusal === 'not-of-two') {
+      const rule = 'is allowed only on the remaining member of a cluster with two voters'
+      const advice = `With a majority running, remove the member without force. If that is gone for good, ${recoveryAdvice}`
+      throw new ConfigurationError('force', true, rule, `option force ${rule}. ${advice}`)
+    }
+    if (refusal === 'lost-writes') {
+      const rule = 'is not allowed on a member that has lost entries it had acknowledged'
+      throw new ConfigurationError('force', true, rule, `option force ${rule}. Restore a backup, or ${recoveryAdvice}`)
+    }
     if (target.peers.isReached(lost.incarnation))
       throw new ConfigurationError('force', true, `is not allowed while member ${id} is still responding`)
     if (refusal === 'leader-heard') return 'this server has not been without a leader for a full election timeout'

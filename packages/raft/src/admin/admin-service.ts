@@ -1,6 +1,6 @@
 import { type ClientOrigin, type Member, type MemberReport, type MembershipOptions, ProtocolError } from '@copycat/protocol'
 import { type AdminCall, decodeAdminCall, decodeSnapshotRead, encodeJson } from '@copycat/protocol/wire'
-import { type AdminMethods, claimedName, originText, shortText } from '@copycat/protocol/internal'
+import { type AdminMethods, claimedName, defaultMembershipTimeout, originText, shortText } from '@copycat/protocol/internal'
 import { clientLimitRules, clusterLimitRules } from '@copycat/replicated-state'
 import type { StateMachineRuntime } from '@copycat/state-machine/runtime'
 import type { Address } from '@copycat/transport'
@@ -200,7 +200,7 @@ export class AdminService {
 
   private changeMembers(request: MembershipRequest, options: MembershipOptions = {}): Promise<void> {
     checkOptions(options, { timeout: true })
-    const { timeout = 30_000 } = options
+    const { timeout = defaultMembershipTimeout } = options
     checkDuration('timeout', timeout, { allowInfinity: true })
     if (request.type === 'role') checkInteger('id', request.id, 1)
     return this.requests.changeMembers(request, timeout)

@@ -15,7 +15,7 @@ export interface AdminTarget {
     'role' | 'leader' | 'currentTerm' | 'leaseReadsEnabled' | 'configuration' | 'singleVoterRefusalOf'
   >
   readonly state: Pick<ReplicatedState, 'limits' | 'sessions' | 'isInstalling'>
-  readonly peers: Pick<Peers, 'isReached'>
+  readonly peers: Peers
   readonly leadership: { readonly isEstablished: boolean; whenServing(): Promise<void> }
   readonly settings: Pick<SettingsChanges, 'setLimits' | 'setClientLimits' | 'setLeaseReads' | 'assignId'>
   /** The member is closed, or about to be. */

@@ -181,7 +181,9 @@ export class ServerHealth {
     if (role === 'leader' && !isServing)
       found.push(this.problem('COPYCAT_NOT_SERVING', 'this leader has just been elected, or is transferring leadership', now))
     if (role !== 'leader' && !isConnected)
-      found.push(this.problem('COPYCAT_LEADER_UNREACHABLE', `there is no connection to the leader, member ${leader}`, freshAt))
+      found.push(
+        this.problem('COPYCAT_LEADER_UNREACHABLE', `there is no connection to the leader, member ${leader}${why}`, freshAt),
+      )
     else if (role !== 'leader' && now - freshAt > this.electionTimeout)
       found.push(this.problem('COPYCAT_LEADER_SILENT', `the leader, member ${leader}, is silent`, freshAt))
     // On a slow disk, it is normal for a write to wait for the sync before its own.

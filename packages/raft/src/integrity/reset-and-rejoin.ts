@@ -1,5 +1,5 @@
 import { type BootstrapRecord, type MemberStorage, StorageCorruptionError } from '@copycat/storage'
-import { LostWritesError } from '../base/errors.ts'
+import { LostWritesError, oldCopyAdvice } from '../base/errors.ts'
 import type { ResolvedRaftServerOptions } from '../base/options.ts'
 
 /** What an operator can do about a member that cannot rejoin automatically. */
@@ -8,8 +8,8 @@ const advice = Object.freeze({
   /** For a corrupt identity file, without which the member does not know whether it has peers. */
   unknown: 'if a majority is running without this member, empty the directory, and it will fetch everything from the others',
   alone:
-    'no other member has this data, so save what is intact with `copycat recover`, '
-    + 'and restore that or another backup into a new directory',
+    'this member knows no other voter to copy the data from, so save what is intact with `copycat recover` or recoverBackup(), '
+    + 'here or on a learner, and restore that or another backup into a new directory',
 })
 
 /** Whether a storage error reports corruption of the server's own files, as opposed to the backup in the option `restore`. */
@@ -37,7 +37,10 @@ export async function quarantineAndOpen(
   } catch (error) {
     if (error instanceof StorageCorruptionError && error.file.endsWith('/identity'))
       throw withAdvice(error, `${advice.unknown}. Otherwise, save its data with \`copycat recover\``)
-    throw error === reason ? withRecoveryAdvice(reason) : error
+    if (error !== reason) throw error
+
+    // Lost writes only lead here once another leader has shown that it has a majority, whatever the old directory says.
+    throw reason instanceof LostWritesError ? withAdvice(reason, oldCopyAdvice) : withRecoveryAdvice(reason)
   }
 }
 

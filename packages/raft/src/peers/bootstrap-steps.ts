@@ -1,6 +1,7 @@
 import type { BootstrapRecord } from '@copycat/storage'
 import { ConfigurationError, type CopycatError, type Timer } from '@copycat/utils'
 import type { ResolvedRaftServerOptions } from '../base/options.ts'
+import type { FormerPeers } from './former-peers.ts'
 
 /**
  * Milliseconds that a single member waits before it bootstraps, so that the members of an existing cluster can reach it first.
@@ -38,13 +39,17 @@ export class BootstrapSteps {
   /**
    * Bootstraps a single-member cluster at an address that other machines can reach. The server may be a wiped member of a cluster
    * that has grown since. So it first waits for that cluster to connect, and then requires `bootstrap: 'single'`.
+   * @param formerPeers notices that cluster if the server has lost the secret too.
    */
-  beginSingleMember(bootstrap: BootstrapRecord): void {
+  beginSingleMember(bootstrap: BootstrapRecord, formerPeers: FormerPeers): void {
     const { memberId, bootstrap: option, restore } = this.options
     const rule =
       `must be 'single' to start a new cluster with member ${memberId} only, at an address that other machines can reach. `
       + 'If this member already belongs to a cluster, add the other members to the members option instead'
     this.after(discoveryMillis, () => {
+      const { refusal } = formerPeers
+      if (refusal !== undefined) return this.ports.refused(refusal)
+
       if (option === 'single' || option === 'local' || restore !== undefined) this.begin(bootstrap)
       else this.ports.refused(new ConfigurationError('bootstrap', option, rule))
     })

@@ -1,3 +1,4 @@
+import type { RaftCore } from '@copycat/consensus'
 import type { Feature } from '../base/feature.ts'
 import type { Peers } from './peers.ts'
 
@@ -5,10 +6,14 @@ import type { Peers } from './peers.ts'
  * The feature that keeps `Peers` up to date with the leader and the configuration. `Peers` itself is created before the features,
  * because the bootstrap needs it.
  */
-export function createPeers(peers: Peers): Feature {
+export function createPeers(peers: Peers, core: RaftCore): Feature {
   return {
     roleChanged: ({ leader }) => peers.leaderChanged(leader),
-    configurationChanged: (configuration) => peers.configured(configuration),
+    configurationChanged(configuration) {
+      // A committed entry may have been compacted, so the term of the last committed one stands in for its own.
+      const index = core.configurationIndex
+      peers.configured(configuration, { index, term: core.term(Math.max(index, core.commitIndex)) })
+    },
     problems: () => peers.otherClusters,
   }
 }

@@ -5,9 +5,9 @@ import { type ClusterView, encodeFailure, encodeOk } from '@copycat/protocol/wir
 import type { BootstrapRecord, InitialMember } from '@copycat/storage'
 import type { Connection, Parts, Respond } from '@copycat/transport'
 import { ClosedError, CopycatError, type MemberId } from '@copycat/utils'
-import type { Configuration, Incarnation } from '@copycat/raft-types'
+import type { Configuration, Incarnation, LogPosition } from '@copycat/raft-types'
 import { cover } from '@copycat/utils/instruments'
-import { IdentityError, WrongMemberError } from '../base/errors.ts'
+import { IdentityError, oldCopyError, WrongMemberError } from '../base/errors.ts'
 import { anyAddresses, type ResolvedRaftServerOptions } from '../base/options.ts'
 import { Forwarding } from './forwarding.ts'
 import { decodeHello, type Hello } from '../wire/hello.ts'
@@ -15,7 +15,9 @@ import { encodeRaftMessage } from '../wire/raft-message.ts'
 import { ConnectionCounts } from './connection-counts.ts'
 import { BootstrapSteps } from './bootstrap-steps.ts'
 import type { HelloExchange } from './hello-exchange.ts'
+import { FormerPeers } from './former-peers.ts'
 import { PeerLink } from './peer-link.ts'
+import { wrongSecretAlarm, wrongSecretError } from './wrong-secret.ts'
 
 /** How many different reasons for rejecting hellos are remembered, so that a server that keeps dialing is logged once. */
 const maxRejections = 32
@@ -28,6 +30,8 @@ export interface PeerEvents {
   store(bootstrap: BootstrapRecord, done: () => void): void
   /** Called when the handshake with a member of another cluster was refused. */
   metOtherCluster(hello: Hello): void
+  /** Called when a peer's hello shows that this server's directory is from before the cluster had other voters. */
+  foundOldCopy(): void
   /** Called for initial members that were missing at bootstrap. @returns the record with them added, once it is durable. */
   met(members: readonly InitialMember[]): Promise<BootstrapRecord>
   /** Called when a stream to the server has been opened, for the first time or again. */
@@ -36,6 +40,8 @@ export interface PeerEvents {
   disconnected(server: Incarnation): void
   /** Called when this server cannot be part of the cluster, for example because handshakes with most members are refused. */
   refused(error: CopycatError): void
+  /** Called repeatedly while a majority of the voters reject this server's secret. Their answers are not authenticated. */
+  secretRejected(error: CopycatError): void
 }
 
 /**
@@ -55,8 +61,11 @@ export class Peers {
   private readonly failures = new Map<MemberId, string>()
   /** For each member, the monotonic time at which the connection to it was last lost. */
   private readonly lostAt = new Map<MemberId, number>()
-  /** A warning for each member whose address has last answered for another cluster, or with another secret. */
+  /** A warning for each member whose address has last answered for another cluster. */
   private readonly foreign = new Map<MemberId, Alarm>()
+  /** The members that have rejected this server's secret at the last dial, each with the warnings that were logged about it. */
+  private readonly withOtherSecret = new Map<MemberId, Set<string>>()
+  private readonly formerPeers: FormerPeers
   private readonly rejections = new Set<string>()
   private isRunning = false
   private readonly bootstrapSteps: BootstrapSteps
@@ -71,6 +80,7 @@ export class Peers {
     this.options = options
     this.events = events
     this.listed = options.members.map((member) => ({ ...member, type: 'voter' }))
+    this.formerPeers = new FormerPeers(options)
     this.bootstrapSteps = new BootstrapSteps(options, {
       store: (bootstrap, done) => events.store(bootstrap, done),
       complete: (bootstrap) => this.complete(bootstrap),
@@ -113,6 +123,32 @@ export class Peers {
     return this.leader !== undefined && this.isConnected(this.leader)
   }
 
+  /** The voters. Until a configuration lists this server, it may know only outdated ones, so all its peers count. */
+  get voters(): readonly Member[] {
+    if (!this.isListed) return [this.own, ...this.wanted]
+
+    return this.all.filter(({ type }) => type === 'voter')
+  }
+
+  /** Whether the current configuration lists this server. */
+  get isListed(): boolean {
+    return this.hellos.isListed(this.hellos.identity.incarnation)
+  }
+
+  /** The other voters to which this server has no connection. */
+  get missingVoters(): readonly Member[] {
+    return this.voters.filter(({ id }) => id !== this.own.id && !this.isConnected(id))
+  }
+
+  /** Whether this server is connected to a majority of the voters, counting itself. */
+  get reachesMajority(): boolean {
+    return 2 * this.missingVoters.length < this.voters.length
+  }
+
+  private get isInWorkingMajority(): boolean {
+    return this.reachesMajority && (this.leader === this.own.id || this.isLeaderConnected)
+  }
+
   /** The members that this server is connected to, but that have not connected back. */
   get undialedBy(): MemberId[] {
     return [...this.links.keys()].filter((id) => this.isConnected(id) && !this.connections.hasDialed(this.incarnationOf(id)))
@@ -132,7 +168,7 @@ export class Peers {
     this.linkAll()
     const bootstrap = this.hellos.begin()
     if (bootstrap === undefined) return
-    if (isOnNetwork) this.bootstrapSteps.beginSingleMember(bootstrap)
+    if (isOnNetwork) this.bootstrapSteps.beginSingleMember(bootstrap, this.formerPeers)
     else this.bootstrapSteps.begin(bootstrap)
   }
 
@@ -143,8 +179,8 @@ export class Peers {
   }
 
   /** Called when the current configuration changes. */
-  configured(configuration: Configuration): void {
-    this.hellos.configured(configuration)
+  configured(configuration: Configuration, position: LogPosition): void {
+    this.hellos.configured(configuration, position)
     // While a wiped member rejoins, its id is listed twice. Skip the old incarnation.
     const servers = configuration.servers.filter(
       (server) =>
@@ -264,9 +300,33 @@ export class Peers {
     }
   }
 
-  /** The listed addresses that answer for another cluster, or with another secret. */
+  /** Called when a machine has asked for this member, and the transport has rejected its secret. */
+  dialedWithWrongSecret(host: string): void {
+    const { bootstrap, incarnation } = this.hellos.identity
+    if (bootstrap === undefined) {
+      if (this.options.members.length === 1) this.formerPeers.record(host)
+      return
+    }
+
+    // A member that is not connected may be the dialer, and is reported by its name.
+    const isFounder = bootstrap.members.every((member) => member.incarnation === incarnation)
+    if (!isFounder || this.wanted.some(({ id }) => !this.isConnected(id))) return
+
+    this.formerPeers.record(host)
+    this.formerPeers.warn()
+  }
+
+  /** Whether the member has rejected this server's secret at the last dial. */
+  rejectsSecret(member: MemberId): boolean {
+    return this.withOtherSecret.has(member)
+  }
+
+  /** The listed addresses that answer for another cluster or with another secret, and the signs of a former cluster. */
   get otherClusters(): readonly Alarm[] {
-    return [...this.foreign].flatMap(([id, alarm]) => (this.links.has(id) ? [alarm] : []))
+    const foreign = [...this.foreign].flatMap(([id, alarm]) => (this.links.has(id) ? [alarm] : []))
+    const rejecting = this.wanted.filter(({ id }) => this.rejectsSecret(id))
+    const wrongSecrets = rejecting.map((member) => wrongSecretAlarm(member, this.isInWorkingMajority))
+    return [...foreign, ...wrongSecrets, ...this.formerPeers.problems]
   }
 
   /** The server that opened this inbound connection. Undefined if no server has sent a hello on it, as for a client. */
@@ -307,8 +367,8 @@ export class Peers {
 
   /** The members in this server's options. A stored list is outdated as soon as the configuration lists this server. */
   private get given(): readonly Member[] {
-    const { options, hellos } = this
-    return options.hasStoredMembers && hellos.isListed(hellos.identity.incarnation) ? [] : options.members
+    const { options } = this
+    return options.hasStoredMembers && this.isListed ? [] : options.members
   }
 
   private optionFor(id: MemberId): Member | undefined {
@@ -346,6 +406,7 @@ export class Peers {
         this.failures.delete(id)
         this.refusals.delete(id)
         this.foreign.delete(id)
+        this.withOtherSecret.delete(id)
         this.connections.opened(incarnation)
         this.events.connected(incarnation)
       },
@@ -365,6 +426,7 @@ export class Peers {
     const isOpen = this.isConnected(id)
     link?.stop()
     this.links.delete(id)
+    this.withOtherSecret.delete(id)
     for (const [incarnation, other] of this.linkTo) {
       if (other !== link) continue
       this.linkTo.delete(incarnation)
@@ -383,6 +445,11 @@ export class Peers {
       if (this.hellos.isBootstrapped && CopycatError.is(error, 'COPYCAT_IDENTITY')) this.events.metOtherCluster(hello)
       throw error
     }
+
+    // A sole voter elects itself without asking anybody. As a second leader, it must not get a connection to the real members.
+    if (!this.hellos.showsOldCopy(hello)) return
+    this.events.foundOldCopy()
+    throw oldCopyError(this.own.id)
   }
 
   /**
@@ -488,10 +555,26 @@ export class Peers {
   private failed(id: MemberId, error: unknown): void {
     this.failures.set(id, error instanceof Error ? error.message : String(error))
     this.noteOtherCluster(id, error)
+    if (CopycatError.is(error, 'COPYCAT_TRANSPORT_AUTHENTICATION')) this.noteOtherSecret(id)
+    else this.withOtherSecret.delete(id)
     if (CopycatError.is(error, 'COPYCAT_IDENTITY') || CopycatError.is(error, 'COPYCAT_FORBIDDEN')) this.refused(id, error)
     // The options of the transport are wrong, so no retry and no other member can help.
     if (CopycatError.is(error, 'COPYCAT_CONFIGURATION')) this.events.refused(error)
     if (!this.isWanted(id)) this.unlink(id)
+  }
+
+  private noteOtherSecret(id: MemberId): void {
+    const member = this.wanted.find((each) => each.id === id)
+    if (member === undefined) return
+
+    const logged = this.withOtherSecret.get(id) ?? new Set<string>()
+    const { message } = wrongSecretAlarm(member, this.isInWorkingMajority)
+    if (this.hellos.isBootstrapped && !logged.has(message)) this.options.logger.warn(message)
+    this.withOtherSecret.set(id, logged.add(message))
+
+    const { voters } = this
+    const rejecting = voters.filter((voter) => this.rejectsSecret(voter.id))
+    if (2 * rejecting.length > voters.length) this.events.secretRejected(wrongSecretError(rejecting))
   }
 
   private noteOtherCluster(id: MemberId, error: unknown): void {
@@ -528,12 +611,6 @@ export class Peers {
 /** What to report if the error of a dial suggests that the member's address belongs to another cluster. */
 function otherClusterAlarm({ id, host, port }: Member, error: unknown): Alarm | undefined {
   const key = `cluster of ${id}`
-  if (CopycatError.is(error, 'COPYCAT_TRANSPORT_AUTHENTICATION')) {
-    const message =
-      `member ${id} at ${host}:${port} rejects this member's secret. Unless their secrets are configured differently, `
-      + 'it has lost its data and started a second cluster. If so, stop it, move its data directory aside and let it join again'
-    return { code: error.code, message, key }
-  }
   if (!CopycatError.is(error, 'COPYCAT_IDENTITY') && !CopycatError.is(error, 'COPYCAT_SPLIT_BRAIN')) return undefined
   const message =
     `${host}:${port} is listed as a member, but answers for another cluster (${error.message}). `

@@ -6,7 +6,7 @@ import { type BootstrapRecord, type Log, type MemberStorage, StorageCorruptionEr
 import type { Backup } from '@copycat/storage/internal'
 import { ConfigurationError, type LogIndex } from '@copycat/utils'
 import type { Configuration, Incarnation } from '@copycat/raft-types'
-import { IdentityError, SplitBrainError } from '../base/errors.ts'
+import { IdentityError, oldCopyError, SplitBrainError } from '../base/errors.ts'
 import type { ResolvedRaftServerOptions } from '../base/options.ts'
 import { describeUnsetClock, isUnsetClock } from '../base/unset-clock.ts'
 import { resolveConflict, SplitBrainWarnings } from '../integrity/split-brain.ts'
@@ -42,6 +42,8 @@ export interface BootstrapEvents extends Omit<NodeEvents, 'configured'> {
   resetAndRejoin(reason: Error, bootstrap?: BootstrapRecord): void
   /** Called when a configuration is committed. */
   configured(configuration: Configuration, peers: Peers): void
+  /** Called repeatedly while a majority of the voters reject this server's secret. */
+  secretRejected(error: Error): void
   /** Called when the server enters its next phase. */
   phaseChanged(phase: ServerPhase): void
   /** Reports the progress of recovery: the log has been read and verified up to this entry. */
@@ -81,7 +83,7 @@ export class NodeBootstrap {
     const { options, runtime, address, isOnNetwork } = this.setup
     const { bootstrap: wasBootstrapped, conflictingClusterId: older } = storage.identity
     this.checkClusterId()
-    if (older !== undefined) throw new SplitBrainError(options.memberId, { own: wasBootstrapped!.clusterId, older })
+    if (older !== undefined) throw this.conflictWith(older)
     // A stored term shows that this member has its initial state already, so it ignores the option `restore`.
     if (options.restore !== undefined && storage.hardState.currentTerm === 0) this.backup = await this.openBackup(options.restore)
     else if (options.restore !== undefined && wasBootstrapped !== undefined)
@@ -103,6 +105,7 @@ export class NodeBootstrap {
           .catch((error: unknown) => this.failed(error))
       },
       metOtherCluster: (hello) => this.metOtherCluster(hello),
+      foundOldCopy: () => void (this.permanentStop ??= this.stopPermanently(hellos.identity.bootstrap!.clusterId)),
       // The bootstrap record must be on disk before late initial members are added to it.
       met: async (unmetMembers) => {
         await this.recovering
@@ -120,6 +123,7 @@ export class NodeBootstrap {
         this.events.reached(server, false)
       },
       refused: (error) => this.failed(error),
+      secretRejected: (error) => this.events.secretRejected(error),
     })
     if (wasBootstrapped !== undefined) await this.recover(() => this.run(wasBootstrapped, members, true))
     if (this.isStopped) return
@@ -244,7 +248,7 @@ export class NodeBootstrap {
         return this.events.resetAndRejoin(new IdentityError(reason), theirs)
       }
       case 'stop':
-        this.permanentStop ??= this.stopPermanently(clusters)
+        this.permanentStop ??= this.stopPermanently(clusters.older)
     }
   }
 
@@ -252,12 +256,19 @@ export class NodeBootstrap {
    * Stores on disk that an older cluster lists this server, and only then fails. An application may exit as soon as it hears of
    * the failure. Without that record, its supervisor would restart the server, which would serve until the next hello.
    */
-  private async stopPermanently(clusters: { readonly own: string; readonly older: string }): Promise<void> {
-    const { memberId, logger } = this.setup.options
+  private async stopPermanently(older: string): Promise<void> {
+    const { logger } = this.setup.options
     await this.storage
-      .storeConflict(clusters.older)
+      .storeConflict(older)
       .catch((error: unknown) => logger.error('cannot record why this server is stopping', error))
-    this.failed(new SplitBrainError(memberId, clusters))
+    this.failed(this.conflictWith(older))
+  }
+
+  /** If the cluster that claims this server has its own id, then it has gone on without this copy of the directory. */
+  private conflictWith(older: string): Error {
+    const { memberId, bootstrap } = this.storage.identity
+    const own = bootstrap!.clusterId
+    return older === own ? oldCopyError(memberId) : new SplitBrainError(memberId, { own, older })
   }
 
   /** Stores whether the cluster has other voters. Only then may this server quarantine corrupt files and fetch the data again. */

@@ -1,5 +1,6 @@
 import { HeapBuffer } from '@copycat/buffer'
 import { ProtocolError } from '@copycat/protocol'
+import type { LogPosition } from '@copycat/raft-types'
 import { readCapabilities, writeCapabilities } from '@copycat/replicated-state'
 import type { Capabilities } from '@copycat/state-machine/runtime'
 import type { BootstrapRecord } from '@copycat/storage'
@@ -13,7 +14,8 @@ export const serverVersions: { readonly min: number; readonly max: number } = Ob
  * The handshake message between two servers. On the wire: u16 version min, u16 version max, u32 features, u32 member, u32 to,
  * string incarnation, string host, u16 port, u64 bytes of memory, the bootstrap ({@link writeBootstrap}); the capabilities;
  * string backup, u64 wall clock, u8 whether the receiver is listed, u32 process id,
- * u16 count of initial members, and a u32 id for each. Strings are a varint of their length in bytes and UTF-8.
+ * u16 count of initial members, and a u32 id for each; u64 index and u64 term of `otherVotersAt`.
+ * Strings are a varint of their length in bytes and UTF-8.
  */
 export interface Hello {
   readonly minVersion: number
@@ -42,6 +44,8 @@ export interface Hello {
   readonly listsReceiver: boolean
   /** The ids with which the sender would bootstrap a cluster, in ascending order. Empty: it never bootstraps one. */
   readonly initialMembers: readonly MemberId[]
+  /** The position of the sender's configuration, if that has a voter other than `to`. Otherwise absent, and 0 on the wire. */
+  readonly otherVotersAt?: LogPosition
 }
 
 /** The bytes of memory that a member has announced for the state. */
@@ -65,6 +69,7 @@ export function encodeHello(hello: Hello): Uint8Array {
   out.writeString(hello.backup).writeSafeInteger(hello.wall).writeUint8(Number(hello.listsReceiver))
   out.writeUint32(hello.processId).writeUint16(hello.initialMembers.length)
   for (const id of hello.initialMembers) out.writeUint32(id)
+  out.writeSafeInteger(hello.otherVotersAt?.index ?? 0).writeSafeInteger(hello.otherVotersAt?.term ?? 0)
   return out.flip().readBytes(out.remaining)
 }
 
@@ -88,7 +93,9 @@ export function decodeHello(bytes: Uint8Array): Hello {
     const backup = input.readString()
     const [wall, listsReceiver, processId] = [input.readSafeInteger(), input.readUint8() === 1, input.readUint32()]
     const initialMembers = Array.from({ length: input.readUint16() }, () => input.readUint32())
-    return { ...head, capabilities, backup, wall, listsReceiver, processId, initialMembers }
+    const otherVotersAt = { index: input.readSafeInteger(), term: input.readSafeInteger() }
+    const hello = { ...head, capabilities, backup, wall, listsReceiver, processId, initialMembers }
+    return otherVotersAt.index === 0 ? hello : { ...hello, otherVotersAt }
   } catch (error) {
     throw new ProtocolError('a hello is malformed', { cause: error })
   }

@@ -69,6 +69,7 @@ const memberHello: Hello = {
   capabilities: new Map([['map', { revision: 2, operations: new Map([['put', 1]]) }]]),
   backup: 'b1',
   listsReceiver: true,
+  otherVotersAt: { index: 70, term: 3 },
   initialMembers: [],
 }
 

@@ -34,7 +34,10 @@ export interface Identity {
   readonly incarnation: string
   /** Undefined until the cluster is bootstrapped. */
   readonly bootstrap: BootstrapRecord | undefined
-  /** Set if this member has stopped because an older cluster also lists it as a member: the id of that cluster. */
+  /**
+   * Set if this member has stopped because an older cluster also lists it as a member: the id of that cluster. It is the member's
+   * own cluster id if the directory is a copy from before that cluster grew.
+   */
   readonly conflictingClusterId?: string
 }
 

@@ -44,7 +44,8 @@ export class Handshake {
   /** This side's preface, and its nonce if it has one. The connection must send them immediately. */
   readonly initialBytes: Uint8Array
   private readonly own: Preface
-  private readonly options: HandshakeOptions
+  // Fields that hold secrets are `#private`, so that printing this object does not show them.
+  readonly #options: HandshakeOptions
   private readonly reader: PrefaceReader
   private peer: Preface | undefined
   private peerNonce: Uint8Array | undefined
@@ -57,10 +58,12 @@ export class Handshake {
   identity: PeerIdentity | undefined
   /** Whether both sides have agreed on a protocol and, if authentication is required, on a secret. */
   isComplete = false
+  /** Whether the peer has asked for this side's member id, and was rejected for its secret. */
+  wasSoughtWithWrongSecret = false
 
   constructor(options: HandshakeOptions) {
     const { transportName, maxFrameBytes, heartbeatInterval, authentication, checksum, role } = options
-    this.options = options
+    this.#options = options
     this.reader = new PrefaceReader(checksum)
     this.own = {
       minVersion: framingVersions.min,
@@ -90,7 +93,7 @@ export class Handshake {
 
   /** Whether this is the accepting side, and the peer has sent a compatible preface. */
   get hasAcceptedPreface(): boolean {
-    return this.options.role === 'accepting' && this.peer !== undefined
+    return this.#options.role === 'accepting' && this.peer !== undefined
   }
 
   /**
@@ -118,7 +121,7 @@ export class Handshake {
     const taken = this.reader.push(chunk)
     const peer = this.reader.preface()
     if (peer === undefined) return taken
-    const { authentication, role } = this.options
+    const { authentication, role } = this.#options
     if (role === 'accepting' && authentication?.secrets.length === 0 && authentication.withoutSecret === undefined)
       throw new TransportError(
         'COPYCAT_TRANSPORT_HANDSHAKE',
@@ -136,7 +139,7 @@ export class Handshake {
   }
 
   private pushAuthentication(chunk: Uint8Array, reply: (bytes: Uint8Array) => void): number {
-    const { authentication } = this.options
+    const { authentication } = this.#options
     const taken = Math.min(this.collected.length - this.collectedLength, chunk.length)
     this.collected.set(chunk.subarray(0, taken), this.collectedLength)
     this.collectedLength += taken
@@ -144,25 +147,26 @@ export class Handshake {
     this.collectedLength = 0
     if (authentication === undefined) this.isComplete = true
     else if (this.peerNonce === undefined) this.takeNonce(authentication, reply)
-    else if (this.options.role === 'dialing') this.takeAnswer(authentication, this.collected)
+    else if (this.#options.role === 'dialing') this.takeAnswer(authentication, this.collected)
     else this.takeProof(authentication, this.collected, reply)
     return taken
   }
 
   private takeNonce(authentication: Authentication, reply: (bytes: Uint8Array) => void): void {
     this.peerNonce = this.collected.slice()
-    if (this.options.role !== 'dialing') return
+    if (this.#options.role !== 'dialing') return
     reply(makeProof(authentication, authentication.secrets[0]!.bytes, 'dialing', this.proofInput()))
   }
 
   private takeProof(authentication: Authentication, proof: Uint8Array, reply: (bytes: Uint8Array) => void): void {
     const secret = matchingSecret(authentication, 'dialing', this.proofInput(), proof)
+    const wanted = Number(new DataView(this.peerNonce!.buffer).getBigUint64(0, true))
     if (secret === undefined) {
+      this.wasSoughtWithWrongSecret = wanted === this.#options.memberId
       reply(refusals.secret.slice())
       throw new TransportError('COPYCAT_TRANSPORT_AUTHENTICATION', 'the peer does not know the secret')
     }
-    const wanted = Number(new DataView(this.peerNonce!.buffer).getBigUint64(0, true))
-    const { memberId = wanted } = this.options
+    const { memberId = wanted } = this.#options
     if (wanted !== 0 && wanted !== memberId) {
       reply(refusals.member.slice())
       throw new TransportError(
@@ -181,7 +185,7 @@ export class Handshake {
     if (isSameDigest(answer, refusals.member))
       throw new TransportError(
         'COPYCAT_TRANSPORT_HANDSHAKE',
-        `another member answers at the address of member ${this.options.memberId}`,
+        `another member answers at the address of member ${this.#options.memberId}`,
       )
     // The answer must use the secret with which this side has made its proof.
     const secret = authentication.secrets[0]!.bytes
@@ -193,7 +197,7 @@ export class Handshake {
   private complete(authentication: Authentication, secret: Uint8Array): void {
     this.isComplete = true
     if (authentication.channelBinding !== undefined) return
-    const { role } = this.options
+    const { role } = this.#options
     const tagsOf = (sender: ConnectionRole): BatchTags => makeTags(authentication, secret, sender, this.proofInput())
     this.tags = { outgoing: tagsOf(role), incoming: tagsOf(role === 'dialing' ? 'accepting' : 'dialing') }
   }
@@ -201,7 +205,7 @@ export class Handshake {
   private proofInput(): ProofInput {
     const own = { preface: this.initialBytes.subarray(0, prefaceBytes), nonce: this.initialBytes.subarray(prefaceBytes) }
     const peer = { preface: this.reader.bytes, nonce: this.peerNonce! }
-    const [dialing, accepting] = this.options.role === 'dialing' ? [own, peer] : [peer, own]
+    const [dialing, accepting] = this.#options.role === 'dialing' ? [own, peer] : [peer, own]
     return {
       dialingPreface: dialing.preface,
       acceptingPreface: accepting.preface,
