@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { inspect } from 'node:util'
 import { LocalNetwork, LocalTransport } from '@copycat/transport-local'
 import { silentLogger } from '@copycat/utils'
 import { describe, expect, it, onTestFinished } from 'vitest'
@@ -33,6 +34,14 @@ async function* eventsOf(response: Response): AsyncGenerator<Partial<PageMessage
     }
   }
 }
+
+it('does not show its token when it is printed', async () => {
+  const transport = new LocalTransport({ network: new LocalNetwork(), logger: silentLogger })
+  const options = { members: ['nobody:5001'], transport, token }
+  await using served = await serveConsole(options)
+  const objects = [served, consoleHandler(options)]
+  expect(inspect(objects, { depth: Infinity, showHidden: true }) + JSON.stringify(objects)).not.toContain(token)
+})
 
 describe('a console whose cluster is not there', () => {
   async function serve(): Promise<string> {

@@ -17,12 +17,13 @@ export class CopycatReplicaBuilder<Replica> implements Builder<Replica> {
   static readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'CopycatReplicaBuilder')
 
   private readonly make: (options: AnyReplicaOptions) => Replica
-  private readonly options: Collected
+  // The options of a worker thread hold secrets. In a `#private` field, printing this object does not show them.
+  readonly #options: Collected
 
   /** @param make constructs the replica from the collected options. */
   constructor(make: (options: AnyReplicaOptions) => Replica, options: Collected = {}) {
     this.make = make
-    this.options = options
+    this.#options = options
   }
 
   withMemberId(memberId: MemberId): CopycatReplicaBuilder<Replica> {
@@ -80,11 +81,11 @@ export class CopycatReplicaBuilder<Replica> implements Builder<Replica> {
 
   /** Sets any options, including those that have no method of their own. */
   with(options: Collected): CopycatReplicaBuilder<Replica> {
-    return new CopycatReplicaBuilder(this.make, { ...this.options, ...options })
+    return new CopycatReplicaBuilder(this.make, { ...this.#options, ...options })
   }
 
   /** Constructs the replica. Call its `open()` to start it. @throws {ConfigurationError} */
   build(): Replica {
-    return this.make(this.options as AnyReplicaOptions)
+    return this.make(this.#options as AnyReplicaOptions)
   }
 }

@@ -64,7 +64,8 @@ type OpeningServer = Pick<HostedServer, 'server' | 'health'>
 export class CopycatReplica extends ForwardingCopycat implements Copycat {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'CopycatReplica')
 
-  private readonly options: AnyReplicaOptions
+  // The options of a worker thread hold secrets. In a `#private` field, printing this object does not show them.
+  readonly #options: AnyReplicaOptions
   private readonly context: Context
   private readonly logger: Logger
   private readonly startServer: StartServer
@@ -97,7 +98,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
       logger: this.logger,
       ...(typeof recovery === 'function' && { recovery: bindAsyncContext(recovery) }),
     }
-    this.options = Object.freeze(named)
+    this.#options = Object.freeze(named)
     this.startServer = named.thread === 'worker' ? inWorker(named, this.context, this.logger) : inThisThread(named)
     this.states = new Listeners(listenerLogger(this.logger, this.context))
     this.failures = new Listeners(listenerLogger(this.logger, this.context))
@@ -178,7 +179,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
 
   override async create<R extends Resource>(path: string, type: ResourceType<R>, options?: CallOptions): Promise<R> {
     const { client } = this
-    checkIsListed(type, this.options)
+    checkIsListed(type, this.#options)
     return client.create(path, type, options)
   }
 
@@ -225,7 +226,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
    * about a second longer than `timeout`, even without a majority.
    * @throws (rejects) {ConfigurationError}
    */
-  async drain({ timeout = this.options.drainTimeout ?? 10_000 }: ClientDrainOptions = {}): Promise<void> {
+  async drain({ timeout = this.#options.drainTimeout ?? 10_000 }: ClientDrainOptions = {}): Promise<void> {
     checkDuration('timeout', timeout, { allowZero: true })
     const transfer = Math.min(timeout / 2, transferTimeout)
     const leave = (client: CopycatClient): Promise<void> => client.drain({ timeout: timeout - transfer })
@@ -266,7 +267,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
   }
 
   private async start(begun: (() => void) | undefined): Promise<void> {
-    const { signal: given } = this.options
+    const { signal: given } = this.#options
     const abort = (): void => this.opening.abort(given?.reason)
     given?.addEventListener('abort', abort, { once: true })
     if (given?.aborted === true) abort()
@@ -301,9 +302,9 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
         context: this.context,
         logger: this.logger,
         signal,
-        ...(await serializerOf(this.options)),
+        ...(await serializerOf(this.#options)),
         ...picked(
-          this.options,
+          this.#options,
           'sessionTimeout',
           'openTimeout',
           'callTimeout',

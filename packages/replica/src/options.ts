@@ -114,7 +114,8 @@ export function checkReplicaOptions(options: AnyReplicaOptions): void {
   if (thread === 'worker') return
   if (thread !== undefined && thread !== 'main') throw new ConfigurationError('thread', thread, "must be 'main' or 'worker'")
   if (!hasMethods(storage, 'open')) throw new ConfigurationError('storage', storage, 'must be a Storage')
-  if (!hasMethods(transport, 'connect', 'listen')) throw new ConfigurationError('transport', transport, 'must be a Transport')
+  if (!hasMethods(transport, 'connect', 'listen'))
+    throw new ConfigurationError('transport', typeof transport === 'object' ? '(hidden)' : transport, 'must be a Transport')
 }
 
 /**

@@ -20,13 +20,14 @@ export interface NodeDuplex {
 /** A duplex stream of Node.js, such as a connected socket, as a {@link ByteStream}. */
 export class DuplexByteStream implements ByteStream {
   readonly remoteAddress: string
-  private readonly socket: NodeDuplex
+  // A TLS socket leads to the private key. In a `#private` field, printing a connection does not show it.
+  readonly #socket: NodeDuplex
   private closeCallback: ((reason: CloseReason) => void) | undefined
   private error: Error | undefined
 
   /** @param remoteAddress for error messages, because a closed socket no longer knows its peer's address. */
   constructor(socket: NodeDuplex, remoteAddress: string) {
-    this.socket = socket
+    this.#socket = socket
     this.remoteAddress = remoteAddress
     // A TLS socket stays open after it has reported a corrupted record.
     socket.on('error', (error) => this.destroy(error))
@@ -39,11 +40,11 @@ export class DuplexByteStream implements ByteStream {
   }
 
   get queuedBytes(): number {
-    return this.socket.writableLength
+    return this.#socket.writableLength
   }
 
   write(parts: Parts): boolean {
-    const { socket } = this
+    const socket = this.#socket
     if (parts.length === 1) {
       socket.write(parts[0]!)
     } else {
@@ -57,22 +58,22 @@ export class DuplexByteStream implements ByteStream {
   }
 
   onDrain(callback: () => void): void {
-    this.socket.on('drain', callback)
+    this.#socket.on('drain', callback)
   }
 
   onData(callback: (chunk: Uint8Array) => void): void {
     // A plain Uint8Array, because `slice` of a Buffer does not copy.
-    this.socket.on('data', (chunk) => callback(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.byteLength)))
+    this.#socket.on('data', (chunk) => callback(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.byteLength)))
     // A listener does not resume a stream that was paused explicitly, for example by an earlier handshake.
-    this.socket.resume()
+    this.#socket.resume()
   }
 
   pause(): void {
-    this.socket.pause()
+    this.#socket.pause()
   }
 
   resume(): void {
-    this.socket.resume()
+    this.#socket.resume()
   }
 
   onClose(callback: (reason: CloseReason) => void): void {
@@ -80,12 +81,12 @@ export class DuplexByteStream implements ByteStream {
   }
 
   end(): void {
-    this.socket.end()
+    this.#socket.end()
   }
 
   destroy(error?: Error): void {
     this.error ??= error
-    this.socket.destroy()
+    this.#socket.destroy()
   }
 
   private closed(reason: CloseReason): void {

@@ -17,16 +17,17 @@ const reachingCalls: ReadonlySet<string | undefined> = new Set(['getaddrinfo', '
 /** An open WebSocket of `ws` as a byte stream. */
 export class NodeByteStream implements ByteStream {
   readonly remoteAddress: string
-  private readonly webSocket: WebSocket
-  private readonly socket: Socket
+  // A TLS socket leads to the private key. In a `#private` field, printing a connection does not show it.
+  readonly #webSocket: WebSocket
+  readonly #socket: Socket
   private readonly received = new EarlyChunks()
   private closeCallback: ((reason: CloseReason) => void) | undefined
   private error: Error | undefined
 
   /** @param socket the socket of the WebSocket. */
   constructor(webSocket: WebSocket, socket: Socket, remoteAddress: string) {
-    this.webSocket = webSocket
-    this.socket = socket
+    this.#webSocket = webSocket
+    this.#socket = socket
     this.remoteAddress = remoteAddress
     webSocket.on('message', (data, isBinary) => this.receive(data, isBinary))
     webSocket.on('error', (error) => this.destroy(error))
@@ -34,11 +35,12 @@ export class NodeByteStream implements ByteStream {
   }
 
   get queuedBytes(): number {
-    return this.webSocket.bufferedAmount
+    return this.#webSocket.bufferedAmount
   }
 
   write(parts: Parts): boolean {
-    const { socket, webSocket } = this
+    const socket = this.#socket
+    const webSocket = this.#webSocket
     if (webSocket.readyState !== WebSocket.OPEN) return true
     socket.cork()
     for (const part of parts) if (part.length > 0) webSocket.send(part)
@@ -49,7 +51,7 @@ export class NodeByteStream implements ByteStream {
   }
 
   onDrain(callback: () => void): void {
-    this.socket.on('drain', callback)
+    this.#socket.on('drain', callback)
   }
 
   onData(callback: (chunk: Uint8Array) => void): void {
@@ -57,11 +59,11 @@ export class NodeByteStream implements ByteStream {
   }
 
   pause(): void {
-    this.webSocket.pause()
+    this.#webSocket.pause()
   }
 
   resume(): void {
-    this.webSocket.resume()
+    this.#webSocket.resume()
   }
 
   onClose(callback: (reason: CloseReason) => void): void {
@@ -69,12 +71,12 @@ export class NodeByteStream implements ByteStream {
   }
 
   end(): void {
-    this.webSocket.close(1000)
+    this.#webSocket.close(1000)
   }
 
   destroy(error?: Error): void {
     this.error ??= error
-    this.webSocket.terminate()
+    this.#webSocket.terminate()
   }
 
   private receive(data: RawData, isBinary: boolean): void {

@@ -37,7 +37,8 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
   readonly checked: Promise<unknown>
   /** Set when calls are no longer accepted. It resolves when the directory and the port are free, and never rejects. */
   closed: Promise<void> | undefined
-  private readonly request: Request
+  // Fields that hold secrets are `#private`, so that printing this object does not show them.
+  readonly #request: Request
   private readonly context = new SystemContext()
   private readonly prepared: Promise<RoleRunner>
   private readonly opening: Promise<Opened>
@@ -57,7 +58,7 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
 
   constructor(request: Request) {
     super()
-    this.request = request
+    this.#request = request
     this.logger = loggerOf(request.options.logger ?? warningLogger(), 'copycat', this.context)
     const logger = listenerLogger(this.logger, this.context)
     this.failures = new Listeners(logger)
@@ -105,7 +106,7 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
 
   async joinToken(): Promise<string> {
     // A member may not know its cluster before it has opened. A client asks the members, which needs no session.
-    if (this.role === 'member') await this.openedWithin({ timeout: this.request.options.callTimeout ?? 30_000 })
+    if (this.role === 'member') await this.openedWithin({ timeout: this.#request.options.callTimeout ?? 30_000 })
     return this.runner!.joinToken()
   }
 
@@ -151,7 +152,7 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
 
   async drain(options: ClientDrainOptions = {}): Promise<void> {
     checkOptions(options, { timeout: (option, value) => checkDuration(option, value, { allowZero: true }) }, 'drain(options)')
-    const { timeout = this.request.options.drainTimeout ?? 10_000 } = options
+    const { timeout = this.#request.options.drainTimeout ?? 10_000 } = options
     if (this.opened === undefined || this.closed !== undefined) return this.end()
     this.quiesce()
     this.draining ??= withoutAsyncContext(() => this.runner!.drain(timeout).finally(() => this.end()))
@@ -183,7 +184,8 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
   }
 
   private async prepare(): Promise<RoleRunner> {
-    const { request, logger } = this
+    const { logger } = this
+    const request = this.#request
     let plan: Plan | undefined
     try {
       plan = await planOf(request)
@@ -215,7 +217,7 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
   private notOpened(error: unknown): void {
     if (this.closed !== undefined) return
     // With `waitForCluster: false`, possibly nobody awaits the opening, so log the error.
-    if (this.runner !== undefined && this.request.options.waitForCluster === false) this.logger.error('failed to open', error)
+    if (this.runner !== undefined && this.#request.options.waitForCluster === false) this.logger.error('failed to open', error)
     this.failed(error instanceof Error ? error : new Error(String(error)))
   }
 

@@ -110,7 +110,8 @@ const rules: OptionRules<OpenCopycatOptions> = {
 
 /** @throws {ConfigurationError} */
 export function checkOpenOptions(options: OpenCopycatOptions): void {
-  checkOptions(options, rules, 'openCopycat(options)')
+  // A string is probably a join token, which the error must not repeat.
+  checkOptions(typeof options === 'string' ? '(hidden)' : options, rules, 'openCopycat(options)')
   if (options.thread === 'worker' && typeof options.transport === 'function') {
     const rule = "must be the URL of its module for thread: 'worker', such as new URL('./transport.js', import.meta.url)"
     throw new ConfigurationError('transport', 'a function', rule)

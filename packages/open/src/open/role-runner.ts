@@ -50,8 +50,9 @@ export class RoleRunner {
   server: ReplicaServer | undefined
   /** The member that this process runs, once it is open. */
   private replica: CopycatReplica | undefined
-  private readonly plan: Plan
-  private readonly request: Request
+  // Fields that hold secrets are `#private`, so that printing this object does not show them.
+  readonly #plan: Plan
+  readonly #request: Request
   private readonly logger: Logger
   private readonly events: RoleEvents
   /** The replica or client that handles the application's calls. */
@@ -65,8 +66,8 @@ export class RoleRunner {
 
   /** @throws {ConfigurationError} */
   constructor(request: Request, plan: Plan, logger: Logger, events: RoleEvents) {
-    this.request = request
-    this.plan = plan
+    this.#request = request
+    this.#plan = plan
     this.logger = logger
     this.events = events
     this.begun = new Promise((resolve) => (this.begin = resolve))
@@ -75,10 +76,10 @@ export class RoleRunner {
 
   /** A local or temporary cluster has no fixed port, so this names the one that its member uses now. */
   get connection(): CopycatInstance['connection'] {
-    const { members, transport } = this.plan.client
-    const { kind } = this.request.placement
+    const { members, transport } = this.#plan.client
+    const { kind } = this.#request.placement
     if (kind === 'member' || kind === 'client') return { members, transport }
-    return { members: [localMember(this.replica?.server.address.port ?? this.plan.directory?.listening?.port)], transport }
+    return { members: [localMember(this.replica?.server.address.port ?? this.#plan.directory?.listening?.port)], transport }
   }
 
   /** Resolves, once the cluster is found, with the replica or client that handles the application's calls. */
@@ -86,7 +87,7 @@ export class RoleRunner {
     try {
       const owner = await this.openMember()
       this.begin()
-      if (owner !== undefined) await checkDirectoryMember(this.request, owner)
+      if (owner !== undefined) await checkDirectoryMember(this.#request, owner)
       if (this.replica === undefined) await this.openClient(await this.findOwner(owner))
     } catch (error) {
       throw this.explained(this.openingFailure ?? error)
@@ -104,7 +105,9 @@ export class RoleRunner {
 
   /** @throws (rejects) as `CopycatInstance.joinToken`. */
   async joinToken(): Promise<string> {
-    const { server, request, plan } = this
+    const { server } = this
+    const request = this.#request
+    const plan = this.#plan
     if (request.placement.kind === 'local' || request.placement.kind === 'temporary') throw noTokenWithoutAddress()
     return issueJoinToken(plan.secrets, async () => {
       if (server !== undefined) return { ...server.status, members: server.cluster.members }
@@ -147,13 +150,15 @@ export class RoleRunner {
       await stopped
       await this.replica?.close()
     } finally {
-      await this.plan.transport.close()
+      await this.#plan.transport.close()
     }
   }
 
   /** Opens the replica, if this process is a member and gets the directory lock. @returns the pid that holds the lock instead. */
   private async openMember(): Promise<number | undefined> {
-    const { current: replica, plan, request } = this
+    const { current: replica } = this
+    const request = this.#request
+    const plan = this.#plan
     if (!(replica instanceof CopycatReplica)) return undefined
     const { directory } = plan
     const owner = await directory?.owner({ wait: false })
@@ -191,8 +196,8 @@ export class RoleRunner {
    * @throws (rejects) {TransportError} if it is already certain that the local cluster will not answer.
    */
   private async findOwner(pid: number | undefined): Promise<string | undefined> {
-    const { placement, options } = this.request
-    const { directory, member } = this.plan
+    const { placement, options } = this.#request
+    const { directory, member } = this.#plan
     if (placement.kind !== 'local' || directory === undefined) return pid === undefined ? undefined : `process ${pid}`
     // Without an owner, a standby starts the member itself, and a client that does not wait for its cluster can be patient.
     const needsOwner = member === undefined && options.waitForCluster !== false
@@ -207,7 +212,7 @@ export class RoleRunner {
 
   /** The server logs whom it waits for as info, which the default logger drops, and warns only much later. */
   private async announceWaiting(replica: CopycatReplica, announced: Set<string>): Promise<void> {
-    if (this.request.options.logger !== undefined || this.request.placement.kind === 'local') return
+    if (this.#request.options.logger !== undefined || this.#request.placement.kind === 'local') return
     const health = await replica.health().catch(() => undefined)
     const { message = '' } = health?.problems[0] ?? {}
     // While the others are simply not started yet, the errors of connecting to them are noise.
@@ -219,7 +224,9 @@ export class RoleRunner {
   }
 
   private async openClient(owner: string | undefined): Promise<void> {
-    const { plan, request, logger } = this
+    const { logger } = this
+    const request = this.#request
+    const plan = this.#plan
     const mayWait = plan.member !== undefined || request.options.waitForCluster === false
     const { openTimeout = mayWait ? Infinity : clientOpenTimeout } = request.options
     this.events.announce(describePlace(request, owner))
@@ -240,10 +247,11 @@ export class RoleRunner {
   }
 
   private get adviceForClient(): string {
-    const { placement, settings } = this.request
+    const { placement, settings } = this.#request
     if (placement.kind === 'local' || placement.kind === 'temporary')
       return 'Check that the application hosting the local cluster is running and is not paused in a debugger'
-    if (settings.stored?.hasMembers === true) return 'Check that a majority of the members are running'
+    if (settings.stored?.hasMembers === true)
+      return 'Check that a majority of the members are running. If they are gone for good, see "Lost majority" in the manual'
     const { members, secret, clusterId } = settings.sources
     const names = settings.clusterId === undefined ? `${members} and ${secret}` : `${members}, ${secret} and ${clusterId}`
     const advice = `Check that a majority of the members are running, and that ${names} match their settings`
@@ -267,7 +275,7 @@ export class RoleRunner {
   }
 
   private async run(replica: CopycatReplica): Promise<void> {
-    const { directory } = this.plan
+    const { directory } = this.#plan
     this.replica = replica
     this.server = replica.server
     directory?.recordStart()
@@ -276,7 +284,7 @@ export class RoleRunner {
       // `onFailure` also fires if only the replica's own session has ended, which a standby does not use.
       if (replica === this.current || replica.server.state === 'failed') this.events.failed(failure)
     })
-    const { placement, settings } = this.request
+    const { placement, settings } = this.#request
     if (placement.kind === 'local') await directory?.recordPort(replica.server.address.port)
     if (settings.stored === undefined) return
     this.memberFile = new MemberFileUpdater(directory!.path, replica.server, this.logger)
@@ -284,7 +292,7 @@ export class RoleRunner {
   }
 
   private explained(error: unknown): unknown {
-    const { placement, settings } = this.request
+    const { placement, settings } = this.#request
     const isListed = placement.kind === 'member' && settings.stored?.hasMembers !== true
     if (isListed && CopycatError.is(error, 'COPYCAT_TRANSPORT_ADDRESS_IN_USE')) {
       const { memberId, members } = settings.sources

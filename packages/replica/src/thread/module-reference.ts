@@ -33,8 +33,7 @@ export function plainReference(given: unknown, option: string): ModuleReference 
   if (!(typeof module === 'string' || module instanceof URL) || typeof name !== 'string') {
     throw new ConfigurationError(
       option,
-      // Show only the class name in the error, because a transport object may hold secrets.
-      typeof given === 'object' && given !== null && 'moduleReference' in given ? `a ${given.constructor.name}` : given,
+      withoutContent(given),
       'must be built in and have only plain options, or be { module, export, options }, so that the thread can construct it',
     )
   }
@@ -50,9 +49,20 @@ export function plainData(value: unknown, option: string): unknown {
     const inner =
       typeof value === 'object' && value !== null ? Object.entries(value).find(([, part]) => !isPlain(part)) : undefined
     if (inner === undefined)
-      throw new ConfigurationError(option, value, 'must be plain data, because it is sent to another thread')
-    throw new ConfigurationError(`${option}.${inner[0]}`, inner[1], 'must be plain data, because it is sent to another thread')
+      throw new ConfigurationError(option, withoutContent(value), 'must be plain data, because it is sent to another thread')
+    throw new ConfigurationError(
+      `${option}.${inner[0]}`,
+      withoutContent(inner[1]),
+      'must be plain data, because it is sent to another thread',
+    )
   }
+}
+
+/** Errors show only the class of an object, because a transport and its options may hold secrets. */
+function withoutContent(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value
+
+  return isPlainObject(value) ? '(hidden)' : `a ${(value as object).constructor.name}`
 }
 
 function isPlain(value: unknown): boolean {

@@ -13,7 +13,7 @@ const kindOffset = 8
  */
 export class BatchTags {
   private readonly mac: Mac
-  private readonly key: Uint8Array
+  readonly #key: Uint8Array
   private readonly number = new Uint8Array(8)
   private readonly view = new DataView(this.number.buffer)
   /**
@@ -24,7 +24,7 @@ export class BatchTags {
 
   constructor(mac: Mac, key: Uint8Array) {
     this.mac = mac
-    this.key = key
+    this.#key = key
   }
 
   /** Returns the tag of the next batch. @param parts the batch without its tag. The first part has the first frame header. */
@@ -32,7 +32,7 @@ export class BatchTags {
     const number = parts[0]![kindOffset]! >= FrameKind.ping ? this.heartbeats++ : this.others++
     this.view.setUint32(0, number, true)
     this.view.setUint32(4, number / 2 ** 32, true)
-    return this.mac(this.key, this.number, parts).subarray(0, tagBytes)
+    return this.mac(this.#key, this.number, parts).subarray(0, tagBytes)
   }
 
   /** Whether the batch from `start` to `end` begins with the tag of the next batch. */

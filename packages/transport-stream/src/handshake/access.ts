@@ -22,7 +22,7 @@ export interface AccessOptions {
 
 /** Decides how each side of a connection authenticates, and which role it then gets. */
 export class Access {
-  private secrets: readonly KnownSecret[]
+  #secrets: readonly KnownSecret[]
   private readonly isInsecure: boolean
   private readonly mac: Mac
 
@@ -31,14 +31,14 @@ export class Access {
     checkOptions(options, { secrets: true, insecure: true } satisfies OptionRules<AccessOptions>)
     const { secrets, insecure = false } = options
     if (typeof insecure !== 'boolean') throw new ConfigurationError('insecure', insecure, 'must be true or false')
-    this.secrets = secrets === undefined ? [] : resolveSecrets(secrets)
+    this.#secrets = secrets === undefined ? [] : resolveSecrets(secrets)
     this.isInsecure = insecure
     this.mac = mac
   }
 
   /** Uses these secrets for new connections. @throws {ConfigurationError} if they are invalid; nothing has changed then. */
   replaceSecrets(secrets: Secrets): void {
-    this.secrets = resolveSecrets(secrets)
+    this.#secrets = resolveSecrets(secrets)
   }
 
   /**
@@ -46,10 +46,10 @@ export class Access {
    * @throws {ConfigurationError} if the secrets of several clients are known, but not those of the members.
    */
   get dialing(): Authentication | undefined {
-    const [first] = this.secrets
+    const [first] = this.#secrets
     if (first === undefined) return undefined
     const { role, name } = first.identity
-    if (role === 'client' && this.secrets.some(({ identity }) => identity.name !== name))
+    if (role === 'client' && this.#secrets.some(({ identity }) => identity.name !== name))
       throw new ConfigurationError(
         'secrets',
         '(hidden)',
@@ -67,12 +67,12 @@ export class Access {
    */
   accepting(host: string, certified?: PeerIdentity): Authentication {
     const withoutSecret = certified === undefined ? this.identityByAddress(host) : this.identityByCertificate(certified)
-    return { ...this.with(this.secrets), ...(withoutSecret !== undefined && { withoutSecret }) }
+    return { ...this.with(this.#secrets), ...(withoutSecret !== undefined && { withoutSecret }) }
   }
 
   /** Whether any secret is configured. */
   get hasSecrets(): boolean {
-    return this.secrets.length > 0
+    return this.#secrets.length > 0
   }
 
   /**
@@ -101,7 +101,7 @@ export class Access {
   }
 
   private has(role: PeerIdentity['role']): boolean {
-    return this.secrets.some(({ identity }) => identity.role === role)
+    return this.#secrets.some(({ identity }) => identity.role === role)
   }
 
   private with(secrets: readonly KnownSecret[]): Authentication {
