@@ -869,6 +869,9 @@ importers:
       '@copycat/open':
         specifier: workspace:*
         version: link:../open
+      '@copycat/raft':
+        specifier: workspace:*
+        version: link:../raft
       '@copycat/resources-collections':
         specifier: workspace:*
         version: link:../resources-collections

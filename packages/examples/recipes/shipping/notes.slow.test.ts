@@ -60,7 +60,7 @@ class Box {
   }
 }
 
-it('goes from one box to three, replaces one, and goes back to one', { timeout: 300_000 }, async () => {
+it('goes from one box to three, replaces one, goes back to one, and restores its data', { timeout: 300_000 }, async () => {
   const bundle = path.join(mkdtempSync(path.join(tmpdir(), 'copycat-shipping-')), 'notes.cjs')
   onTestFinished(() => rmSync(path.dirname(bundle), { recursive: true, force: true }))
   const entryPoints = [path.join(import.meta.dirname, 'notes.ts')]
@@ -98,4 +98,22 @@ it('goes from one box to three, replaces one, and goes back to one', { timeout: 
   await replacement.stop('SIGTERM')
   await replacement.start()
   expect([await replacement.note('list'), await typesAt(replacement)]).toEqual(['milk, eggs', ['1 voter']])
+
+  const backup = path.join(replacement.folder, 'backup')
+  const recovered = path.join(replacement.folder, 'recovered')
+  expect(await replacement.run('backup', backup)).toBe('')
+  await replacement.note('list', 'milk, eggs, tea')
+  await replacement.stop('SIGKILL')
+  expect(await replacement.run('recover', recovered)).toContain('Wrote')
+  expect(await replacement.run('restore', backup)).toContain('move data aside')
+  expect(await boxAt(0, token).run('restore', backup)).toContain('must not be set together with a join token')
+
+  for (const [file, list] of Object.entries({ [backup]: 'milk, eggs', [recovered]: 'milk, eggs, tea' })) {
+    const restored = boxAt(0)
+    expect(await restored.run('restore', `${file}.mistyped`)).toContain('mistyped')
+    expect(await restored.run('restore', file)).toBe('')
+    await restored.start()
+    expect(await restored.note('list')).toBe(list)
+    await restored.stop('SIGKILL')
+  }
 })

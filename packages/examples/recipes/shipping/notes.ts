@@ -1,11 +1,13 @@
 // A small product that ships with Copycat inside. It stores notes, and reads its settings from `notes.json`.
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
+import { open, rename } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import { text } from 'node:stream/consumers'
 // #region imports
-import { type CopycatInstance, DistributedMap, drainOnSignals, openCopycat } from '@copycat/all'
+import { allResources, type CopycatInstance, DistributedMap, drainOnSignals, openCopycat, ResourceManager } from '@copycat/all'
 import { AdminClient } from '@copycat/client'
 import { serveConsole } from '@copycat/console'
+import { recoverBackup } from '@copycat/raft/recovery'
 // #endregion imports
 
 interface Config {
@@ -18,22 +20,69 @@ interface Config {
 
 const config = JSON.parse(readFileSync('notes.json', 'utf8')) as Config
 
-async function main([action, id, flag]: readonly string[]): Promise<void> {
+const usage = 'Usage: notes setup | start | token | members | remove ID [--force] | backup FILE | restore FILE | recover FILE'
+const commands = /^(setup|start|token|members|remove \d+( --force)?|(backup|restore|recover) .+)$/
+
+async function main(args: readonly string[]): Promise<void> {
+  if (!commands.test(args.join(' '))) throw new Error(usage)
+
+  const [action, argument = '', flag] = args
+  if (action === 'restore') return restore(argument)
+  if (action === 'recover') return recover(argument)
+
   // #region glue
   const { dataDir, address, join = false } = config
-  if (action === 'setup') return (await openCopycat({ dataDir, address, bootstrap: 'single' })).close()
+  if (action === 'setup') return (await openCopycat({ dataDir, address, join, bootstrap: 'single' })).close()
   if (action === 'start') return serve(await openCopycat({ dataDir, address, join }))
   await using copycat = await openCopycat({ dataDir, role: 'client', waitForCluster: false })
   if (action === 'token') return console.log(await copycat.joinToken())
   // #endregion glue
+  if (action === 'backup') return await backUp(copycat, argument)
+
   // #region members
   await using admin = new AdminClient(copycat.connection)
-  if (action === 'remove') await admin.remove(Number(id), { force: flag === '--force' })
+  if (action === 'remove') await admin.remove(Number(argument), { force: flag === '--force' })
   const reports = (await admin.reports()).flatMap(({ report }) => report ?? [])
   const [report] = reports.toSorted((a, b) => b.lastApplied - a.lastApplied)
-  for (const member of report?.members ?? []) console.log(member.id, member.type, `${member.host}:${member.port}`)
+  if (report === undefined) throw new Error('No box is responding. Start Notes first')
+  for (const member of report.members) console.log(member.id, member.type, `${member.host}:${member.port}`)
   // #endregion members
 }
+
+// #region backup
+async function backUp(copycat: CopycatInstance, path: string): Promise<void> {
+  await using admin = new AdminClient(copycat.connection)
+
+  // An earlier backup stays in place until the new one is complete.
+  await using file = await open(`${path}.part`, 'a', 0o600)
+  await admin.backup(async (bytes, offset) => {
+    if (offset === 0) await file.truncate()
+    await file.appendFile(bytes)
+  })
+  await file.sync()
+  await rename(`${path}.part`, path)
+}
+// #endregion backup
+
+// #region restore
+async function restore(file: string): Promise<void> {
+  const { dataDir, address, join = false } = config
+  // A box that has data would ignore the backup, with only a warning.
+  if (existsSync(`${dataDir}/log`)) throw new Error(`Stop all boxes and move ${dataDir} aside before you restore`)
+
+  const copycat = await openCopycat({ dataDir, address, join, bootstrap: 'single', restore: file })
+  await copycat.close()
+}
+// #endregion restore
+
+// #region recover
+async function recover(file: string): Promise<void> {
+  const directory = config.dataDir
+  const { memberId } = JSON.parse(readFileSync(`${directory}/member.json`, 'utf8')) as { memberId: number }
+  const { index } = await recoverBackup({ directory, memberId, file, stateMachine: new ResourceManager(allResources) })
+  console.log(`Wrote ${file} with this box's data up to entry ${index}`)
+}
+// #endregion recover
 
 async function serve(copycat: CopycatInstance): Promise<void> {
   const notes = await copycat.create('/notes', DistributedMap<string, string>)
@@ -54,6 +103,6 @@ async function serve(copycat: CopycatInstance): Promise<void> {
 }
 
 main(process.argv.slice(2)).catch((error: Error & { code?: string }) => {
-  console.error(`${error.code}: ${error.message}`)
+  console.error(error.code === undefined ? error.message : `${error.code}: ${error.message}`)
   process.exitCode = 1
 })
