@@ -28,9 +28,9 @@ export type Input =
   | { readonly type: 'persisted'; readonly id: PersistId; readonly epoch: Epoch }
   /**
    * The driver has carried out a `replicate` effect and sent entries up to `through`. A `through` below the effect's `fromIndex`
-   * means that it could not send any.
+   * means that it could not send any. `bytes` is the size of the request, which counts towards `maxInFlightBytes`.
    */
-  | { readonly type: 'sent'; readonly to: Incarnation; readonly through: LogIndex }
+  | { readonly type: 'sent'; readonly to: Incarnation; readonly through: LogIndex; readonly bytes: number }
   /**
    * Entries up to `index` have been applied. `startedAt` is the monotonic time at which this uninterrupted run of applying began.
    */

@@ -45,6 +45,8 @@ export interface RaftCoreOptions {
   readonly random: () => number
   /** How many requests with entries a follower may leave unanswered before the leader waits. */
   readonly maxInFlight: number
+  /** The leader also waits once those requests have this many bytes. The last request may exceed the limit. */
+  readonly maxInFlightBytes: number
   /** Bytes of entries in one AppendEntriesRequest; a single entry may be larger. */
   readonly maxAppendBytes: number
   /** Called with a debug message for each decision of the core, such as a vote or a change of role. */

@@ -324,7 +324,7 @@ export class RaftState {
   }
 
   #newFollower(server: Server): Progress {
-    const follower = new Progress(server, this.options.maxInFlight)
+    const follower = new Progress(server, this.options)
     // A new follower must not count as recently heard before it has answered.
     if (this.role === 'leader') follower.startTerm(this.log.lastIndex, -Infinity)
     return follower

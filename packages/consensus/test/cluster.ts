@@ -105,6 +105,7 @@ export class Server {
       now: this.cluster.now,
       random: options.random ?? (() => 0.5),
       maxInFlight: options.maxInFlight ?? 4,
+      maxInFlightBytes: 4_000,
       maxAppendBytes: options.maxAppendBytes ?? 1_000,
       ...(options.trace === undefined ? {} : { trace: options.trace }),
     })
@@ -330,7 +331,7 @@ export class Server {
       },
       entries,
     )
-    this.step({ type: 'sent', to: effect.to, through })
+    this.step({ type: 'sent', to: effect.to, through, bytes: 1 })
   }
 
   #apply(through: LogIndex): void {

@@ -54,6 +54,7 @@ export class Fixture {
       now: 0,
       random: () => 0.5,
       maxInFlight: 4,
+      maxInFlightBytes: 4_000,
       maxAppendBytes: 1_000,
       ...options,
     })
@@ -94,7 +95,7 @@ export class Fixture {
   serve(): void {
     this.becomeLeader()
     const noop = this.core.lastIndex
-    for (const to of ['s2', 's3']) this.step({ type: 'sent', to, through: noop })
+    for (const to of ['s2', 's3']) this.step({ type: 'sent', to, through: noop, bytes: 1 })
     this.persisted(2)
     for (const from of [2, 3]) this.receive(from, this.success(noop))
     this.step({ type: 'applied', index: noop })
@@ -103,7 +104,7 @@ export class Fixture {
   /** The driver sends all that it was asked to. */
   sendAll(effects: readonly Effect[]): Effect[] {
     return effects.flatMap((effect) =>
-      effect.type === 'replicate' ? this.step({ type: 'sent', to: effect.to, through: this.core.lastIndex }) : [],
+      effect.type === 'replicate' ? this.step({ type: 'sent', to: effect.to, through: this.core.lastIndex, bytes: 1 }) : [],
     )
   }
 

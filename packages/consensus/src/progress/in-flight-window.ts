@@ -1,42 +1,44 @@
 import { assert } from '@copycat/utils'
 import type { LogIndex } from '@copycat/utils'
+import type { RaftCoreOptions } from '../options.ts'
 
-/** The requests with entries that a follower has not answered yet. A ring of fixed size holds the last index of each. */
+/** How much a follower may leave unanswered. */
+export type WindowLimits = Pick<RaftCoreOptions, 'maxInFlight' | 'maxInFlightBytes'>
+
+/** The requests with entries that a follower has not answered yet, oldest first. */
 export class InFlightWindow {
-  readonly #throughs: Float64Array
-  #head = 0
-  #count = 0
+  readonly #maxCount: number
+  readonly #maxBytes: number
+  #requests: { readonly through: LogIndex; readonly bytes: number }[] = []
+  #bytes = 0
 
-  /** @param max the most requests that may be in flight, at least 1. */
-  constructor(max: number) {
-    assert(Number.isSafeInteger(max) && max >= 1, 'the window holds at least one message')
-    this.#throughs = new Float64Array(max)
+  constructor({ maxInFlight, maxInFlightBytes }: WindowLimits) {
+    assert(maxInFlight >= 1 && maxInFlightBytes >= 1, 'the window holds at least one message')
+    this.#maxCount = maxInFlight
+    this.#maxBytes = maxInFlightBytes
   }
 
   get count(): number {
-    return this.#count
+    return this.#requests.length
   }
 
   get isFull(): boolean {
-    return this.#count === this.#throughs.length
+    return this.count >= this.#maxCount || this.#bytes >= this.#maxBytes
   }
 
-  add(through: LogIndex): void {
+  add(through: LogIndex, bytes: number): void {
     assert(!this.isFull, 'no more messages are in flight than the window holds')
-    this.#throughs[(this.#head + this.#count) % this.#throughs.length] = through
-    this.#count++
+    this.#requests.push({ through, bytes })
+    this.#bytes += bytes
   }
 
   /** Removes the requests that end at or before `index`, because acknowledgements are cumulative. */
   freeThrough(index: LogIndex): void {
-    while (this.#count > 0 && this.#throughs[this.#head]! <= index) {
-      this.#head = (this.#head + 1) % this.#throughs.length
-      this.#count--
-    }
+    while (this.count > 0 && this.#requests[0]!.through <= index) this.#bytes -= this.#requests.shift()!.bytes
   }
 
   clear(): void {
-    this.#head = 0
-    this.#count = 0
+    this.#requests = []
+    this.#bytes = 0
   }
 }

@@ -4,7 +4,7 @@ import type { Incarnation } from '@copycat/raft-types'
 import { buggify, cover } from '@copycat/utils/instruments'
 import type { KnownMember } from '../configuration/configurations.ts'
 import type { SentSnapshot } from '../inputs.ts'
-import { InFlightWindow } from './in-flight-window.ts'
+import { InFlightWindow, type WindowLimits } from './in-flight-window.ts'
 import { SnapshotProgress } from './snapshot-progress.ts'
 
 /** For this many milliseconds after a client has waited on a follower, the leader sends it each new commit index at once. */
@@ -69,10 +69,10 @@ export class Progress {
   /** The monotonic time of the follower's last response in this leader's term. */
   heardAt = 0
 
-  constructor({ incarnation, id }: KnownMember, maxInFlight: number) {
+  constructor({ incarnation, id }: KnownMember, limits: WindowLimits) {
     this.incarnation = incarnation
     this.id = id
-    this.window = new InFlightWindow(maxInFlight)
+    this.window = new InFlightWindow(limits)
   }
 
   /**
@@ -183,7 +183,7 @@ export class Progress {
   }
 
   /** Records that the driver has sent the entries up to `through`. A value below `fillFrom` means that it could send none. */
-  sent(through: LogIndex): void {
+  sent(through: LogIndex, bytes: number): void {
     const asked = this.fill
     this.fill = 'none'
     if (asked !== 'asked') {
@@ -199,7 +199,7 @@ export class Progress {
       this.isProbeOut = true
     } else {
       this.nextIndex = through + 1
-      this.window.add(through)
+      this.window.add(through, bytes)
     }
   }
 

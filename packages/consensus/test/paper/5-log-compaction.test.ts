@@ -17,7 +17,7 @@ describe('§5 Log compaction', () => {
   it('§5.1: the leader sends its snapshot when it has discarded the next entry for a follower', () => {
     const fixture = new Fixture({ start: position })
     fixture.becomeLeader()
-    fixture.step({ type: 'sent', to: 's2', through: 10 })
+    fixture.step({ type: 'sent', to: 's2', through: 10, bytes: 1 })
     expect(fixture.receive(2, fixture.refusal(9, 8, 2))).toEqual([
       { type: 'sendSnapshot', to: 's2', term: 3, lastIndex: 0, offset: 0, round: 0 },
     ])

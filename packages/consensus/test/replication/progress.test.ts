@@ -5,7 +5,7 @@ import { InFlightWindow } from '../../src/progress/in-flight-window.ts'
 import { Progress } from '../../src/progress/progress.ts'
 
 function replicating(matchIndex: number, maxInFlight = 2): Progress {
-  const progress = new Progress({ id: 2, incarnation: 's2' }, maxInFlight)
+  const progress = new Progress({ id: 2, incarnation: 's2' }, { maxInFlight, maxInFlightBytes: 100 })
   progress.startTerm(matchIndex, 0)
   progress.succeed(matchIndex)
   return progress
@@ -13,12 +13,12 @@ function replicating(matchIndex: number, maxInFlight = 2): Progress {
 
 describe('Progress', () => {
   it('probes one message at a time until the logs meet', () => {
-    const progress = new Progress({ id: 2, incarnation: 's2' }, 4)
+    const progress = new Progress({ id: 2, incarnation: 's2' }, { maxInFlight: 4, maxInFlightBytes: 100 })
     progress.startTerm(10, 0)
     expect(progress.canSend(20)).toBe(true)
     progress.ask(0)
     expect(progress.canSend(20)).toBe(false)
-    progress.sent(12)
+    progress.sent(12, 1)
     expect(progress.nextIndex).toBe(11)
     expect(progress.canSend(20)).toBe(false)
     progress.succeed(12)
@@ -27,7 +27,7 @@ describe('Progress', () => {
   })
 
   it('presumes that a follower has the log of a new leader, until it refuses', () => {
-    const progress = new Progress({ id: 2, incarnation: 's2' }, 4)
+    const progress = new Progress({ id: 2, incarnation: 's2' }, { maxInFlight: 4, maxInFlightBytes: 100 })
     progress.startTerm(3_800, 0)
     expect(progress.presumedIndex).toBe(3_800)
     progress.refuse(3_800, 100)
@@ -39,9 +39,9 @@ describe('Progress', () => {
   it('moves nextIndex when entries are sent, and stops when the window is full', () => {
     const progress = replicating(10)
     progress.ask(0)
-    progress.sent(12)
+    progress.sent(12, 1)
     progress.ask(0)
-    progress.sent(15)
+    progress.sent(15, 1)
     expect(progress).toMatchObject({ nextIndex: 16, matchIndex: 10 })
     expect(progress.canSend(20)).toBe(false)
     progress.succeed(12)
@@ -54,7 +54,7 @@ describe('Progress', () => {
     progress.ask(0)
     progress.loseStream()
     expect(progress.canSend(20)).toBe(false)
-    progress.sent(15)
+    progress.sent(15, 1)
     expect(progress).toMatchObject({ state: 'probe', nextIndex: 11, isProbeOut: false })
     expect(progress.canSend(20)).toBe(true)
   })
@@ -63,7 +63,7 @@ describe('Progress', () => {
     const progress = replicating(10, 4)
     for (const through of [12, 14, 16]) {
       progress.ask(0)
-      progress.sent(through)
+      progress.sent(through, 1)
     }
     expect(progress.isRefusalCurrent(14)).toBe(true)
     progress.refuse(14, 12)
@@ -75,7 +75,7 @@ describe('Progress', () => {
     const progress = replicating(10)
     expect(progress.isRefusalCurrent(10)).toBe(false)
     progress.ask(0)
-    progress.sent(15)
+    progress.sent(15, 1)
     expect(progress.isRefusalCurrent(16)).toBe(false)
     progress.refuse(15, 12)
     expect(progress.nextIndex).toBe(13)
@@ -86,7 +86,7 @@ describe('Progress', () => {
   it('waits after the driver could not send, until a sign of life', () => {
     const progress = replicating(10)
     progress.ask(5)
-    progress.sent(10)
+    progress.sent(10, 1)
     expect(progress).toMatchObject({ isBlocked: true, sentCommitIndex: 0, nextIndex: 11 })
     expect(progress.canSend(20)).toBe(false)
     progress.succeed(10)
@@ -143,7 +143,7 @@ describe('Progress', () => {
     fc.assert(
       fc.property(fc.array(action, { maxLength: 60 }), (actions) => {
         const lastIndex = 30
-        const progress = new Progress({ id: 2, incarnation: 's2' }, 3)
+        const progress = new Progress({ id: 2, incarnation: 's2' }, { maxInFlight: 3, maxInFlightBytes: 100 })
         progress.startTerm(20, 0)
         let match = 0
         let start = 0
@@ -151,7 +151,7 @@ describe('Progress', () => {
           if (kind === 'ask' && progress.canSendSnapshot) progress.askSnapshot(0)
           else if (kind === 'ask' && progress.canSend(lastIndex)) progress.ask(0)
           else if (kind === 'sent' && progress.fill !== 'none' && progress.state !== 'snapshot')
-            progress.sent(Math.max(progress.fillFrom - 1, index))
+            progress.sent(Math.max(progress.fillFrom - 1, index), 1)
           else if (kind === 'snapshot' && progress.fill !== 'none' && progress.state === 'snapshot')
             progress.snapshotSent({ index: Math.max(start, index), term: 1, size: 3 })
           else if (kind === 'answer' && progress.snapshot?.answered(index, hint % 4) === true) progress.succeed(index)
@@ -176,9 +176,9 @@ describe('Progress', () => {
 
 describe('InFlightWindow', () => {
   it('frees cumulatively, in a ring of fixed size', () => {
-    const window = new InFlightWindow(3)
+    const window = new InFlightWindow({ maxInFlight: 3, maxInFlightBytes: 100 })
     for (let through = 1; through <= 100; through++) {
-      window.add(through)
+      window.add(through, 1)
       if (window.isFull) window.freeThrough(through - 1)
     }
     expect(window.count).toBe(2)
@@ -187,10 +187,10 @@ describe('InFlightWindow', () => {
   })
 
   it('refuses more than it holds', () => {
-    const window = new InFlightWindow(1)
-    window.add(1)
+    const window = new InFlightWindow({ maxInFlight: 1, maxInFlightBytes: 100 })
+    window.add(1, 1)
     expect(() => {
-      window.add(2)
+      window.add(2, 1)
     }).toThrow('no more messages are in flight than the window holds')
   })
 })

@@ -88,6 +88,7 @@ describe('the quorum of a state', () => {
       now: 0,
       random: () => 0,
       maxInFlight: 1,
+      maxInFlightBytes: 1,
       maxAppendBytes: 1,
     })
   }

@@ -307,7 +307,9 @@ describe('replication: streams, windows and probes', () => {
     fixture.step({ type: 'propose', kind: 'commands', count: 5 })
     const effects = withoutAckReports(fixture.step({ type: 'connected', server: 's2' }))
     expect(effects.map((effect) => effect.type)).toEqual(['send'])
-    expect(fixture.step({ type: 'sent', to: 's2', through: 6 })).toMatchObject([{ type: 'replicate', to: 's2', fromIndex: 2 }])
+    expect(fixture.step({ type: 'sent', to: 's2', through: 6, bytes: 1 })).toMatchObject([
+      { type: 'replicate', to: 's2', fromIndex: 2 },
+    ])
   })
 
   it('after a refusal one probe goes out, and nothing more until it is answered (R10)', () => {
@@ -316,7 +318,7 @@ describe('replication: streams, windows and probes', () => {
     for (let block = 0; block < 3; block++) fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 1 }))
     const probe = fixture.receive(2, fixture.refusal(3, 1, 1))
     expect(probe).toMatchObject([{ type: 'replicate', to: 's2', fromIndex: 2 }])
-    fixture.step({ type: 'sent', to: 's2', through: 2 })
+    fixture.step({ type: 'sent', to: 's2', through: 2, bytes: 1 })
     expect(fixture.receive(2, fixture.refusal(3, 1, 1))).toEqual([])
     expect(fixture.receive(2, fixture.success(2))).toMatchObject([{ type: 'replicate', to: 's2', fromIndex: 3 }])
   })
@@ -326,6 +328,18 @@ describe('replication: streams, windows and probes', () => {
     fixture.serve()
     for (let block = 0; block < 2; block++) fixture.sendAll(fixture.step({ type: 'propose', kind: 'commands', count: 1 }))
     expect(fixture.step({ type: 'propose', kind: 'commands', count: 1 }).map((effect) => effect.type)).toEqual(['persist'])
+    expect(fixture.receive(3, fixture.success(2))).toMatchObject([{ type: 'replicate', to: 's3', fromIndex: 4 }])
+  })
+
+  it('the window also bounds the unanswered bytes (R20)', () => {
+    const fixture = new Fixture({ maxInFlight: 100, maxInFlightBytes: 1_000 })
+    fixture.serve()
+    for (const through of [2, 3]) {
+      fixture.step({ type: 'propose', kind: 'commands', count: 1 })
+      for (const to of ['s2', 's3']) fixture.step({ type: 'sent', to, through, bytes: 600 })
+    }
+
+    expect(fixture.step({ type: 'propose', kind: 'commands', count: 1 })).toMatchObject([{ type: 'persist' }])
     expect(fixture.receive(3, fixture.success(2))).toMatchObject([{ type: 'replicate', to: 's3', fromIndex: 4 }])
   })
 
@@ -370,7 +384,7 @@ describe('replication: streams, windows and probes', () => {
     const fixture = new Fixture()
     fixture.serve()
     fixture.step({ type: 'propose', kind: 'commands', count: 1 })
-    expect(fixture.step({ type: 'sent', to: 's2', through: 1 })).toEqual([])
+    expect(fixture.step({ type: 'sent', to: 's2', through: 1, bytes: 1 })).toEqual([])
     const effects = withoutAckReports(fixture.tick()).filter((effect) => 'to' in effect && effect.to === 's2')
     expect(effects.map((effect) => effect.type)).toEqual(['send', 'replicate'])
   })

@@ -11,7 +11,7 @@ const newer = { index: 10, term: 2, size: 3 }
 function leaderWithLaggard(options: FixtureOptions = {}): { fixture: Fixture; effects: Effect[] } {
   const fixture = new Fixture({ start: { index: 9, term: 1 }, ...options })
   fixture.becomeLeader()
-  for (const to of ['s2', 's3']) fixture.step({ type: 'sent', to, through: 10 })
+  for (const to of ['s2', 's3']) fixture.step({ type: 'sent', to, through: 10, bytes: 1 })
   fixture.persisted(2)
   fixture.receive(2, fixture.success(10))
   fixture.step({ type: 'applied', index: 10 })
@@ -43,7 +43,7 @@ describe('snapshots: a leader whose follower needs compacted entries', () => {
     const fixture = new Fixture({ start: { index: 9, term: 1 } })
     const effects = fixture.becomeLeader()
     expect(effects).toContainEqual(expect.objectContaining({ type: 'replicate', to: 's3', fromIndex: 10, prevLogTerm: 1 }))
-    fixture.step({ type: 'sent', to: 's3', through: 10 })
+    fixture.step({ type: 'sent', to: 's3', through: 10, bytes: 1 })
     expect(fixture.receive(3, fixture.refusal(9, 0, 0))).toEqual([ask(0, 0)])
   })
 
@@ -256,7 +256,7 @@ describe('snapshots: what the log must keep', () => {
     expect(fixture.core.neededFrom).toBe(10)
     fixture.receive(3, fixture.wants(9, 3))
     expect(fixture.core.neededFrom).toBe(10)
-    fixture.step({ type: 'sent', to: 's3', through: 10 })
+    fixture.step({ type: 'sent', to: 's3', through: 10, bytes: 1 })
     fixture.receive(3, fixture.success(10))
     expect(fixture.core.neededFrom).toBe(Infinity)
   })

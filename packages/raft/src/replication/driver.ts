@@ -37,6 +37,9 @@ import { LoggedClock } from './logged-clock.ts'
 import { type ClosedBlock, OpenBlock, placeBlock } from './open-block.ts'
 import { PendingReads } from './pending-reads.ts'
 
+/** The estimated memory of an unanswered AppendEntries request, in addition to its entries. */
+const requestOverheadBytes = 512
+
 /** Carries out the core's persist effects, and reports back with {@link Driver.promised} and {@link Driver.persisted}. */
 interface DiskWriter {
   persist(effect: PersistEffect, blocks: readonly Block[]): void
@@ -362,7 +365,7 @@ export class Driver {
           }
           cover('driver.entries-unreadable')
           this.logger.error(`entries from ${effect.fromIndex} onward cannot be read for server ${effect.to}`, error)
-          this.step({ type: 'sent', to: effect.to, through: effect.fromIndex - 1 })
+          this.step({ type: 'sent', to: effect.to, through: effect.fromIndex - 1, bytes: 0 })
         },
       )
       .catch((error: unknown) => this.fail(error as Error))
@@ -391,6 +394,7 @@ export class Driver {
       type: 'sent',
       to: effect.to,
       through: last === undefined ? effect.fromIndex - 1 : last.firstIndex + last.count - 1,
+      bytes: last === undefined ? 0 : blocks.reduce((sum, { body }) => sum + body.length, requestOverheadBytes),
     })
   }
 

@@ -5,8 +5,11 @@ import type { LoggedConfiguration } from '@copycat/raft-types'
 import type { ResolvedRaftServerOptions } from '../base/options.ts'
 import { maxAppendBytes } from '../wire/raft-message.ts'
 
-/** The most unanswered AppendEntries requests per follower. A small window is faster than a large one. */
-const maxInFlight = 4
+/** The most unanswered AppendEntries requests per follower. Small writes must not use them up during one slow sync. */
+const maxInFlight = 1_024
+
+/** With the request that crosses this limit, a stalled follower holds at most as much memory as four full requests. */
+const maxInFlightBytes = 3 * maxAppendBytes
 
 /** How far the rate of a member's monotonic clock may be off. Leader leases are shorter by twice this fraction. */
 const maxClockDriftRatio = 0.1
@@ -48,6 +51,7 @@ export function createCore(
     now: context.monotonic(),
     random: () => random.float(),
     maxInFlight,
+    maxInFlightBytes,
     maxAppendBytes,
     trace: (line) => logger.trace(line),
   })

@@ -71,7 +71,7 @@ describe('Driver', () => {
     read.resolve([block])
     await read.promise
     expect(done).toEqual(['send AppendEntriesRequest to s2'])
-    expect(core.inputs.at(-1)).toEqual({ type: 'sent', to: 's2', through: 5 })
+    expect(core.inputs.at(-1)).toEqual({ type: 'sent', to: 's2', through: 5, bytes: 520 })
   })
 
   it.each([
@@ -86,7 +86,7 @@ describe('Driver', () => {
       read.resolve([block])
       await read.promise
       expect(done).toEqual([])
-      expect(core.inputs.at(-1)).toEqual({ type: 'sent', to: 's2', through: 4 })
+      expect(core.inputs.at(-1)).toEqual({ type: 'sent', to: 's2', through: 4, bytes: 0 })
     },
   )
 
@@ -124,7 +124,7 @@ describe('Driver', () => {
     read.reject(new Error('input/output error'))
     await expect(read.promise).rejects.toThrow('input/output error')
     expect(done).toEqual([])
-    expect(core.inputs.at(-1)).toEqual({ type: 'sent', to: 's2', through: 4 })
+    expect(core.inputs.at(-1)).toEqual({ type: 'sent', to: 's2', through: 4, bytes: 0 })
   })
 
   it.each([
