@@ -42,12 +42,40 @@ describe('SendWindow', () => {
 
   it('halves when an answer is late, once for all frames that were sent before', () => {
     const { window, at, places } = open()
-    at(501)
+    at(2_501)
     for (let answer = 0; answer < 100; answer++) window.answered(0)
     expect(places()).toBe(128)
-    at(1_100)
-    window.answered(502)
+    at(5_100)
+    window.answered(2_502)
     expect(places()).toBe(64)
+  })
+
+  it.each(['larger', 'smaller'])('returns to its initial size from a %s one while answers are merely slow', (from) => {
+    const { window, at, places } = open()
+    for (let step = 0; step < 60; step++) {
+      places()
+      if (from === 'larger') window.answered(0)
+      else window.close()
+    }
+
+    for (let sentAt = 0; sentAt < 900_000; sentAt += 3_000) {
+      places()
+      at(sentAt + 2_000)
+      window.answered(sentAt)
+    }
+    expect(places()).toBe(256)
+  })
+
+  it('grows by only one step per round trip while answers are slow', () => {
+    const { window, at, places } = open()
+    window.close()
+
+    at(2_000)
+    for (let sentAt = 1; sentAt < 100; sentAt++) {
+      places()
+      window.answered(sentAt)
+    }
+    expect(places()).toBe(128 + 16)
   })
 
   it('always admits one frame, whatever its size', () => {

@@ -1,24 +1,12 @@
-import { MemoryFileSystem } from '@copycat/storage'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { Cluster } from './cluster.ts'
 import { Add } from './counter.ts'
+import { slowFileSystem } from './slow-file-system.ts'
 
 /** A cluster whose members take `syncMillis[id - 1]` for each sync. */
 async function openCluster(size: number) {
   const syncMillis = Array<number>(size).fill(0)
-  const cluster: Cluster = new Cluster(
-    syncMillis.map((_, at) => {
-      const fileSystem = new MemoryFileSystem()
-      const open = fileSystem.open.bind(fileSystem)
-      fileSystem.open = async (path, options) => {
-        const file = await open(path, options)
-        const sync = file.sync.bind(file)
-        file.sync = () => cluster.time.sleep(syncMillis[at]!).then(sync)
-        return file
-      }
-      return fileSystem
-    }),
-  )
+  const cluster: Cluster = new Cluster(syncMillis.map((_, at) => slowFileSystem(() => cluster.time.sleep(syncMillis[at]!))))
   onTestFinished(() => cluster.close())
   await cluster.openAll()
   return { cluster, syncMillis, leader: await cluster.leader(), client: await cluster.client() }
