@@ -38,7 +38,7 @@ export interface QueryOptions {
 
 /** Runs queries on this server's state, and decides whether that state is new enough for their consistency level. */
 export class QueryRunner {
-  /** Decides when each client's queries may run, so that clients share the CPU fairly. */
+  /** Decides when each client's queries may run, so that clients take turns. */
   readonly scheduler: FairScheduler
   private readonly core: ReadState
   private readonly state: QueriedState

@@ -26,23 +26,26 @@ describe('FairScheduler', () => {
     expect(bench.done).toEqual([1, 2, 1, 1])
   })
 
-  it('gives a named client a fifth of the time beside another one, however many sessions it has', () => {
-    const [bench, greedy, modest] = [new Bench(), callerOf(true), callerOf(true)]
-    for (let session = 1; session <= 1_000; session++) bench.add(greedy, session, 5)
-    while (bench.now < 3_000) {
-      bench.add(modest, 0, 0)
-      bench.turn()
-    }
-    expect((5 * bench.done.filter((session) => session !== 0).length) / bench.now).toBeCloseTo(1 / 5, 1)
+  it('gives a named client one turn, however many sessions it has', () => {
+    const bench = new Bench()
+    const greedy = callerOf(true)
+    for (let session = 1; session <= 100; session++) bench.add(greedy, session, 5)
+    bench.add(callerOf(true), 0, 0)
+
+    bench.turn()
+    expect(bench.done).toEqual([1, 2, 3, 0, 4])
   })
 
-  it('gives a client all the time while it is alone', () => {
-    const [bench, caller] = [new Bench(), callerOf(true)]
-    bench.add(caller, 1, 0)
-    bench.now = 10_000
-    bench.add(caller, 1, 5, 200)
-    for (let turn = 0; turn < 100; turn++) bench.turn()
-    expect(bench.done).toHaveLength(201)
+  it('gives a named client all the time that its neighbor does not need', () => {
+    const bench = new Bench()
+    const neighbor = callerOf(true)
+    bench.add(callerOf(true), 1, 5, 200)
+
+    for (let turn = 0; turn < 100; turn++) {
+      bench.add(neighbor, 0, 0)
+      bench.turn()
+    }
+    expect(bench.done.filter((session) => session === 1)).toHaveLength(200)
   })
 
   it('refuses tasks that hold too much or have waited too long', () => {

@@ -34,11 +34,6 @@ export class FairQueue<Client, Item> {
     else list.unshift(item)
   }
 
-  /** Returns the first item of a client without removing it. */
-  peek(client: Client): Item | undefined {
-    return this.lists.get(client)?.[0]
-  }
-
   /** Removes the first item of a client, and moves that client to the end of the rotation. */
   shift(client: Client): Item | undefined {
     const list = this.lists.get(client)

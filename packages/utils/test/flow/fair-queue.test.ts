@@ -20,7 +20,6 @@ describe('FairQueue', () => {
   it('keeps an item that is put back before the others of its client, but behind the other clients', () => {
     const queue = queueOf('a1', 'a2', 'b1')
     queue.unshift('a', queue.shift('a')!)
-    expect(queue.peek('a')).toBe('a1')
     expect(serve(queue)).toEqual(['b1', 'a1', 'a2'])
   })
 
