@@ -2057,6 +2057,9 @@ importers:
       '@copycat-tooling/chaos':
         specifier: workspace:*
         version: link:../chaos
+      '@copycat/all':
+        specifier: workspace:*
+        version: link:../../packages/all
       '@copycat/bullmq':
         specifier: workspace:*
         version: link:../../packages/bullmq

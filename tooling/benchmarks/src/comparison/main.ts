@@ -1,10 +1,12 @@
-// Measures Copycat beside etcd, ZooKeeper and Redis, as far as they are installed, and prints the table of the manual.
+// Measures Copycat beside etcd, ZooKeeper and Redis, as far as they are installed, and prints the tables of the manual.
 import { existsSync, readFileSync } from 'node:fs'
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { cpus, tmpdir, totalmem, type } from 'node:os'
 import path from 'node:path'
 import { parseArgs } from 'node:util'
 import { measureDisk } from '../calibration/disk.ts'
+import { measureLatency } from '../latency/measure-latency.ts'
+import { latencyPlot, latencyTable } from '../latency/report.ts'
 import { LoadClient } from '../load/load-client.ts'
 import { CopycatSystem } from '../systems/copycat-system.ts'
 import { startEtcd } from '../systems/etcd-system.ts'
@@ -20,7 +22,9 @@ import { settings } from './settings.ts'
 import { type Result, tableOf } from './table.ts'
 
 const usage = `pnpm compare [options]
-  --lines TEXT   only the lines of the table whose title contains TEXT (or several texts, separated by commas)
+  --lines TEXT   only the lines of the table whose title contains TEXT (or several texts, separated by commas);
+                 'latency' selects the table of latencies
+  --plot FILE    also write a plot of the latencies as SVG; FILE is relative to the repository's root
   --quick        one figure of each instead of the median of several, a short warm-up, and few jobs`
 
 /** Starts the systems that are installed, one after the other. */
@@ -83,12 +87,32 @@ async function describeRun(directory: string): Promise<string> {
   ].join('\n')
 }
 
-async function main(chosen: readonly Line[], isQuick: boolean): Promise<void> {
+/** What the command line asks for. */
+interface Options {
+  readonly chosen: readonly Line[]
+  readonly hasLatency: boolean
+  readonly plot: string | undefined
+  readonly isQuick: boolean
+}
+
+async function reportLatency(directory: string, { plot, isQuick }: Options): Promise<void> {
+  const latencies = await measureLatency(directory, isQuick)
+  if (latencies.length === 0) return
+
+  console.log(`\n${latencyTable(latencies)}`)
+  if (plot !== undefined) await writeFile(path.resolve(import.meta.dirname, '../../../..', plot), latencyPlot(latencies))
+}
+
+async function main(options: Options): Promise<void> {
+  const { chosen, hasLatency, isQuick } = options
   const directory = await mkdtemp(path.join(tmpdir(), 'copycat-compare-'))
   const systems: System[] = []
   const contenders: Contender[] = []
   try {
     const description = await describeRun(directory)
+    if (hasLatency) await reportLatency(directory, options)
+    if (chosen.length === 0) return console.log(`\n${description}`)
+
     for await (const system of startSystems(directory)) {
       systems.push(system)
       contenders.push({ system, kind: (await system.address('leader')).kind, client: new LoadClient() })
@@ -106,17 +130,19 @@ async function main(chosen: readonly Line[], isQuick: boolean): Promise<void> {
   }
 }
 
-let options: Parameters<typeof main> | undefined
+let parsed: Options | undefined
 try {
   const { values } = parseArgs({
     args: process.argv.slice(2).filter((arg) => arg !== '--'),
-    options: { lines: { type: 'string', default: '' }, quick: { type: 'boolean', default: false } },
+    options: { lines: { type: 'string', default: '' }, plot: { type: 'string' }, quick: { type: 'boolean', default: false } },
   })
-  const chosen = lines.filter(({ title }) => values.lines.split(',').some((part) => title.includes(part)))
-  if (chosen.length === 0) throw new Error(`no line of the table contains '${values.lines}'`)
-  options = [chosen, values.quick]
+  const isChosen = (title: string): boolean => values.lines.split(',').some((part) => title.includes(part))
+  const chosen = lines.filter(({ title }) => isChosen(title))
+  const hasLatency = isChosen('latency')
+  if (chosen.length === 0 && !hasLatency) throw new Error(`no line of the table contains '${values.lines}'`)
+  parsed = { chosen, hasLatency, plot: values.plot, isQuick: values.quick }
 } catch (error) {
   console.error(`${(error as Error).message}\n\n${usage}`)
   process.exitCode = 2
 }
-if (options !== undefined) await main(...options)
+if (parsed !== undefined) await main(parsed)

@@ -1,11 +1,14 @@
 import { type Program, startProgram } from '@copycat-tooling/chaos'
 import type {
+  EmbeddedOptions,
   LoadReply,
   LoadRequest,
   LoadWindow,
   MemberOptions,
   MemberStatus,
   StoreAddress,
+  Traffic,
+  TrafficResult,
   WindowResult,
   Work,
 } from './messages.ts'
@@ -34,6 +37,18 @@ export class LoadClient {
 
   async run(window: LoadWindow): Promise<WindowResult> {
     return (await this.call({ type: 'run', window })).result!
+  }
+
+  async embed(options: EmbeddedOptions): Promise<void> {
+    await this.call({ type: 'embed', options })
+  }
+
+  async prepareTraffic(seed: number): Promise<void> {
+    await this.call({ type: 'prepareTraffic', seed })
+  }
+
+  async runTraffic(traffic: Traffic): Promise<TrafficResult> {
+    return (await this.call({ type: 'runTraffic', traffic })).latencies!
   }
 
   /** @returns the milliseconds from the signal to the first write that was begun after it and succeeded. */

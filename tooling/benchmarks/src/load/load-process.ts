@@ -1,5 +1,6 @@
 import type { Member } from './member.ts'
 import type { LoadReply, LoadRequest, StoreAddress, Work } from './messages.ts'
+import { prepareTraffic, runTraffic } from './run-traffic.ts'
 import { failOver, fill, runWindow } from './run-window.ts'
 import type { Store } from './store.ts'
 import { countWork, watchSyncs } from './work-counter.ts'
@@ -28,6 +29,14 @@ async function carryOut(request: LoadRequest): Promise<LoadReply> {
       return {}
     case 'run':
       return { result: await runWindow(opened(), request.window) }
+    case 'embed':
+      stores.push(await (await import('./stores/embedded-store.ts')).openEmbeddedStore(request.options))
+      return {}
+    case 'prepareTraffic':
+      await prepareTraffic(opened()[0]!, request.seed)
+      return {}
+    case 'runTraffic':
+      return { latencies: await runTraffic(opened()[0]!, request.traffic) }
     case 'failOver':
       return { outage: await failOver(opened()[0]!, request.pid, request.signal) }
     case 'close':

@@ -18,6 +18,10 @@ export type LoadRequest =
   /** Puts every key once, so that reads find something. */
   | { readonly type: 'fill'; readonly keys: number }
   | { readonly type: 'run'; readonly window: LoadWindow }
+  /** Opens a store on a member of its own. Unlike that of `startMember`, it can run in a worker thread, and reports no status. */
+  | { readonly type: 'embed'; readonly options: EmbeddedOptions }
+  | { readonly type: 'prepareTraffic'; readonly seed: number }
+  | { readonly type: 'runTraffic'; readonly traffic: Traffic }
   /** Sends the signal to the leader, and waits until a write succeeds. */
   | { readonly type: 'failOver'; readonly pid: number; readonly signal: NodeJS.Signals }
   | { readonly type: 'close' }
@@ -30,6 +34,31 @@ export interface MemberOptions {
   readonly memberId: number
   readonly members: readonly { readonly id: number; readonly host: string; readonly port: number }[]
   readonly directory: string
+}
+
+/** The options of a member, and where it runs. */
+export interface EmbeddedOptions extends MemberOptions {
+  readonly thread: 'main' | 'worker'
+}
+
+/** The calls of one instance of a web application. */
+export interface Traffic {
+  /** Milliseconds. */
+  readonly duration: number
+  /** Writes a second, and as many reads. */
+  readonly rate: number
+  /** Determines the keys and the times of the calls. */
+  readonly seed: number
+  /** Whether the application blocks its event loop half of the time. */
+  readonly isBusy: boolean
+  /** For a store without up-to-date reads. */
+  readonly mayBeStale: boolean
+}
+
+/** The milliseconds that each call took. */
+export interface TrafficResult {
+  readonly writes: readonly number[]
+  readonly reads: readonly number[]
 }
 
 /** What a process says about its member. */
@@ -79,6 +108,7 @@ export interface WindowResult {
 /** An answer of the load process. */
 export interface LoadReply {
   readonly result?: WindowResult
+  readonly latencies?: TrafficResult
   /** Milliseconds of a failover. */
   readonly outage?: number
   readonly status?: MemberStatus

@@ -16,9 +16,11 @@ export interface RedisSetup {
 /** Each write is on the disk before it is answered. */
 const synced = { appendonly: 'yes', appendfsync: 'always', save: '' }
 
+export const syncedRedis: RedisSetup = { title: 'one server with fsync', size: 1, persistence: synced }
+
 export const redisSetups: readonly RedisSetup[] = [
   { title: 'three servers with fsync', size: 3, persistence: synced },
-  { title: 'one server with fsync', size: 1, persistence: synced },
+  syncedRedis,
   { title: 'one server with default settings', size: 1, persistence: {} },
 ]
 

@@ -1,0 +1,104 @@
+import { existsSync } from 'node:fs'
+import { mkdtemp } from 'node:fs/promises'
+import path from 'node:path'
+import { freePorts } from '@copycat-tooling/chaos'
+import { LoadClient } from '../load/load-client.ts'
+import type { Traffic, TrafficResult } from '../load/messages.ts'
+import { ascending, middle } from '../median.ts'
+import { findProgram } from '../systems/programs.ts'
+import { startRedis, syncedRedis } from '../systems/redis-system.ts'
+import type { System } from '../systems/system.ts'
+import { startZooKeeper, zooKeeperJar } from '../systems/zookeeper-system.ts'
+import { type Percentiles, scenarios, type SystemLatency } from './report.ts'
+import { SlowSyncs } from './slow-syncs.ts'
+
+/** What the measurements of all systems share. */
+interface Run {
+  readonly syncs: SlowSyncs
+  readonly directory: string
+  /** Milliseconds of the warm-up, and of each scenario. */
+  readonly duration: number
+}
+
+/** Measures what three instances of a web application see, on each installed system whose syncs can be slowed down. */
+export async function measureLatency(parent: string, isQuick: boolean): Promise<SystemLatency[]> {
+  const compiler = findProgram('cc')
+  if (compiler === undefined || process.platform !== 'linux') {
+    console.error('latency is not measured, because slowing down syncs needs Linux and a C compiler: apt-get install gcc')
+    return []
+  }
+  console.error("etcd's latency is not measured, because its syncs cannot be slowed down")
+
+  const directory = await mkdtemp(path.join(parent, 'latency-'))
+  const run = { syncs: new SlowSyncs(compiler, directory), directory, duration: isQuick ? 1_000 : 8_000 }
+  const java = findProgram('java')
+  const redis = findProgram('redis-server')
+
+  return run.syncs.applyTo(async () => {
+    const results = [await measureCopycat('main', run), await measureCopycat('worker', run)]
+    if (java !== undefined && existsSync(zooKeeperJar))
+      results.push(await measureServers(await startZooKeeper(java, directory), run))
+    if (redis !== undefined) results.push(await measureServers(await startRedis(redis, directory, syncedRedis), run))
+    return results
+  })
+}
+
+async function measureCopycat(thread: 'main' | 'worker', run: Run): Promise<SystemLatency> {
+  const members = (await freePorts(3)).map((port, at) => ({ id: at + 1, host: '127.0.0.1', port }))
+  const name = thread === 'main' ? 'Copycat' : 'Copycat in a worker thread'
+
+  return measure({ name, mayBeStale: false }, run, (instance, at) =>
+    instance.embed({ members, memberId: at + 1, directory: path.join(run.directory, `${thread}-${at}`), thread }),
+  )
+}
+
+async function measureServers(system: System, run: Run): Promise<SystemLatency> {
+  try {
+    const leader = await system.address('leader')
+    const follower = await system.address('follower')
+    const contender = { name: system.name, mayBeStale: leader.kind === 'zookeeper' }
+    return await measure(contender, run, (instance, at) => instance.open(at === 0 ? leader : follower))
+  } finally {
+    await system.stop()
+  }
+}
+
+async function measure(
+  { name, mayBeStale }: { readonly name: string; readonly mayBeStale: boolean },
+  { syncs, duration }: Run,
+  open: (instance: LoadClient, at: number) => Promise<void>,
+): Promise<SystemLatency> {
+  const instances = Array.from({ length: 3 }, () => new LoadClient())
+  const offer = (traffic: Pick<Traffic, 'rate' | 'isBusy'>): Promise<TrafficResult[]> =>
+    Promise.all(instances.map((instance, seed) => instance.runTraffic({ ...traffic, duration, seed, mayBeStale })))
+
+  try {
+    await Promise.all(instances.map(open))
+    await Promise.all(instances.map((instance, seed) => instance.prepareTraffic(seed)))
+
+    // Let Java and Node.js compile their code, and then let the compilers finish under the normal load.
+    await offer({ rate: 500, isBusy: false })
+    await offer({ rate: 100, isBusy: false })
+
+    const result: SystemLatency = { name, writes: [], reads: [] }
+    for (const { title, syncMillis, isBusy } of scenarios) {
+      console.error(`latency with ${title}; ${name}`)
+      syncs.setDelay(syncMillis)
+      const parts = await offer({ rate: 100, isBusy })
+
+      const writes = percentilesOf(parts.flatMap((part) => part.writes))
+      if (writes.median < syncMillis) throw new Error(`the syncs of ${name} were not slowed down, so its figures would be wrong`)
+      result.writes.push(writes)
+      result.reads.push(percentilesOf(parts.flatMap((part) => part.reads)))
+    }
+    return result
+  } finally {
+    syncs.setDelay(0)
+    await Promise.all(instances.map((instance) => instance.kill()))
+  }
+}
+
+function percentilesOf(latencies: readonly number[]): Percentiles {
+  const sorted = ascending(latencies)
+  return { median: middle(sorted), p99: sorted[Math.ceil(0.99 * sorted.length) - 1]! }
+}
