@@ -29,6 +29,7 @@ import { QuerySender } from './operations/query-sender.ts'
 import { decideRecovery, type SessionRecovery } from './recovery.ts'
 import { backoff, RetryBudget } from './operations/retry-budget.ts'
 import { byteLimits, type SenderEvents, type SenderOptions } from './operations/sender-ports.ts'
+import type { OperationScope } from './operations/scope-index.ts'
 import { SettlementQueue } from './operations/settlement-queue.ts'
 import { SessionManager } from './session-manager.ts'
 import type { ClientStall } from './stall-watch.ts'
@@ -199,13 +200,15 @@ export class ClientCore {
   /**
    * Submits a command whose payload is written by `write`, straight into the frame.
    * @param decode receives a view of the result, and must copy what it keeps.
+   * @param scope what the operation touches. A query waits only for the commands whose scope overlaps its own.
    */
   submitCommand<R>(
     write: (out: BufferOutput) => void,
     decode: (bytes: Uint8Array | undefined) => R,
     options: SubmitOptions = {},
+    scope?: OperationScope,
   ): Promise<R> {
-    return this.enqueue(decode, options, (operation) => this.commands.add(operation, write))
+    return this.enqueue(decode, options, scope, (operation) => this.commands.add(operation, write))
   }
 
   /** Submits a query in the same way as {@link submitCommand}. */
@@ -213,9 +216,10 @@ export class ClientCore {
     write: (out: BufferOutput) => void,
     decode: (bytes: Uint8Array | undefined) => R,
     options: QueryOptions = {},
+    scope?: OperationScope,
   ): Promise<R> {
     const { consistency = Consistency.LINEARIZABLE, maxStaleness } = options
-    return this.enqueue(decode, options, (operation) => {
+    return this.enqueue(decode, options, scope, (operation) => {
       if (maxStaleness !== undefined) checkStaleness(consistency, maxStaleness)
       this.queries.add(operation, { consistency, maxStaleness }, write)
     })
@@ -322,10 +326,12 @@ export class ClientCore {
   private enqueue<R>(
     decode: (bytes: Uint8Array | undefined) => R,
     options: SubmitOptions,
+    scope: OperationScope | undefined,
     add: (operation: PendingOperation) => void,
   ): Promise<R> {
     return new Promise<R>((resolve, reject) => {
       const operation = new PendingOperation(decode, resolve, reject)
+      operation.scope = scope
       const refusal = this.refusal(options.whileDraining)
       if (refusal === undefined) operation.begin(options, this.limits, add)
       else operation.reject(refusal)

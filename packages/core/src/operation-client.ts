@@ -54,17 +54,21 @@ export interface QueryRequirements extends OperationOptions {
 export interface OperationClient {
   /**
    * Sends a command. `write` is called once, before this method returns. `decode` receives a view: it must copy what it keeps.
+   * @param scope the id of the only resource that the operation touches, and its serialized key if it has just one. A query
+   * waits only for the commands whose scope overlaps its own. Without a scope, an operation overlaps all others.
    */
   submitCommand<R>(
     write: (out: BufferOutput) => void,
     decode: (bytes: Uint8Array | undefined) => R,
     options?: OperationOptions,
+    scope?: { readonly resource: number; readonly key?: string | Uint8Array | undefined },
   ): Promise<R>
   /** Sends a query in the same way as {@link submitCommand}. */
   submitQuery<R>(
     write: (out: BufferOutput) => void,
     decode: (bytes: Uint8Array | undefined) => R,
     options?: QueryRequirements,
+    scope?: { readonly resource: number; readonly key?: string | Uint8Array | undefined },
   ): Promise<R>
   /**
    * A number that no other request or subscription of this client has. The cluster identifies both by session and number, so

@@ -17,6 +17,9 @@ import type { TransactionBody } from './transaction/transaction.ts'
 /** Paths in the answer to one query for keys. */
 const keysPerQuery = 1000
 
+/** The scope of queries about which resources exist. No resource has this id, so they don't wait for ordinary writes. */
+const pathsScope = { resource: -1 }
+
 /** Finds, creates and deletes resources through a client whose cluster runs a `ResourceManager`. */
 export class ResourceClient {
   static readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'ResourceClient')
@@ -47,7 +50,12 @@ export class ResourceClient {
   async exists(path: string, options?: ReadOptions): Promise<boolean> {
     checkResourcePath(path)
     checkOptions(options, readRules, 'exists(options)')
-    const call = this.client.submitQuery((out) => out.writeUint8(ManagerTag.exists).writeString(path), isTrue, options)
+    const call = this.client.submitQuery(
+      (out) => out.writeUint8(ManagerTag.exists).writeString(path),
+      isTrue,
+      options,
+      pathsScope,
+    )
     return namingCall('exists', path, call)
   }
 
@@ -103,6 +111,7 @@ export class ResourceClient {
           (out) => out.writeUint8(ManagerTag.keys).writeString(prefix).writeString(after).writeVarint(keysPerQuery),
           (bytes) => (bytes === undefined ? [] : decodeKeys(bytes)),
           limited,
+          pathsScope,
         )
         for (const key of page) keys.push(key)
         if (page.length < keysPerQuery) return keys
@@ -123,6 +132,7 @@ export class ResourceClient {
       (out) => out.writeUint8(ManagerTag.get).writeString(path),
       (bytes) => (bytes === undefined ? undefined : decodeCreation(bytes)),
       options,
+      pathsScope,
     )
   }
 

@@ -118,30 +118,34 @@ export class ResourceContext {
   /**
    * Sends a command to the resource's state machine. `write` must write it as `writeOperation` does.
    * @param operation its name in errors.
+   * @param key the serialized key, if the operation touches only one.
    */
   submitCommand<R>(
     write: (out: BufferOutput) => void,
     decode: (bytes: Uint8Array | undefined) => R,
     options?: OperationOptions,
     operation?: string,
+    key?: string | Uint8Array,
   ): Promise<R> {
     const { refusal } = this
     if (refusal !== undefined) return Promise.reject(refusal)
     const limits = this.callOptions(options)
-    return this.events.copies.write([this.id], () => this.send(ManagerTag.command, write, decode, limits, operation), limits)
+    return this.events.copies.write([this.id], () => this.send(ManagerTag.command, write, decode, limits, operation, key), limits)
   }
 
   /**
    * Sends a query to the resource's state machine. `write` must write it as `writeOperation` does.
    * @param operation its name in errors.
+   * @param key the serialized key, if the operation touches only one.
    */
   submitQuery<R>(
     write: (out: BufferOutput) => void,
     decode: (bytes: Uint8Array | undefined) => R,
     options?: QueryRequirements,
     operation?: string,
+    key?: string | Uint8Array,
   ): Promise<R> {
-    return this.send(ManagerTag.query, write, decode, this.callOptions(options), operation)
+    return this.send(ManagerTag.query, write, decode, this.callOptions(options), operation, key)
   }
 
   /**
@@ -320,6 +324,7 @@ export class ResourceContext {
     decode: (bytes: Uint8Array | undefined) => R,
     options: OperationOptions | undefined,
     operation: string = 'a call',
+    key?: string | Uint8Array,
   ): Promise<R> {
     const { refusal } = this
     if (refusal !== undefined) return Promise.reject(refusal)
@@ -328,10 +333,13 @@ export class ResourceContext {
       write(out)
     }
     const { client } = this
+    const scope = { resource: this.id, key }
     return namingCall(
       operation,
       this.path,
-      tag === ManagerTag.query ? client.submitQuery(writeAll, decode, options) : client.submitCommand(writeAll, decode, options),
+      tag === ManagerTag.query
+        ? client.submitQuery(writeAll, decode, options, scope)
+        : client.submitCommand(writeAll, decode, options, scope),
     )
   }
 

@@ -1,5 +1,14 @@
 import type { BufferOutput } from '@copycat/buffer'
-import { Command, type Consistency, decodeResult, operationTypeOf, Query, type ResultOf, writeOperation } from '@copycat/protocol'
+import {
+  Command,
+  type Consistency,
+  decodeResult,
+  type OperationType,
+  operationTypeOf,
+  Query,
+  type ResultOf,
+  writeOperation,
+} from '@copycat/protocol'
 import {
   checkOptions,
   CopycatError,
@@ -346,9 +355,12 @@ export abstract class Resource {
   ): Promise<R> {
     const write = (out: BufferOutput): void => writeOperation(operation, out, this.serializer)
     try {
-      const name = (operation.constructor as { readonly operation?: string }).operation
-      if (operation instanceof Command) return this.#context.submitCommand(write, decode, options, name)
-      return this.#context.submitQuery(write, decode, requirementsOf(operation, options, this.callDefaults.consistency), name)
+      const type = operation.constructor as Partial<OperationType<typeof operation>>
+      const key = type.singleKey?.(operation as never)
+      if (operation instanceof Command) return this.#context.submitCommand(write, decode, options, type.operation, key)
+
+      const requirements = requirementsOf(operation, options, this.callDefaults.consistency)
+      return this.#context.submitQuery(write, decode, requirements, type.operation, key)
     } catch (error) {
       return Promise.reject(error instanceof Error ? error : new Error(String(error)))
     }

@@ -173,7 +173,8 @@ export class CopySync<K, V> implements GroupedCopy {
         if (this.isHeld) await meanwhile(new Promise<void>((resolve) => this.held.push(resolve)))
         const sentAt = client.monotonic()
         // Any linearizable query proves freshness. `exists` is the cheapest one that also checks the read permission.
-        await client.submitQuery((out) => out.writeUint8(ManagerTag.exists).writeString(path), ignore, limits)
+        const scope = { resource: this.context.id }
+        await client.submitQuery((out) => out.writeUint8(ManagerTag.exists).writeString(path), ignore, limits, scope)
         if (this.confirm(sentAt)) return
         await meanwhile(client.backoff())
       }

@@ -118,6 +118,12 @@ export interface OperationType<O extends Operation<unknown>> {
    * @default 1: the operation can be used as soon as all members have it
    */
   readonly since?: number
+  /**
+   * Returns the serialized key of an operation that reads or changes nothing else in its resource. Such a query doesn't wait for
+   * the client's unanswered commands on other keys. The returned bytes must not change afterwards. Subclasses inherit it.
+   * @default the operation may touch its whole resource
+   */
+  singleKey?(operation: never): string | Uint8Array
 }
 
 const namePattern = /^[A-Za-z0-9._-]{1,64}$/

@@ -230,10 +230,26 @@ export const reads: readonly Mutant[] = [
     edits: [
       {
         file: 'client/src/operations/query-sender.ts',
-        replace: 'sequence: demand.consistency === Consistency.SERIALIZABLE ? 0 : this.commands.lastSequence',
+        replace: 'sequence: demand.consistency === Consistency.SERIALIZABLE ? 0 : this.commands.sequenceAt(query.mark)',
         by: 'sequence: 0',
       },
     ],
+  },
+  {
+    name: 'L10-clear',
+    row: 'L10',
+    bug: 'A read of one key does not wait for a pending clear of its map.',
+    caughtBy: ['I31'],
+    profile: ['resources'],
+    edits: [{ file: 'client/src/operations/scope-index.ts', replace: 'marks.withoutKey = mark', by: 'marks.withoutKey = 0' }],
+  },
+  {
+    name: 'L10-transaction',
+    row: 'L10',
+    bug: 'A read does not wait for a pending transaction.',
+    caughtBy: ['I31'],
+    profile: ['resources'],
+    edits: [{ file: 'client/src/operations/scope-index.ts', replace: 'this.withoutScope = mark', by: '' }],
   },
   {
     name: 'L10-overtaken',

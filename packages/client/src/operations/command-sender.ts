@@ -16,8 +16,12 @@ import { Frame, maxFrameBytes } from './frame.ts'
 import { instantOf } from '../clock-reading.ts'
 import { firstHeaderBytes, NumberedFrame } from './numbered-frame.ts'
 import type { PendingOperation } from './pending-operation.ts'
+import { type OperationScope, ScopeIndex } from './scope-index.ts'
 import { SendWindow } from './send-window.ts'
 import { Sender } from './sender.ts'
+
+/** The index of scopes is dropped when it has grown to twice its first size plus this many commands. */
+const scopeSlack = 256
 
 /** The commands of one request. Its answer may hold the results of only the first ones. */
 type Asked = Pick<NumberedFrame, 'operations' | 'firstSequence'>
@@ -34,20 +38,38 @@ export class CommandSender extends Sender<Frame> {
   private nextSequence = 1
   /** The `order` (position among this sender's frames) of the newest frame. */
   private lastOrder = 0
+  /**
+   * Covers at least the unanswered commands. It is built when a query needs it, so a client that only writes pays nothing.
+   * Instead of removing answered commands one by one, we drop the index when it exceeds {@link maxScopes}.
+   */
+  private scopes: ScopeIndex | undefined
+  private maxScopes = 0
 
   /** Every result up to this sequence number has reached the application. */
   get acknowledgedSequence(): number {
     return (this.sent[0]?.firstSequence ?? this.nextSequence) - 1
   }
 
-  /** Sequence number of the last command that was sent. */
-  get lastSequence(): number {
-    return this.nextSequence - 1
+  /**
+   * A marker for the commands that a query must wait for, to pass to {@link hasSent} and {@link sequenceAt}. Without a scope,
+   * these are all commands so far. With one, they end with the last unanswered command that overlaps it.
+   * @returns 0 if there are none.
+   */
+  markFor(scope: OperationScope | undefined): number {
+    if (scope === undefined) return this.lastOrder
+
+    const oldest = this.sent[0] ?? this.ready[0] ?? this.open
+    if (oldest === undefined) return 0
+
+    this.scopes ??= this.indexScopes()
+    const mark = this.scopes.lastMark(scope)
+    return mark < oldest.order ? 0 : mark
   }
 
-  /** A marker for all commands added so far, to pass to {@link hasSent}. */
-  get mark(): number {
-    return this.lastOrder
+  /** The sequence number that a server must have applied to include all commands up to the mark, once they were sent. */
+  sequenceAt(mark: number): number {
+    const later = this.sent.find(({ order }) => order > mark)
+    return (later?.firstSequence ?? this.nextSequence) - 1
   }
 
   /** Whether every command before the mark was sent or cancelled. */
@@ -75,6 +97,25 @@ export class CommandSender extends Sender<Frame> {
     }
     this.lastOrder = this.open.order
     this.added(operation)
+
+    if (this.scopes !== undefined && this.scopes.size >= this.maxScopes) this.scopes = undefined
+    this.scopes?.add(operation.scope, this.lastOrder)
+  }
+
+  /** Includes the commands whose callers have given up, because the cluster may still apply them. */
+  private indexScopes(): ScopeIndex {
+    const scopes = new ScopeIndex()
+    for (const { operations, order } of this.sent) {
+      for (const { scope } of operations) scopes.add(scope, order)
+    }
+
+    const queued = this.open === undefined ? this.ready : [...this.ready, this.open]
+    for (const { operations, order } of queued) {
+      for (const { operation } of operations) scopes.add(operation.scope, order)
+    }
+
+    this.maxScopes = 2 * scopes.size + scopeSlack
+    return scopes
   }
 
   protected sendAgain(connection: Connection): void {
@@ -319,6 +360,7 @@ export class CommandSender extends Sender<Frame> {
   private remove(sent: NumberedFrame): void {
     this.sent.splice(this.sent.indexOf(sent), 1)
     this.window.ended(sent.operations.length, sent.bytes)
+    if (this.isIdle) this.scopes = undefined
   }
 }
 

@@ -20,6 +20,8 @@ export class NumberedFrame {
   readonly sentAt: ClockReading
   /** Number of requests in flight that carry this frame. A resend after a reconnect adds another. */
   outstanding = 0
+  /** Number of requests that have carried this frame so far. */
+  attempts = 0
   /** Whether the commands may be in the log: then nothing else may ever use their numbers. */
   mayBeLogged = false
   /** Handles the answers that arrived while an earlier frame had none. */
@@ -43,6 +45,11 @@ export class NumberedFrame {
     this.firstSequence = firstSequence
     this.bytes = frame.bytes
     this.sentAt = sentAt
+  }
+
+  /** The position of the frame among those of its sender. */
+  get order(): number {
+    return this.frame.order
   }
 
   /**

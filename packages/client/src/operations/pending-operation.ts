@@ -3,6 +3,7 @@ import { AbortedError, checkDuration, type Context, CopycatError, type Listener,
 import type { AbortListeners } from '@copycat/utils/internal'
 import { cover } from '@copycat/utils/instruments'
 import type { CallDeadlines, TimedCall } from './call-deadlines.ts'
+import type { OperationScope } from './scope-index.ts'
 import type { SettlementQueue } from './settlement-queue.ts'
 
 /** Options for one call. */
@@ -38,6 +39,8 @@ export class PendingOperation {
   isSettled = false
   /** Whether it was sent to a server, so that it may have an effect. */
   isSent = false
+  /** What it reads or changes; undefined if that may be anything. */
+  scope: OperationScope | undefined
   /** The queue in which it waits; undefined once it was sent. */
   queue: OperationQueue | undefined
   /** Monotonic time at which `callTimeout` expires; used by {@link CallDeadlines}. */

@@ -20,17 +20,22 @@ import { Sender } from './sender.ts'
 /** A batch of queries with the same consistency requirements. */
 class QueryFrame extends Frame {
   readonly demand: QueryConsistency
-  /** The frame is sent only after all commands up to this `CommandSender.mark` were sent. 0: it waits for none. */
+  /** The frame is sent only after all commands up to this mark were sent: see `CommandSender.markFor`. */
   mark = 0
 
   constructor(capacity: number, demand: QueryConsistency) {
     super(capacity)
     this.demand = demand
   }
+
+  /** Each lane has its own limit in flight, so that queries which wait for commands cannot crowd out the others. */
+  get lane(): 'free' | 'ordered' {
+    return this.mark === 0 ? 'free' : 'ordered'
+  }
 }
 
 /** What a {@link QuerySender} knows of the commands of its session. */
-export type SentCommands = Pick<CommandSender, 'lastSequence' | 'mark' | 'hasSent'>
+export type SentCommands = Pick<CommandSender, 'markFor' | 'hasSent' | 'sequenceAt'>
 
 /** The consistency requirements of a query. */
 export interface QueryConsistency {
@@ -42,9 +47,9 @@ export interface QueryConsistency {
  * Sends queries. Queries of one turn of the event loop with the same consistency requirements share a frame, which is sent again
  * until it is answered: a query changes nothing, so repeating it is safe.
  *
- * Program order: queries see every command that the client submitted before them, except `SERIALIZABLE` ones, which see the
- * commands whose answers the client has. Reads are monotonic: no result is older than one that the application has already
- * received.
+ * Program order: a query sees every command in its scope that the client submitted before it. Without a scope, those are all
+ * commands. `SERIALIZABLE` queries see only the commands whose answers the client has. Reads are monotonic: no result is older
+ * than one that the application has already received.
  */
 export class QuerySender extends Sender<QueryFrame> {
   private readonly commands: SentCommands
@@ -54,7 +59,7 @@ export class QuerySender extends Sender<QueryFrame> {
   private answeredIndex: LogIndex = 0
   private open = new Map<string, QueryFrame>()
   private readonly sent = new Set<QueryFrame>()
-  private inFlightCount = 0
+  private inFlight = { free: 0, ordered: 0 }
 
   /** @param seenIndex highest index that the client has seen in an earlier session. */
   constructor(options: SenderOptions, events: SenderEvents, commands: SentCommands, seenIndex: LogIndex = 0) {
@@ -86,8 +91,11 @@ export class QuerySender extends Sender<QueryFrame> {
 
   /** Adds a query. @throws {OverloadedError}, or what `write` throws. */
   add(operation: PendingOperation, demand: QueryConsistency, write: (out: BufferOutput) => void): void {
-    const { consistency, maxStaleness } = demand
-    const kind = maxStaleness === undefined ? consistency : `${consistency}/${maxStaleness}`
+    const { scope } = operation
+    const mark = demand.consistency === Consistency.SERIALIZABLE ? 0 : this.commands.markFor(scope)
+    // A frame is answered as a whole, so queries that wait for different commands must not share one.
+    const kind = kindOf(demand, scope === undefined ? 'all' : mark)
+
     let open = this.open.get(kind)
     this.admit(operation, open?.bytes ?? 0)
     if (open === undefined || buggify('query-sender.frame-of-one') || open.isFull) {
@@ -96,7 +104,7 @@ export class QuerySender extends Sender<QueryFrame> {
       this.open.set(kind, open)
     }
     open.add(operation, 4, write, this.options.maxEntrySize)
-    if (consistency !== Consistency.SERIALIZABLE) open.mark = this.commands.mark
+    open.mark = mark
     this.added(operation)
   }
 
@@ -117,7 +125,7 @@ export class QuerySender extends Sender<QueryFrame> {
     const frames = [...this.sent, ...this.ready]
     this.sent.clear()
     this.ready.length = this.readyBytes = 0
-    this.inFlightCount = 0
+    this.inFlight = { free: 0, ordered: 0 }
     for (const frame of frames) for (const { operation } of frame.operations) operation.reject(error('not-applied'))
   }
 
@@ -128,22 +136,23 @@ export class QuerySender extends Sender<QueryFrame> {
   }
 
   protected send(): void {
+    let isOrderedLaneFull = false
     for (let at = 0; at < this.ready.length && this.connection !== undefined;) {
       const next = this.ready[at]!
       const { operations } = next
-      if (!this.commands.hasSent(next.mark)) {
+      if ((isOrderedLaneFull && next.lane === 'ordered') || !this.commands.hasSent(next.mark)) {
         cover('query-sender.waits-for-commands')
         at += 1
         continue
       }
-      if (this.sent.size > 0 && this.inFlightCount + operations.length > this.options.maxInFlight) {
-        // Cancelled queries no longer count against the send window.
-        for (const query of this.sent) if (query.isAbandoned) this.remove(query)
-        if (this.sent.size > 0 && this.inFlightCount + operations.length > this.options.maxInFlight) return
+      if (!this.hasRoomFor(next)) {
+        if (next.lane === 'free') return
+        isOrderedLaneFull = true
+        continue
       }
       this.ready.splice(at, 1)
       this.readyBytes -= next.bytes
-      this.inFlightCount += operations.length
+      this.inFlight[next.lane] += operations.length
       this.sent.add(next)
       for (const { operation } of operations) {
         if (operation.queue === undefined || operation.isSettled) continue
@@ -154,6 +163,16 @@ export class QuerySender extends Sender<QueryFrame> {
       this.finish(next)
       this.transmit(next, this.connection)
     }
+  }
+
+  private hasRoomFor({ lane, operations }: QueryFrame): boolean {
+    // A single frame always fits.
+    const maxOthers = Math.max(0, this.options.maxInFlight - operations.length)
+    if (this.inFlight[lane] <= maxOthers) return true
+
+    // Cancelled queries no longer count against the send window.
+    for (const query of this.sent) if (query.isAbandoned) this.remove(query)
+    return this.inFlight[lane] <= maxOthers
   }
 
   /** Writes the length of each query before it. */
@@ -177,8 +196,7 @@ export class QuerySender extends Sender<QueryFrame> {
     const header = encodeQueryFrameHeader({
       session: this.session,
       index: this.seenIndex,
-      // The server must first apply all commands that this client has sent so far.
-      sequence: demand.consistency === Consistency.SERIALIZABLE ? 0 : this.commands.lastSequence,
+      sequence: demand.consistency === Consistency.SERIALIZABLE ? 0 : this.commands.sequenceAt(query.mark),
       ...demand,
       count: live.length,
     })
@@ -191,7 +209,7 @@ export class QuerySender extends Sender<QueryFrame> {
   }
 
   private remove(query: QueryFrame): void {
-    if (this.sent.delete(query)) this.inFlightCount -= query.operations.length
+    if (this.sent.delete(query)) this.inFlight[query.lane] -= query.operations.length
   }
 
   /** After an overload, frames are sent again within the retry budget. Beyond it they fail. */
@@ -274,4 +292,10 @@ export class QuerySender extends Sender<QueryFrame> {
     this.pause()
     this.events.interrupted(connection, error)
   }
+}
+
+/** Queries of the same kind can share a frame. */
+function kindOf({ consistency, maxStaleness }: QueryConsistency, waitsFor: number | 'all'): string {
+  if (maxStaleness === undefined && waitsFor === 0) return consistency
+  return `${consistency}/${maxStaleness}/${waitsFor}`
 }

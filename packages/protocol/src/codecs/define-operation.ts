@@ -19,14 +19,17 @@ export type QueryType<Input, Result> = ClassOf<Query<Result>, Input, Result>
 export type ScheduledCommandType<Input = void> = ClassOf<ScheduledCommand, Input, void>
 
 /** What a hand-written class says in static fields, such as `allowedOverQuota`. */
-type Flags = Omit<OperationType<Command>, 'prototype' | 'name' | 'operation' | 'codec'>
+type Flags<Input> = Omit<OperationType<Command>, 'prototype' | 'name' | 'operation' | 'codec' | 'singleKey'> & {
+  singleKey?(operation: { readonly input: NoInfer<Input> }): string | Uint8Array
+}
 
-const flagRules: OptionRules<Flags> = {
+const flagRules: OptionRules<Flags<unknown>> = {
   allowedOverQuota: true,
   needsOnlyRead: true,
   clientsMaySend: true,
   audited: true,
   since: true,
+  singleKey: true,
 }
 
 /**
@@ -48,7 +51,7 @@ export function defineCommand<Input, Result>(
   name: string,
   input: FieldCodec<Input> | Fields<Input>,
   result: FieldCodec<Result> | ResultCodec<Result>,
-  flags?: Flags,
+  flags?: Flags<Input>,
 ): CommandType<Input, Result> {
   return define(Command, name, input, result, flags) as CommandType<Input, Result>
 }
@@ -58,7 +61,7 @@ export function defineQuery<Input, Result>(
   name: string,
   input: FieldCodec<Input> | Fields<Input>,
   result: FieldCodec<Result> | ResultCodec<Result>,
-  flags?: Pick<Flags, 'since'>,
+  flags?: Pick<Flags<Input>, 'since' | 'singleKey'>,
 ): QueryType<Input, Result> {
   return define(Query, name, input, result, flags) as QueryType<Input, Result>
 }
@@ -67,7 +70,7 @@ export function defineQuery<Input, Result>(
 export function defineScheduledCommand<Input>(
   name: string,
   input: FieldCodec<Input> | Fields<Input>,
-  flags?: Flags,
+  flags?: Flags<Input>,
 ): ScheduledCommandType<Input> {
   return define(ScheduledCommand, name, input, noResult, flags) as ScheduledCommandType<Input>
 }
@@ -77,9 +80,9 @@ function define<Input, Result>(
   name: string,
   fields: FieldCodec<Input> | Fields<Input>,
   result: FieldCodec<Result> | ResultCodec<Result>,
-  flags: Flags | undefined,
+  flags: Flags<Input> | undefined,
 ): unknown {
-  checkOptions(flags, base === Query ? { since: true } : flagRules)
+  checkOptions(flags, base === Query ? { since: true, singleKey: true } : flagRules)
   const field = isField(fields) ? fields : recordField(fields)
   const { encodeResult, decodeResult } = 'encodeResult' in result ? result : fieldResult(result)
   class Defined extends base {

@@ -51,23 +51,28 @@ const writeField: FieldCodec<Write> = {
 /** The flag of commands that only remove something, so that they also work while the resource is over quota. */
 const frees = { allowedOverQuota: true }
 
+/** The flags of operations that touch only one key, which is their input or a field of it. */
+const onKey = { singleKey: ({ input }: { input: Opaque }) => input }
+const onKeyField = { singleKey: ({ input }: { input: { key: Opaque } }) => input.key }
+
 /** Sets the value of a key. */
-export const SetValue: CommandType<Write> = defineCommand('set', writeField, noResult)
+export const SetValue: CommandType<Write> = defineCommand('set', writeField, noResult, onKeyField)
 
 /** Sets the value of a key. Returns the previous one. */
-export const GetAndSet: CommandType<Write, Opaque | undefined> = defineCommand('getAndSet', writeField, opaqueResult)
+export const GetAndSet: CommandType<Write, Opaque | undefined> = defineCommand('getAndSet', writeField, opaqueResult, onKeyField)
 
 /** Sets the value of a key if it has none. Returns whether it did. */
-export const SetIfAbsent: CommandType<Write, boolean> = defineCommand('setIfAbsent', writeField, booleanResult)
+export const SetIfAbsent: CommandType<Write, boolean> = defineCommand('setIfAbsent', writeField, booleanResult, onKeyField)
 
 /** Sets the value of a key if it has one. Returns whether it did. */
-export const Replace: CommandType<Write, boolean> = defineCommand('replace', writeField, booleanResult)
+export const Replace: CommandType<Write, boolean> = defineCommand('replace', writeField, booleanResult, onKeyField)
 
 /** Sets the value of a key if the current one is `expected`, or if there is none and `acceptsNone` is set. */
 export const CompareAndSet: CommandType<Write & { expected: Opaque; acceptsNone: boolean }, boolean> = defineCommand(
   'compareAndSet',
   { retention: retentionField, acceptsNone: flagField, key: opaqueField, expected: opaqueField, value: restField },
   booleanResult,
+  onKeyField,
 )
 
 /** Sets the value of a key if the current one was written by the entry with the index `version` (0: if there is none). */
@@ -75,6 +80,7 @@ export const SetIfVersion: CommandType<Write & { version: LogIndex }, boolean> =
   'setIfVersion',
   { retention: updateRetentionField, version: countField, key: opaqueField, value: restField },
   booleanResult,
+  onKeyField,
 )
 
 /** Adds to the safe integer under a key, or to 0 if there is none. Returns the sum. `retention` applies only to a new key. */
@@ -82,6 +88,7 @@ export const Increment: CommandType<{ key: Opaque; by: number; retention: Retent
   'increment',
   { retention: retentionField, by: signedField, key: restField },
   plainResult(),
+  onKeyField,
 )
 
 /** Removes a key if its value was written by the entry with the index `version`. */
@@ -89,14 +96,17 @@ export const DeleteIfVersion: CommandType<{ key: Opaque; version: LogIndex }, bo
   'deleteIfVersion',
   { version: countField, key: restField },
   booleanResult,
-  frees,
+  { ...frees, ...onKeyField },
 )
 
 /** Removes a key. Returns its previous value. */
-export const GetAndDelete: CommandType<Opaque, Opaque | undefined> = defineCommand('getAndDelete', restField, opaqueResult, frees)
+export const GetAndDelete: CommandType<Opaque, Opaque | undefined> = defineCommand('getAndDelete', restField, opaqueResult, {
+  ...frees,
+  ...onKey,
+})
 
 /** Removes a key. Returns whether it existed. */
-export const Delete: CommandType<Opaque, boolean> = defineCommand('delete', restField, booleanResult, frees)
+export const Delete: CommandType<Opaque, boolean> = defineCommand('delete', restField, booleanResult, { ...frees, ...onKey })
 
 /** Removes several keys. Returns how many of them existed. */
 export const DeleteAll: CommandType<readonly Opaque[], number> = defineCommand('deleteAll', opaqueListField, countResult, {
@@ -109,7 +119,7 @@ export const CompareAndDelete: CommandType<{ key: Opaque; value: Opaque }, boole
   'compareAndDelete',
   { key: opaqueField, value: restField },
   booleanResult,
-  frees,
+  { ...frees, ...onKeyField },
 )
 
 /** A list in which keys and values alternate. */
@@ -133,13 +143,18 @@ export const SetAll: CommandType<{ fields: readonly Opaque[]; retention: Retenti
 export const Clear: CommandType = defineCommand('clear', noField, noResult, { ...frees, audited: true })
 
 /** Returns the value of a key. */
-export const Get: QueryType<Opaque, Opaque | undefined> = defineQuery('get', restField, opaqueResult)
+export const Get: QueryType<Opaque, Opaque | undefined> = defineQuery('get', restField, opaqueResult, onKey)
 
 /** Returns the value of a key with the index of the entry that wrote it. */
-export const GetVersioned: QueryType<Opaque, Versioned | undefined> = defineQuery('getVersioned', restField, versionedResult)
+export const GetVersioned: QueryType<Opaque, Versioned | undefined> = defineQuery(
+  'getVersioned',
+  restField,
+  versionedResult,
+  onKey,
+)
 
 /** Whether a key has a value. */
-export const Has: QueryType<Opaque, boolean> = defineQuery('has', restField, booleanResult)
+export const Has: QueryType<Opaque, boolean> = defineQuery('has', restField, booleanResult, onKey)
 
 /** Returns the number of keys. */
 export const Size: QueryType<void, number> = defineQuery('size', noField, countResult)

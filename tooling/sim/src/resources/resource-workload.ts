@@ -25,6 +25,7 @@ import { type Actor, Calls } from './calls.ts'
 import { HoldOracle } from './hold-oracle.ts'
 import { Holders } from './holders.ts'
 import { Lifetimes } from './lifetimes.ts'
+import { OwnWrites } from './own-writes.ts'
 import { QueueOracle } from './queue-oracle.ts'
 import { Takers } from './takers.ts'
 import { ValueJudge } from './value-judge.ts'
@@ -46,6 +47,7 @@ const kinds = [
   'ephemeral',
   'counter',
   'lock-keys',
+  'own-writes',
 ] as const
 type Kind = (typeof kinds)[number] | 'bank' | 'ledger' | 'vault' | 'catalog'
 
@@ -81,6 +83,7 @@ export class ResourceWorkload implements Workload {
   private readonly bankers: Bankers
   private readonly takers: Takers
   private readonly writers: Writers
+  private readonly ownWrites: OwnWrites
   private readonly lifetimes: Lifetimes
   private readonly bookkeepers: Bookkeepers
   private readonly catalogs: CatalogUsers
@@ -110,6 +113,7 @@ export class ResourceWorkload implements Workload {
     this.bankers = new Bankers(calls)
     this.takers = new Takers(calls, this.queues)
     this.writers = new Writers(calls, this.values)
+    this.ownWrites = new OwnWrites(calls)
     this.lifetimes = new Lifetimes(calls, this.endedAt)
     this.catalogs = new CatalogUsers(calls)
     this.vaults = new VaultUsers(calls)
@@ -255,6 +259,8 @@ export class ResourceWorkload implements Workload {
         return this.writers.long(path, actor)
       case 'counter':
         return this.writers.counter(path, actor)
+      case 'own-writes':
+        return this.ownWrites.act(actor)
       case 'ttl':
         return this.lifetimes.ttl(actor)
       case 'deletion':

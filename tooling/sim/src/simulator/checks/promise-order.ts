@@ -4,9 +4,9 @@ import type { ClientCore } from '@copycat/client/internal'
 export function checkPromiseOrder(client: Pick<ClientCore, 'submitCommand'>, violated: (text: string) => void): void {
   const submit = client.submitCommand.bind(client)
   let [submitted, latest] = [0, 0]
-  client.submitCommand = (write, decode, options) => {
+  client.submitCommand = (write, decode, options, scope) => {
     const number = ++submitted
-    const call = submit(write, decode, options)
+    const call = submit(write, decode, options, scope)
     const resolved = (): void => {
       if (number < latest) violated(`command ${number} resolved after command ${latest}`)
       latest = number

@@ -44,11 +44,11 @@ export class CountedClient implements OperationClient {
     )
   }
 
-  submitCommand: OperationClient['submitCommand'] = (write, decode, options = {}) =>
-    this.counted('a command', true, options, (bounded) => this.client.submitCommand(write, decode, bounded))
+  submitCommand: OperationClient['submitCommand'] = (write, decode, options = {}, scope) =>
+    this.counted('a command', true, options, (bounded) => this.client.submitCommand(write, decode, bounded, scope))
 
-  submitQuery: OperationClient['submitQuery'] = (write, decode, options = {}) =>
-    this.counted('a query', false, options, (bounded) => this.client.submitQuery(write, decode, bounded))
+  submitQuery: OperationClient['submitQuery'] = (write, decode, options = {}, scope) =>
+    this.counted('a query', false, options, (bounded) => this.client.submitQuery(write, decode, bounded, scope))
 
   nextRequest(): number {
     return this.client.nextRequest()
