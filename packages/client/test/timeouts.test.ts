@@ -71,3 +71,21 @@ describe('Calls that get no answer', () => {
     await end(cluster, client)
   })
 })
+
+it('resends each frame once when their requests time out one after the other', async () => {
+  const cluster = new ScriptedCluster()
+  const client = await cluster.client()
+  cluster.unanswered.add(MessageType.commands)
+  for (let frame = 0; frame < 3; frame++) {
+    command(client)
+    await cluster.context.advance(1_000)
+  }
+
+  await cluster.context.advance(6_000)
+  expect(cluster.commands.map(({ firstSequence }) => firstSequence)).toEqual([1, 2, 3, 1, 2, 3])
+
+  // The new requests time out too.
+  await cluster.context.advance(3_000)
+  expect(cluster.commands).toHaveLength(9)
+  await end(cluster, client)
+})

@@ -210,6 +210,7 @@ export class CommandSender extends Sender<Frame> {
     const asked: Asked = { operations: sent.operations, firstSequence: sent.firstSequence }
     const parts = [header, ...sent.records()]
     sent.outstanding += 1
+    const attempt = ++sent.attempts
     const { requestTimeout } = this.options
     const timeout = buggify('command-sender.impatient') ? requestTimeout / 50 : requestTimeout
     connection.request(MessageType.commands, parts, { timeout }).then(
@@ -219,7 +220,11 @@ export class CommandSender extends Sender<Frame> {
       },
       (error: unknown) => {
         sent.outstanding -= 1
-        this.failed(sent, error, connection)
+
+        // The first timeout resends all frames. If the other old requests did the same, they would multiply an overload.
+        const isReplaced = attempt < sent.attempts && sent.outstanding > 0
+        if (isReplaced && CopycatError.is(error, 'COPYCAT_TRANSPORT_REQUEST_TIMEOUT')) sent.mayBeLogged = true
+        else this.failed(sent, error, connection)
       },
     )
   }
