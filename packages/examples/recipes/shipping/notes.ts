@@ -1,6 +1,7 @@
 // A small product that ships with Copycat inside. It stores notes, and reads its settings from `notes.json`.
+import { randomUUID } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
-import { open, rename } from 'node:fs/promises'
+import { open, rename, rm } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import { text } from 'node:stream/consumers'
 // #region imports
@@ -45,7 +46,10 @@ async function main(args: readonly string[]): Promise<void> {
   const reports = (await admin.reports()).flatMap(({ report }) => report ?? [])
   const [report] = reports.toSorted((a, b) => b.lastApplied - a.lastApplied)
   if (report === undefined) throw new Error('No box is responding. Start Notes first')
-  for (const member of report.members) console.log(member.id, member.type, `${member.host}:${member.port}`)
+  for (const { id, type, host, port } of report.members) {
+    const responding = reports.some(({ memberId }) => memberId === id)
+    console.log(id, type, `${host}:${port}`, responding ? 'up' : 'not responding')
+  }
   // #endregion members
 }
 
@@ -53,14 +57,19 @@ async function main(args: readonly string[]): Promise<void> {
 async function backUp(copycat: CopycatInstance, path: string): Promise<void> {
   await using admin = new AdminClient(copycat.connection)
 
-  // An earlier backup stays in place until the new one is complete.
-  await using file = await open(`${path}.part`, 'a', 0o600)
-  await admin.backup(async (bytes, offset) => {
-    if (offset === 0) await file.truncate()
-    await file.appendFile(bytes)
-  })
-  await file.sync()
-  await rename(`${path}.part`, path)
+  // An earlier backup stays in place until the new one is complete, and backups that overlap don't share a file.
+  const part = `${path}.${randomUUID()}.part`
+  try {
+    await using file = await open(part, 'ax', 0o600)
+    await admin.backup(async (bytes, offset) => {
+      if (offset === 0) await file.truncate()
+      await file.appendFile(bytes)
+    })
+    await file.sync()
+    await rename(part, path)
+  } finally {
+    await rm(part, { force: true })
+  }
 }
 // #endregion backup
 
@@ -98,11 +107,12 @@ async function serve(copycat: CopycatInstance): Promise<void> {
   const page = await serveConsole({ ...copycat.connection, token: config.consoleToken })
   // #endregion console
   copycat.onFailure((failure) => console.error(`Notes has stopped working: ${failure.message}`))
-  drainOnSignals(copycat, { before: () => new Promise((closed) => server.close(closed)) })
+  drainOnSignals(copycat, { before: () => Promise.all([page.close(), new Promise((closed) => server.close(closed))]) })
   server.listen(config.port, '127.0.0.1', () => console.log(`Notes is ready. Its console is at ${page.url}`))
 }
 
 main(process.argv.slice(2)).catch((error: Error & { code?: string }) => {
   console.error(error.code === undefined ? error.message : `${error.code}: ${error.message}`)
-  process.exitCode = 1
+  // If the start failed after Copycat had opened, Copycat would keep the process alive.
+  process.exit(1)
 })
