@@ -45,6 +45,8 @@ export interface SessionRequestOptions {
   readonly maxSessionTimeout: number
 }
 
+type Acknowledgement = Extract<SessionRecord, { readonly kind: 'keepAlive' }>
+
 /** Sessions on the leader: it registers and renews them, ends those of silent clients, and lists them for operators. */
 export class SessionRequests {
   readonly leases: SessionLeases
@@ -57,6 +59,8 @@ export class SessionRequests {
   private readonly expiry: SessionExpiry
   /** Callbacks for the session records that are logged but not applied. They get undefined if leadership is lost. */
   private readonly records = new Map<LogIndex, (result: SessionRecordResult | undefined) => void>()
+  /** Each session's latest acknowledgement that is logged but not applied. */
+  private readonly acknowledgements = new Map<SessionId, Acknowledgement>()
   private isLeading = false
 
   constructor(
@@ -160,6 +164,9 @@ export class SessionRequests {
    * Renews a session after a read round has confirmed leadership. A keep-alive is logged only if it acknowledges events, or
    * results of a session that has been idle for a timeout or holds much quota. Other results are acknowledged by the session's
    * next command, which saves a log entry.
+   *
+   * The renewal never waits for that entry, or a stalled disk would cost the client its locks. If the entry is lost, the next
+   * keep-alive repeats the acknowledgement.
    */
   keepAlive(bytes: Uint8Array, respond: Respond): void {
     const request = decodeKeepAliveRequest(bytes)
@@ -170,24 +177,16 @@ export class SessionRequests {
     const { acknowledgedSequence, eventIndex } = request
     const isIdle = this.leases.isIdle(session, receivedAt)
     const holdsQuota = session.resultBytes > maxIdleResultBytes || !this.state.hasQuotaFor(session)
-    if (
-      ((isIdle || holdsQuota)
-        && acknowledgedSequence > session.acknowledgedSequence
-        && acknowledgedSequence <= session.lastSequence)
-      || session.events?.isUnacknowledged(eventIndex) === true
-    ) {
-      cover('session-requests.keep-alive-acknowledges')
-      this.log({ kind: 'keepAlive', session: session.id, acknowledgedSequence, eventIndex }, respond, () =>
-        this.renew(session.id, receivedAt),
-      )
-      return
-    }
+    const freesResults = acknowledgedSequence > session.acknowledgedSequence && acknowledgedSequence <= session.lastSequence
+    const isAcknowledging = ((isIdle || holdsQuota) && freesResults) || session.events?.isUnacknowledged(eventIndex) === true
+    if (isAcknowledging) this.acknowledge({ kind: 'keepAlive', session: session.id, acknowledgedSequence, eventIndex })
+
     this.replicatedLog.reads.add(
       {
         ready: () => this.confirmRenewal(request.session, receivedAt, respond),
         failed: (error) => respond(encodeFailure(error)),
       },
-      request.binding === 0 && this.hasTime(session),
+      !isAcknowledging && request.binding === 0 && this.hasTime(session),
     )
   }
 
@@ -220,6 +219,24 @@ export class SessionRequests {
   private hasTime({ id, timeout }: Session): boolean {
     const { heartbeatInterval } = this.options
     return timeout >= 10 * heartbeatInterval && (this.leases.age(id) ?? Infinity) < timeout / 2
+  }
+
+  /** Logs an acknowledgement, unless it is on its way already: renewals must not pile up entries for a stalled disk. */
+  private acknowledge(record: Acknowledgement): void {
+    const { session, acknowledgedSequence, eventIndex } = record
+    const pending = this.acknowledgements.get(session)
+    if (pending !== undefined && pending.acknowledgedSequence >= acknowledgedSequence && pending.eventIndex >= eventIndex) return
+
+    cover('session-requests.keep-alive-acknowledges')
+    this.acknowledgements.set(session, record)
+
+    const forget = (): void => {
+      if (this.acknowledgements.get(session) === record) this.acknowledgements.delete(session)
+    }
+    this.replicatedLog.openBlock.add('session', encodeSessionRecord(record), 1, (index) => {
+      if (index === undefined) forget()
+      else this.records.set(index, forget)
+    })
   }
 
   private confirmRenewal(id: SessionId, receivedAt: number, respond: Respond): void {
