@@ -7,7 +7,7 @@ import {
   MessageType,
 } from '@copycat/protocol/wire'
 import type { Connection } from '@copycat/transport'
-import type { Context, Timer } from '@copycat/utils'
+import { type Context, type Listener, listenerOf, type Timer } from '@copycat/utils'
 import { buggify, cover } from '@copycat/utils/instruments'
 import { type ClockReading, instantOf } from './clock-reading.ts'
 
@@ -30,7 +30,7 @@ export async function renewSession(
   return { answer: decodeKeepAliveResponse(decodeResponse(response)), sentAt }
 }
 
-/** Milliseconds between two keep-alives. Two may be lost before the session is in danger. */
+/** Milliseconds between two keep-alives of a client that holds nothing. Two may be lost before the session is in danger. */
 export function keepAliveIntervalOf(sessionTimeout: number): number {
   return sessionTimeout / 3
 }
@@ -51,25 +51,45 @@ export interface KeepAlivePorts {
  */
 export class KeepAlive {
   private readonly context: Context
-  private readonly interval: number
+  private readonly sessionTimeout: number
   private readonly ports: KeepAlivePorts
   private timer: Timer | undefined
+  private timerAt = Infinity
+  private holds = 0
   private isSending = false
   private isStopped = false
 
-  /** @param interval milliseconds, from {@link keepAliveIntervalOf}. */
-  constructor(context: Context, interval: number, ports: KeepAlivePorts) {
+  /** @param sessionTimeout in milliseconds. */
+  constructor(context: Context, sessionTimeout: number, ports: KeepAlivePorts) {
     this.context = context
-    this.interval = interval
+    this.sessionTimeout = sessionTimeout
     this.ports = ports
+  }
+
+  private get interval(): number {
+    return this.holds > 0 ? this.sessionTimeout / 10 : keepAliveIntervalOf(this.sessionTimeout)
+  }
+
+  /** The monotonic time at which to check whether a keep-alive is needed. */
+  private get dueAt(): number {
+    const wait = Math.max(this.interval - this.ports.age(), this.interval / 10)
+    return this.context.monotonic() + wait
+  }
+
+  /** Renews more often until the result is closed, because a stall can only use up what is left of the lease. */
+  addHold(): Listener {
+    this.holds += 1
+    if (this.holds === 1 && this.dueAt < this.timerAt) this.start()
+
+    return listenerOf(() => void (this.holds -= 1))
   }
 
   start(): void {
     this.timer?.cancel()
     // The next keep-alive is scheduled when this one is answered.
     if (this.isStopped || this.isSending) return
-    const wait = Math.max(this.interval - this.ports.age(), this.interval / 10)
-    this.timer = this.context.timer(this.context.monotonic() + wait, () => {
+    this.timerAt = this.dueAt
+    this.timer = this.context.timer(this.timerAt, () => {
       if (this.ports.age() >= this.interval || this.ports.hasUnacknowledged() || buggify('keep-alive.early')) this.now()
       this.start()
     })

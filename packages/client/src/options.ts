@@ -67,7 +67,10 @@ export interface RaftClientOptions {
    * it registers another session: the handles of lost locks fire their signals, and listeners continue. @default 'recover'
    */
   readonly recovery?: RecoveryStrategy
-  /** Milliseconds for one attempt to connect. @default 1000 */
+  /**
+   * Milliseconds for one attempt to connect. After a second without an answer, the client tries the next member as well.
+   * @default 4000
+   */
   readonly connectTimeout?: number
   /**
    * Shortest stall of the event loop in milliseconds that the client reports. A stall is measured to within a quarter of this.
@@ -119,7 +122,7 @@ const table: OptionTable<RaftClientOptions> = {
   callTimeout: { check: checkLimit, default: 30_000 },
   drainTimeout: { check: (option, value) => checkDuration(option, value, { allowZero: true }), default: 10_000 },
   recovery: { check: (_option, value) => checkRecoveryStrategy(value), default: 'recover' },
-  connectTimeout: { check: checkDuration, default: 1_000 },
+  connectTimeout: { check: checkDuration, default: 4_000 },
   stallThreshold: { check: checkLimit, default: 1_000 },
   strategy: { check: checkCallback, default: leaderFirst },
   maxEntrySize: { check: (option, value) => checkInteger(option, value, 1), default: 8 * 1024 * 1024 },

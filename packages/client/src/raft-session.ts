@@ -41,6 +41,8 @@ export interface SessionTrackerOptions {
   readonly context: Context
   /** Listeners for the state changes of this session. */
   readonly listeners: Listeners<SessionState>
+  /** Starts frequent renewals, which last until the result is closed. */
+  readonly addHold: () => Listener
 }
 
 /** Where the events of a session come from. */
@@ -145,6 +147,7 @@ export class SessionTracker implements RaftSessionSource {
   private readonly events: SessionEventSource
   private readonly context: Context
   private readonly listeners: Listeners<SessionState>
+  private readonly addHold: () => Listener
   /** State changes not yet delivered. All listeners get one change before any gets the next. */
   private readonly pendingStates: SessionState[] = []
   private isNotifying = false
@@ -165,6 +168,7 @@ export class SessionTracker implements RaftSessionSource {
     this.events = events
     this.context = context
     this.listeners = listeners
+    this.addHold = options.addHold
     this.suspendedBefore = context.suspended?.() ?? 0
     this.currentLease = this.newLease()
     this.watch()
@@ -266,7 +270,7 @@ export class SessionTracker implements RaftSessionSource {
   }
 
   private newLease(): SessionLease {
-    return new SessionLease(() => this.assess())
+    return new SessionLease(() => this.assess(), this.addHold)
   }
 
   private watch(): void {

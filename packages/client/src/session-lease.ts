@@ -1,4 +1,4 @@
-import { ContextFreeAbortController, type CopycatError } from '@copycat/utils'
+import { ContextFreeAbortController, type CopycatError, type Listener } from '@copycat/utils'
 
 /**
  * The session lease: the time for which a client may rely on its session and on what the session holds, such as a lock. By the
@@ -10,12 +10,17 @@ import { ContextFreeAbortController, type CopycatError } from '@copycat/utils'
  */
 export class SessionLease {
   private readonly assess: () => void
+  private readonly addHold: () => Listener
   private controller: AbortController | undefined
   private reason: CopycatError | undefined
 
-  /** @param assess reads the clocks and ends the lease if it has run out. */
-  constructor(assess: () => void) {
+  /**
+   * @param assess reads the clocks and ends the lease if it has run out.
+   * @param addHold starts frequent renewals, which last until the result is closed.
+   */
+  constructor(assess: () => void, addHold: () => Listener) {
     this.assess = assess
+    this.addHold = addHold
   }
 
   /** Fires when the lease ends. The reason is the error that {@link assertValid} would throw. */
@@ -36,6 +41,14 @@ export class SessionLease {
   assertValid(): void {
     this.assess()
     if (this.reason !== undefined) throw this.reason
+  }
+
+  /**
+   * Declares that something, such as a lock, would be lost with this lease. Until the result is closed, the client renews the
+   * session every tenth of its timeout instead of every third, so that the lease survives a longer stall.
+   */
+  hold(): Listener {
+    return this.addHold()
   }
 
   /** Ends the lease. Only the session calls this. */

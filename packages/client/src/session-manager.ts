@@ -113,16 +113,18 @@ export class SessionManager {
     const session = new SessionTracker({ id: response.session, timeout: response.timeout, sentAt }, events, {
       ...this.options,
       listeners: this.states,
+      addHold: () => keepAlive.addHold(),
     })
     this.current = session
     this.key = key
     if (previous === undefined && stallThreshold !== Infinity) this.stallWatch.start()
-    this.keepAlive = new KeepAlive(context, keepAliveIntervalOf(session.timeout), {
+    const keepAlive: KeepAlive = new KeepAlive(context, session.timeout, {
       age: () => session.age,
       hasUnacknowledged: () => this.receiver.hasUnacknowledged,
       send: () => this.renewNow(false),
     })
-    this.keepAlive.start()
+    this.keepAlive = keepAlive
+    keepAlive.start()
     this.receiver.start(response.session, this.responseTimeoutFor(session))
     if (previous === undefined) return
     this.ports.recovered(previous, session)

@@ -7,7 +7,7 @@ describe('KeepAlive', () => {
     const context = new VirtualContext()
     const answers: (() => void)[] = []
     let renewedAt = context.monotonic()
-    const keepAlive = new KeepAlive(context, 300, {
+    const keepAlive = new KeepAlive(context, 900, {
       age: () => context.monotonic() - renewedAt,
       hasUnacknowledged: () => false,
       send: () =>

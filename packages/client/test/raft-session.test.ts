@@ -1,5 +1,5 @@
 import fc from 'fast-check'
-import { Listeners, silentLogger } from '@copycat/utils'
+import { listenerOf, Listeners, silentLogger } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { SessionTracker } from '../src/raft-session.ts'
 import { VirtualContext } from './virtual-context.ts'
@@ -9,7 +9,11 @@ const noListener = { close() {}, [Symbol.dispose]() {} }
 function session(context: VirtualContext, timeout = 1_000): SessionTracker {
   const sentAt = { monotonic: context.monotonic(), wall: context.wall() }
   const noEvents = { onReceive: () => noListener, onGap: () => noListener }
-  return new SessionTracker({ id: 7, timeout, sentAt }, noEvents, { context, listeners: new Listeners(silentLogger) })
+  return new SessionTracker({ id: 7, timeout, sentAt }, noEvents, {
+    context,
+    listeners: new Listeners(silentLogger),
+    addHold: () => listenerOf(() => undefined),
+  })
 }
 
 describe('RaftSession', () => {

@@ -68,6 +68,10 @@ export class ScriptedCluster implements Transport {
   }
   /** Hosts that never answer a dial. */
   readonly hidden: Set<string> = new Set()
+  /** Milliseconds that a host needs to accept a connection. */
+  readonly dialDelays: Map<string, number> = new Map()
+  /** The session timeout that the servers grant. */
+  sessionTimeout: number = 1_000
   readonly connections: ScriptedConnection[] = []
   readonly dials: Address[] = []
   readonly registrations: RegisterRequest[] = []
@@ -84,10 +88,12 @@ export class ScriptedCluster implements Transport {
 
   async connect(address: Address, { signal, timeout = 1_000 }: ConnectOptions = {}): Promise<Connection> {
     this.dials.push(address)
-    if (this.mood === 'undialled' || this.hidden.has(address.host)) {
-      await new Promise((_, reject) => {
-        const timer = this.context.timer(this.context.monotonic() + timeout, () =>
-          reject(new TransportError('COPYCAT_TRANSPORT_CONNECT_TIMEOUT', 'no answer')),
+    const isHidden = this.mood === 'undialled' || this.hidden.has(address.host)
+    const delay = isHidden ? Infinity : (this.dialDelays.get(address.host) ?? 0)
+    if (delay > 0) {
+      await new Promise<void>((resolve, reject) => {
+        const timer = this.context.timer(this.context.monotonic() + Math.min(delay, timeout), () =>
+          delay < timeout ? resolve() : reject(new TransportError('COPYCAT_TRANSPORT_CONNECT_TIMEOUT', 'no answer')),
         )
         signal?.addEventListener('abort', () => {
           timer.cancel()
@@ -158,7 +164,7 @@ export class ScriptedCluster implements Transport {
     if (type === MessageType.register) {
       if (this.mood === 'expired') this.mood = 'serving'
       this.lastSession += 10
-      return encodeOk(encodeRegisterResponse({ session: this.lastSession, timeout: 1_000, ...viewOfCluster }))
+      return encodeOk(encodeRegisterResponse({ session: this.lastSession, timeout: this.sessionTimeout, ...viewOfCluster }))
     }
     if (this.mood === 'expired') return encodeFailure(new SessionExpiredError('session has ended'))
     if (type === MessageType.keepAlive) {

@@ -93,7 +93,7 @@ export interface OperationClient {
    * The current session lease: for how long the client may rely on the session, and on what it holds. When it has ended, the next
    * one is another object.
    */
-  readonly lease: Pick<SessionLease, 'signal' | 'isValid'>
+  readonly lease: Pick<SessionLease, 'signal' | 'isValid' | 'hold'>
   /**
    * Fires when the application begins to drain or close the client. Workers must then stop fetching work. It does not fire when
    * the client fails.

@@ -3,7 +3,7 @@ import { type BufferOutput, HeapBuffer } from '@copycat/buffer'
 import { type EncodedResult, readOperationName } from '@copycat/protocol'
 import { opaqueBytes } from '@copycat/protocol/codecs'
 import { Serializer } from '@copycat/serializer'
-import { type Channel, type Listener, Listeners, type Logger, silentLogger, type Timer } from '@copycat/utils'
+import { type Channel, type Listener, listenerOf, Listeners, type Logger, silentLogger, type Timer } from '@copycat/utils'
 import { VirtualClock } from '@copycat/utils/testing'
 import { expect } from 'vitest'
 import { type OperationClient, type Resource, ResourceClient, type ResourceType } from '../src/index.ts'
@@ -62,7 +62,7 @@ export class ScriptedClient implements OperationClient {
 
   get lease(): OperationClient['lease'] {
     const { signal } = this.leaseEnd
-    return { signal, isValid: () => !signal.aborted }
+    return { signal, isValid: () => !signal.aborted, hold: () => listenerOf(() => undefined) }
   }
 
   get closing(): AbortSignal {

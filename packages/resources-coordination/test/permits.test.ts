@@ -101,7 +101,9 @@ describe('DistributedLock', () => {
       parties: [one],
     } = await createFixture(DistributedLock)
     let isValid = true
-    Object.defineProperty(one!.client, 'lease', { value: { signal: new AbortController().signal, isValid: () => isValid } })
+    Object.defineProperty(one!.client, 'lease', {
+      value: { signal: new AbortController().signal, isValid: () => isValid, hold: () => ({ close() {} }) },
+    })
     const handle = await one!.resource.lock()
     isValid = false
     expect(() => handle.token).toThrow(expect.objectContaining({ code: 'COPYCAT_LOCK_LOST' }))

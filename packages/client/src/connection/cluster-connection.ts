@@ -16,6 +16,12 @@ const minBackoff = 20
 const maxBackoff = 1_000
 const backoffFactor = 1.5
 
+/**
+ * Milliseconds after which the client dials the next server too, since waiting for a frozen one would use up the session lease.
+ * The first attempt stays open: a server that is busy with a crowd's handshakes would only get busier if they all started over.
+ */
+const nextDialDelay = 1_000
+
 /** Attempts on a server that is connected but fails requests, before the client tries the next server. */
 const sameServerAttempts = 6
 
@@ -63,6 +69,12 @@ export class ClusterConnection {
   private address: Address | undefined
   private round: Address[] = []
   private rounds = 0
+  /** The dials in progress, by address. They continue until some server serves the session. */
+  private readonly dials = new Map<string, AbortController>()
+  /** The dial for which the rest of the round is waiting. */
+  private awaitedDial: AbortController | undefined
+  /** Connections that have not been tried yet. The quickest server to connect may be unable to serve the session. */
+  private readonly spares: { readonly connection: Connection; readonly address: Address }[] = []
   /** Failed attempts since a server last answered. It determines the backoff. */
   private attempts = 0
   private sameServer = 0
@@ -143,6 +155,7 @@ export class ClusterConnection {
 
   stop(): void {
     this.stopping.abort()
+    this.cancelDials()
     this.timer?.cancel()
     this.connection?.close()
     this.connection = undefined
@@ -184,6 +197,7 @@ export class ClusterConnection {
         this.rounds = 0
         this.round = []
         this.failures.clear()
+        this.cancelDials()
         this.events.ready(connection)
       },
       (error: unknown) => {
@@ -204,23 +218,58 @@ export class ClusterConnection {
 
   private tryNext(): void {
     if (this.stopping.signal.aborted || this.connection !== undefined) return
+    this.timer?.cancel()
+    this.awaitedDial = undefined
+
+    const spare = this.spares.shift()
+    if (spare !== undefined) return spare.connection.isOpen ? this.use(spare.connection, spare.address) : this.tryNext()
+
     const address = this.round.shift()
-    if (address === undefined) {
-      this.startRound()
-      return
-    }
-    this.dial(address).then(
-      (connection) => (this.stopping.signal.aborted ? connection.close() : this.use(connection, address)),
-      (error: unknown) => {
-        this.fail(address, error)
-        this.tryNext()
-      },
-    )
+    if (address === undefined) this.startRound()
+    else if (this.dials.has(formatAddress(address))) this.tryNext()
+    else this.startDial(address)
   }
 
-  private dial({ host, port }: Address): Promise<Connection> {
+  /** Dials a server, and goes on to the next one if that fails or takes long. */
+  private startDial(address: Address): void {
+    const place = formatAddress(address)
+    const attempt = new ContextFreeAbortController()
+    this.dials.set(place, attempt)
+    this.awaitedDial = attempt
+
+    this.dial(address, attempt.signal).then(
+      (connection) => {
+        if (attempt.signal.aborted) return connection.close()
+
+        this.dials.delete(place)
+        this.spares.push({ connection, address })
+        this.tryNext()
+      },
+      (error: unknown) => {
+        if (attempt.signal.aborted) return
+
+        this.dials.delete(place)
+        this.fail(address, error)
+        if (this.awaitedDial === attempt) this.tryNext()
+      },
+    )
+
+    this.after(nextDialDelay, () => {
+      if (!this.failures.has(place)) this.fail(address, new Error(`${place} did not answer within ${nextDialDelay} ms`))
+      this.tryNext()
+    })
+  }
+
+  private cancelDials(): void {
+    for (const attempt of this.dials.values()) attempt.abort()
+    this.dials.clear()
+
+    for (const { connection } of this.spares.splice(0)) connection.close()
+  }
+
+  private dial({ host, port }: Address, signal: AbortSignal): Promise<Connection> {
     const { transport, connectTimeout, clusterId } = this.options
-    const connecting = transport.connect({ host, port }, { timeout: connectTimeout, signal: this.stopping.signal })
+    const connecting = transport.connect({ host, port }, { timeout: connectTimeout, signal })
     return clusterId === undefined ? connecting : connecting.then((connection) => this.checked(connection, clusterId))
   }
 
@@ -259,7 +308,7 @@ export class ClusterConnection {
     if (isAgain && now < move.againAt) return
     const failures = isAgain ? move.failures + 1 : 0
     this.move = { leader: this.view.leader, failures, againAt: now + backoffDelay(failures, minMovePause, maxMovePause) }
-    this.dial(leader).then(
+    this.dial(leader, this.stopping.signal).then(
       (connection) => {
         if (this.connection !== present || this.working || !isSameAddress(leader, this.leader)) return connection.close()
         cover('cluster-connection.moves-to-leader')

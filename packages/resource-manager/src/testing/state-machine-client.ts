@@ -11,6 +11,7 @@ import {
   ContextFreeAbortController,
   CopycatError,
   type Listener,
+  listenerOf,
   Listeners,
   type SessionId,
   type Timer,
@@ -250,7 +251,7 @@ export class StateMachineClient implements OperationClient {
   }
 }
 
-class TestLease implements Pick<SessionLease, 'signal' | 'isValid'> {
+class TestLease implements Pick<SessionLease, 'signal' | 'isValid' | 'hold'> {
   private readonly controller = new ContextFreeAbortController()
 
   get signal(): AbortSignal {
@@ -259,6 +260,11 @@ class TestLease implements Pick<SessionLease, 'signal' | 'isValid'> {
 
   isValid(): boolean {
     return !this.signal.aborted
+  }
+
+  /** This lease needs no renewals. */
+  hold(): Listener {
+    return listenerOf(() => undefined)
   }
 
   end(): void {

@@ -67,6 +67,7 @@ export class LeasedLockHandle implements LockHandle {
     this.lease = lease
     this.required = required
     this.sendRelease = sendRelease
+    this.closeAtEnd(lease.hold())
     this.leaseEnd = onLeaseEnd(this.lapse)
   }
 
