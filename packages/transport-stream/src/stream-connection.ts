@@ -20,6 +20,9 @@ import type { StreamConnectionOptions, StreamLimits } from './stream-options.ts'
  */
 const maxWriteBytes = 262_144
 
+/** This many further bytes of an incomplete message count as progress. A short message that arrives in pieces never does. */
+const progressBytes = 4096
+
 const noBytes = new Uint8Array()
 
 /**
@@ -54,6 +57,11 @@ export class StreamConnection extends BaseConnection {
   private streamQueuedBytes = 0
   private isPongQueued = false
   private partialSince = Infinity
+  /** The bytes of the incomplete message that have been reported as progress. */
+  private reportedBytes = 0
+  /** Whether a long message has made progress in this heartbeat interval. */
+  private hasProgressed = false
+  private progressCallback: (() => void) | undefined
   private sentWhileClosing = 0
   private openCallback: ((error: TransportError | undefined) => void) | undefined
   private readonly flush = (): void => this.flushNow()
@@ -108,6 +116,10 @@ export class StreamConnection extends BaseConnection {
    */
   onOpen(callback: (error: TransportError | undefined) => void): void {
     this.openCallback = callback
+  }
+
+  onProgress(callback: () => void): void {
+    this.progressCallback = callback
   }
 
   close(): void {
@@ -259,10 +271,21 @@ export class StreamConnection extends BaseConnection {
     else decoder.decode(chunk)
     if (decoder.partialBytes === 0) this.partialSince = Infinity
     else if (this.partialSince === Infinity || decoder.frames > framesBefore) this.partialSince = this.context.monotonic()
+    if (decoder.frames > framesBefore) this.reportedBytes = 0
+    this.reportProgress()
     if (load === undefined) return
     load.scheduler.end()
     this.reportLoad()
     if (decoder.isPaused && this.state === 'open') this.waitForTurn(load, noBytes)
+  }
+
+  private reportProgress(): void {
+    const { partialBytes } = this.decoder
+    if (partialBytes - this.reportedBytes < progressBytes) return
+
+    this.reportedBytes = partialBytes
+    this.hasProgressed = true
+    this.progressCallback?.()
   }
 
   private receiveFrame(kind: FrameKind, type: number, correlation: number, body: Uint8Array): void {
@@ -302,6 +325,11 @@ export class StreamConnection extends BaseConnection {
         new TransportError('COPYCAT_TRANSPORT_FRAME_INVALID', `the peer did not complete a frame within ${this.frameTimeout} ms`),
       )
     }
+
+    // The peer's pings are queued after its long message, so answer them in advance.
+    if (this.hasProgressed) this.pong()
+    this.hasProgressed = false
+
     // The peer is alive: its data has arrived, and only waits for the scheduler.
     if (this.held !== undefined) this.heartbeat.heard = true
     const verdict = this.heartbeat.evaluate(sentBytes, this.queuedBytes > 0)

@@ -16,7 +16,10 @@ export interface StreamLimits {
    * idle clients can use higher values. `Infinity` disables the heartbeat. @default 1000
    */
   readonly heartbeatInterval?: number
-  /** Milliseconds until the handshake must be complete, including authentication. @default 1000 */
+  /**
+   * Milliseconds until the handshake must be complete, including authentication and any wait for other clients' handshakes.
+   * @default 5000
+   */
   readonly handshakeTimeout?: number
 }
 
@@ -46,7 +49,7 @@ export interface StreamConnectionOptions extends StreamLimits {
 export const defaultStreamLimits: Required<StreamLimits> = Object.freeze({
   maxFrameBytes: 16 * 1024 * 1024,
   heartbeatInterval: 1000,
-  handshakeTimeout: 1000,
+  handshakeTimeout: 5000,
 })
 
 /** Milliseconds in which a frame must arrive completely, from its first byte on. */

@@ -23,6 +23,25 @@ const preface: Preface = {
   transportName: 'pipe/1',
 }
 
+describe('StreamConnection progress', () => {
+  it.each([
+    [3_000, 0],
+    [12_000, 4],
+  ])('of two messages of %i bytes that arrive in pieces is reported %i times', (size, expected) => {
+    const { context, wire, connection } = single()
+    let reports = 0
+    connection.onProgress(() => (reports += 1))
+    wire.deliver(encodePreface(preface, checksumTable))
+    context.runFor(1)
+
+    const bytes = joined([message(1, 'a'.repeat(size)), message(1, 'b'.repeat(size))])
+    for (let at = 0; at < bytes.length; at += 500) wire.deliver(bytes.subarray(at, at + 500))
+    context.runFor(1)
+
+    expect(reports).toBe(expected)
+  })
+})
+
 describe('StreamConnection handshake', () => {
   it('opens when the prefaces match, and delivers nothing before the next turn', () => {
     const { context, wire, connection, opened } = single()
@@ -55,7 +74,7 @@ describe('StreamConnection handshake', () => {
   it('disconnects a peer that sends nothing within the handshake timeout (T9)', () => {
     const { context, wire, opened, lines } = single()
     wire.deliver(encodePreface(preface, checksumTable).subarray(0, 20))
-    context.runFor(999)
+    context.runFor(4_999)
     expect(opened).toEqual([])
     context.runFor(1)
     expect(opened).toEqual([expect.objectContaining({ code: 'COPYCAT_TRANSPORT_HANDSHAKE' })])

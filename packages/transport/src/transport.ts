@@ -101,6 +101,13 @@ export interface Connection {
   onDrain(callback: () => void): void
 
   /**
+   * Sets the callback for when another part of a long message has arrived, and the rest is still to come. A follower uses it to
+   * tell a slow link from a silent leader. Without this method, a message that takes longer than an election timeout to arrive
+   * can cause an election.
+   */
+  onProgress?(callback: () => void): void
+
+  /**
    * Sets the callback for the end of the connection, whichever side ended it. It is called once, soon after this call if the
    * connection has ended already.
    */
