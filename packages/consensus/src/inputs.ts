@@ -13,6 +13,8 @@ export interface SentSnapshot extends LogPosition {
 export type Input =
   /** A message of another server, whose identity the driver has checked. */
   | { readonly type: 'message'; readonly from: Incarnation; readonly message: RaftMessage }
+  /** Part of a long message has arrived from an authenticated server. Report it about once per heartbeat interval. */
+  | { readonly type: 'receiving'; readonly from: Incarnation }
   /** Time has passed. A tick is due at `core.nextTick` at the latest. */
   | { readonly type: 'tick' }
   /** Appends a block of `count` entries. The first gets the index `core.lastIndex + 1`. Allowed only on a leader. */
@@ -93,5 +95,5 @@ export type Input =
    * acknowledgements count.
    */
   | { readonly type: 'met'; readonly members: readonly KnownMember[] }
-  /** This server should not lead now, because its disk or event loop stalled. */
+  /** This server should not lead now, because its disk or event loop stalled, or it cannot read its data. */
   | { readonly type: 'unfit' }

@@ -131,6 +131,15 @@ export interface AckReport {
   readonly acknowledged: readonly AcknowledgedEntry[]
 }
 
+/**
+ * A follower is receiving a long message from its leader, and cannot answer the heartbeats that are queued after it. This keeps
+ * the leader from stepping down, and confirms nothing.
+ */
+export interface ReceivingReport {
+  readonly type: 'ReceivingReport'
+  readonly term: Term
+}
+
 /** All messages between servers, except for hello and forwarded requests. */
 export type RaftMessage =
   | PreVoteRequest
@@ -143,3 +152,4 @@ export type RaftMessage =
   | InstallSnapshotResponse
   | TimeoutNowRequest
   | AckReport
+  | ReceivingReport

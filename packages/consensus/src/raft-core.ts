@@ -13,6 +13,7 @@ import { handleMessage } from './handlers/message.ts'
 import { handlePersisted } from './handlers/persisted.ts'
 import { handlePropose } from './handlers/propose.ts'
 import { handleReadRequest } from './handlers/read-request.ts'
+import { handleReceiving } from './handlers/receiving.ts'
 import { handleSent } from './handlers/sent.ts'
 import { handleSnapshotInstalled, handleSnapshotInstalling } from './handlers/snapshot-installed.ts'
 import { handleSnapshotSent } from './handlers/snapshot-sent.ts'
@@ -263,6 +264,8 @@ export class RaftCore {
     switch (input.type) {
       case 'message':
         return handleMessage(state, input.from, input.message)
+      case 'receiving':
+        return handleReceiving(state, input.from)
       case 'persisted':
         return handlePersisted(state, input)
       case 'sent':

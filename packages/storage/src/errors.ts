@@ -85,7 +85,7 @@ export async function onDisk<T>(directory: string, problem: string, work: () => 
     return await work()
   } catch (error) {
     if (CopycatError.is(error) || error instanceof InvariantError) throw error
-    throw new StorageFailedError(`${directory} ${problem}: ${error instanceof Error ? error.message : String(error)}`, {
+    throw new StorageFailedError(`${directory} ${problem}: ${messageOf(error)}`, {
       outcome: 'not-applied',
       cause: error,
     })
@@ -96,6 +96,23 @@ export async function onDisk<T>(directory: string, problem: string, work: () => 
 export function isOutOfSpace(error: unknown): boolean {
   const code = codeOf(error)
   return code === 'ENOSPC' || code === 'EDQUOT'
+}
+
+/** Whether the process or the whole system has run out of file descriptors. */
+export function isOutOfDescriptors(error: unknown): boolean {
+  const code = codeOf(error)
+  return code === 'EMFILE' || code === 'ENFILE'
+}
+
+/** Whether the system lacks descriptors, memory or buffers at the moment. Such an error says nothing about the disk. */
+export function isShortage(error: unknown): boolean {
+  const code = codeOf(error)
+  return isOutOfDescriptors(error) || code === 'ENOMEM' || code === 'ENOBUFS' || code === 'EAGAIN'
+}
+
+/** The text of an error of a file system. In Node.js, it begins with the code. */
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error)
 }
 
 /** The `code` of an error of a file system. Under Jest such errors come from another realm, and are no instances of `Error`. */

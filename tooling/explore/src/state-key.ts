@@ -50,6 +50,7 @@ const times: ReadonlySet<string> = new Set([
   'deadline',
   'notBefore',
   'heardAt',
+  'receivingAt',
   'startedAt',
   'until',
   'leaseUntil',

@@ -27,6 +27,7 @@ describe('coverage points', () => {
           'quotas',
           'partial',
           'appliance',
+          'sick',
           'membership',
           'upgrade',
           'edits',

@@ -9,6 +9,7 @@ import { handleInstallSnapshotResponse } from './install-snapshot-response.ts'
 import { handlePreVoteRequest } from './pre-vote-request.ts'
 import { handlePreVoteResponse } from './pre-vote-response.ts'
 import { handleAckReport } from './ack-report.ts'
+import { handleReceivingReport } from './receiving.ts'
 import { handleRequestVoteRequest } from './request-vote-request.ts'
 import { handleRequestVoteResponse } from './request-vote-response.ts'
 import { handleTimeoutNowRequest } from './timeout-now-request.ts'
@@ -46,6 +47,8 @@ function handleAnswer(state: RaftState, from: Incarnation, message: Answer): voi
       return handleAppendEntriesResponse(state, from, message)
     case 'InstallSnapshotResponse':
       return handleInstallSnapshotResponse(state, from, message)
+    case 'ReceivingReport':
+      return handleReceivingReport(state, from, message)
     case 'PreVoteResponse':
       return handlePreVoteResponse(state, from, message)
     case 'RequestVoteResponse':

@@ -68,6 +68,8 @@ export class Progress {
   confirmedAt: number = -Infinity
   /** The monotonic time of the follower's last response in this leader's term. */
   heardAt = 0
+  /** The monotonic time at which the follower last reported that a long message is arriving. */
+  receivingAt: number = -Infinity
 
   constructor({ incarnation, id }: KnownMember, limits: WindowLimits) {
     this.incarnation = incarnation
@@ -86,10 +88,16 @@ export class Progress {
     this.confirmedRound = 0
     this.confirmedAt = -Infinity
     this.heardAt = heardAt
+    this.receivingAt = -Infinity
     this.catchUp = undefined
     // A new leader does not know on which followers clients wait, so at first it assumes that they wait on all.
     this.clientWaiting(heardAt)
     this.#probeFrom(lastIndex + 1)
+  }
+
+  /** The monotonic time of the follower's last sign of life. */
+  get contactAt(): number {
+    return Math.max(this.heardAt, this.receivingAt)
   }
 
   /** Records that a client waits on this follower. More will probably follow, so this lasts for `clientWaitingMillis`. */

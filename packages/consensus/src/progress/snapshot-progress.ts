@@ -35,6 +35,11 @@ export class SnapshotProgress {
     this.#askedAt = now
   }
 
+  /** Restarts the wait for an answer, because the chunk is still on its way. */
+  postponeResend(now: number): void {
+    this.#askedAt = now
+  }
+
   /** Records that the driver has sent a chunk. If it had to choose another snapshot, it has started at offset 0. */
   sent({ index, size }: SentSnapshot): void {
     if (index !== this.lastIndex) this.offset = 0
@@ -52,10 +57,11 @@ export class SnapshotProgress {
 
   /**
    * Called with each heartbeat, to repeat an unanswered chunk. A large chunk or the installation may simply take long. So it is
-   * repeated only if the follower has answered something else since, and after a longer wait each time.
+   * repeated only if the follower has answered something else much later, and after a longer wait each time. An early answer
+   * proves nothing, because its request may have left before the chunk.
    */
-  beat(now: number, heardAt: number): void {
-    if (!this.#isChunkOut || heardAt <= this.#askedAt || now - this.#askedAt < this.#resendTimeout) return
+  beat(heardAt: number): void {
+    if (!this.#isChunkOut || heardAt - this.#askedAt < this.#resendTimeout) return
     cover('snapshot-progress.chunk-unanswered')
     this.#resendTimeout = Math.min(2 * this.#resendTimeout, maxResendTimeout)
     this.askAgain()

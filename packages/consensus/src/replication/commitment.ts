@@ -28,14 +28,14 @@ export function quorumRound(state: RaftState): number {
   return state.voters.reached(state.reads.round, ({ confirmedRound }) => confirmedRound)
 }
 
-/** When the leader last had a response from a majority, counting itself. */
+/** When the leader last had a sign of life from a majority, counting itself. */
 export function quorumContactAt(state: RaftState): number {
-  return state.voters.reached(state.now, ({ heardAt }) => heardAt)
+  return state.voters.reached(state.now, ({ contactAt }) => contactAt)
 }
 
-/** When the state of this server was last known to be current. For a leader, that is its last contact with a majority. */
+/** When the state of this server was last known to be current. For a leader, that is when a majority last answered. */
 export function freshAt(state: RaftState): number {
   if (state.role !== 'leader') return state.freshness.at
   if (!state.isServing || state.lastApplied < state.commitIndex) return -Infinity
-  return state.isAlone ? Infinity : quorumContactAt(state)
+  return state.isAlone ? Infinity : state.voters.reached(state.now, ({ heardAt }) => heardAt)
 }

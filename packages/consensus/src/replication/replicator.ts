@@ -88,7 +88,7 @@ export function sendHeartbeats(state: RaftState): void {
   if (state.transfer !== undefined) state.transfer.isOffered = false
   for (const follower of state.followers) {
     follower.isBlocked = false
-    follower.snapshot?.beat(state.now, follower.heardAt)
+    follower.snapshot?.beat(follower.heardAt)
     sendEmpty(state, follower, true)
   }
   sendAckReports(state)

@@ -12,7 +12,7 @@ export function neededFrom(state: RaftState): LogIndex {
   if (state.role !== 'leader') return Infinity
   let needed = Infinity
   for (const follower of state.followers) {
-    if (state.now - follower.heardAt < maxSilence) needed = Math.min(needed, follower.neededFrom)
+    if (state.now - follower.contactAt < maxSilence) needed = Math.min(needed, follower.neededFrom)
   }
   return needed
 }

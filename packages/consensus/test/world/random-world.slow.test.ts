@@ -86,6 +86,7 @@ class World {
     else if (dice < 0.76) random.pick(up).store()
     else if (dice < 0.84) this.#pass()
     else if (dice < 0.93) this.#client(up)
+    else if (dice < 0.935) random.pick(up).step({ type: 'receiving', from: `s${random.pick(servers).id}` })
     else if (dice < 0.96) this.#link(random.pick(up), random.pick(servers))
     else if (dice < 0.965) random.pick(up).step({ type: 'unfit' })
     else if (dice < 0.97) random.pick(up).meetJoiningMember()

@@ -19,11 +19,13 @@ export interface HealthFacts {
   readonly isConnected: boolean
   /** The monotonic time at which this server's state was last known to be current. */
   readonly freshAt: number
+  /** The monotonic time at which this server last heard from a leader. */
+  readonly leaderHeardAt: number
   /** For how many milliseconds the oldest unfinished write has waited for the disk. */
   readonly pendingWriteMillis: number
   /** About how many milliseconds a sync takes, if the disk is persistently slow. */
   readonly slowSyncMillis?: number
-  /** Describes the low disk space of this server, if it is low. */
+  /** Describes what this server's storage is short of, such as disk space or file descriptors. */
   readonly diskShortage?: string | undefined
   readonly storageLevel: StorageLevel
   /** When the transport's certificate expires, in milliseconds since 1970. */
@@ -168,9 +170,10 @@ export class ServerHealth {
       isServing,
       isConnected,
       freshAt,
+      leaderHeardAt,
       pendingWriteMillis,
       waitingFor,
-      diskShortage = 'the disk is not responding',
+      diskShortage = "the disk is not responding, or other work is keeping Node's thread pool busy (see UV_THREADPOOL_SIZE)",
     } = facts
     const now = this.context.monotonic()
     const why = waitingFor === '' ? '' : `: ${waitingFor}`
@@ -184,8 +187,10 @@ export class ServerHealth {
       found.push(
         this.problem('COPYCAT_LEADER_UNREACHABLE', `there is no connection to the leader, member ${leader}${why}`, freshAt),
       )
+    else if (role !== 'leader' && now - leaderHeardAt > this.electionTimeout)
+      found.push(this.problem('COPYCAT_LEADER_SILENT', `the leader, member ${leader}, is silent`, leaderHeardAt))
     else if (role !== 'leader' && now - freshAt > this.electionTimeout)
-      found.push(this.problem('COPYCAT_LEADER_SILENT', `the leader, member ${leader}, is silent`, freshAt))
+      found.push(this.problem('COPYCAT_MEMBER_BEHIND', `this member is catching up with the leader, member ${leader}`, freshAt))
     // On a slow disk, it is normal for a write to wait for the sync before its own.
     if (pendingWriteMillis > this.electionTimeout + 3 * (facts.slowSyncMillis ?? 0))
       found.push(

@@ -4,6 +4,7 @@ import type { Block } from '@copycat/raft-types'
 import type { Log } from '@copycat/storage'
 import type { Context, LogIndex } from '@copycat/utils'
 import { buggify, cover } from '@copycat/utils/instruments'
+import type { DiskReads } from './disk-reads.ts'
 
 /** The most bytes that are read from the log at a time. */
 const maxReadBytes = 1 << 20
@@ -33,6 +34,7 @@ export class Applier {
   private readonly state: ReplicatedState
   private readonly context: Pick<Context, 'nextTurn'>
   private readonly events: ApplierEvents
+  private readonly diskReads: DiskReads
   private target: LogIndex = 0
   /** True while the applier runs, or has scheduled a turn or a disk read that will continue its work. */
   private busy = false
@@ -40,11 +42,12 @@ export class Applier {
   /** The block with which the next event loop turn continues: it is only partly applied, or contains a large command. */
   private open: Block | undefined
 
-  constructor(log: Log, state: ReplicatedState, context: Pick<Context, 'nextTurn'>, events: ApplierEvents) {
+  constructor(log: Log, state: ReplicatedState, context: Pick<Context, 'nextTurn'>, diskReads: DiskReads, events: ApplierEvents) {
     this.log = log
     this.state = state
     this.context = context
     this.events = events
+    this.diskReads = diskReads
   }
 
   /** Applies entries up to `through`. Those that must be read from disk, or that do not fit into this turn, follow later. */
@@ -134,7 +137,8 @@ export class Applier {
     cover('applier.reads-from-disk')
     const { state } = this
     const { lastApplied } = state
-    this.log.read(lastApplied + 1, buggify('applier.one-block') ? 1 : maxReadBytes, this.reachable).then(
+    const read = this.log.read(lastApplied + 1, buggify('applier.one-block') ? 1 : maxReadBytes, this.reachable)
+    this.diskReads.watch(read).then(
       (blocks) => {
         if (this.stopped) return
         if (state.isInstalling || state.lastApplied !== lastApplied) {

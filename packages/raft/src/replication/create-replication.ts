@@ -1,3 +1,4 @@
+import type { Alarm } from '@copycat/client-service'
 import type { RaftCore } from '@copycat/consensus'
 import type { LoggedConfiguration } from '@copycat/raft-types'
 import { raftChannel } from '@copycat/utils/internal'
@@ -12,6 +13,8 @@ import { Driver, type EffectHandlers } from './driver.ts'
 import { Persister } from './persister.ts'
 import { createCore, type RecoveredMember } from './recovered-member.ts'
 import { Watchdog } from './watchdog.ts'
+
+const poolAdvice = "That includes any wait for Node's thread pool (see UV_THREADPOOL_SIZE)"
 
 /** What every feature may use. */
 export interface FeatureDependencies extends RecoveredMember {
@@ -50,7 +53,7 @@ export function createReplication(
   const core = createCore(options, recovered, configurations)
   const metrics = new MetricsRecorder(core, context, bootstrap.clusterId)
   const driver = new Driver(core, log, peers, options, node)
-  const applier = new Applier(log, state, context, node)
+  const applier = new Applier(log, state, context, driver.diskReads, node)
   const persister = new Persister(recovered, context, metrics, driver, applier)
   const watchdog = new Watchdog(core, driver, persister, metrics, {
     ...options,
@@ -92,9 +95,16 @@ export function createReplication(
       metrics.roleChanged(leader, term)
     },
     problems() {
+      const problems: Alarm[] = []
+
+      const { shortage } = recovered.storage
+      if (shortage !== undefined) problems.push({ code: 'COPYCAT_SYSTEM_SHORTAGE', message: shortage })
+
       const millis = Math.round(persister.slowSyncMillis)
-      const message = `the disk takes about ${millis} ms to sync a write, which slows down writes and elections`
-      return millis === 0 ? [] : [{ code: 'COPYCAT_DISK_SLOW', message }]
+      const message = `the disk takes about ${millis} ms to sync a write, which slows down writes and elections. ${poolAdvice}`
+      if (millis > 0) problems.push({ code: 'COPYCAT_DISK_SLOW', message })
+
+      return problems
     },
     peerConnected: (server) => driver.step({ type: 'connected', server }),
   }

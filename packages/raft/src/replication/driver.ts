@@ -33,6 +33,7 @@ import { buggify, cover } from '@copycat/utils/instruments'
 import type { RaftEvent } from '../base/diagnostics.ts'
 import type { Peers } from '../peers/peers.ts'
 import type { FilledAppendEntries } from '../wire/raft-message.ts'
+import { DiskReads } from './disk-reads.ts'
 import { LoggedClock } from './logged-clock.ts'
 import { type ClosedBlock, OpenBlock, placeBlock } from './open-block.ts'
 import { PendingReads } from './pending-reads.ts'
@@ -108,11 +109,11 @@ export class Driver {
   readonly openBlock: OpenBlock
   /** Reads that wait until leadership is confirmed. */
   readonly reads: PendingReads
+  readonly diskReads: DiskReads
   readonly core: DrivenCore
   private readonly log: Log
   private readonly peers: Peers
   private readonly context: Context
-  private readonly logger: Logger
   private readonly handlers: EffectHandlers
   private readonly channel: Channel
   private persister: DiskWriter | undefined
@@ -132,11 +133,11 @@ export class Driver {
     this.log = log
     this.peers = peers
     this.context = context
-    this.logger = logger
     this.handlers = handlers
     this.clock = new LoggedClock(context)
     this.openBlock = new OpenBlock(context, this.clock, this)
     this.reads = new PendingReads(context, this)
+    this.diskReads = new DiskReads(context, logger)
     this.channel = context.channel(raftChannel)
   }
 
@@ -351,8 +352,8 @@ export class Driver {
       return
     }
     cover('driver.entries-from-disk')
-    this.log
-      .read(effect.fromIndex, effect.maxBytes, through)
+    this.diskReads
+      .watch(this.log.read(effect.fromIndex, effect.maxBytes, through), effect.to)
       .then(
         (read) => this.sendEntries(effect, read),
         (error: unknown) => {
@@ -364,7 +365,6 @@ export class Driver {
             return
           }
           cover('driver.entries-unreadable')
-          this.logger.error(`entries from ${effect.fromIndex} onward cannot be read for server ${effect.to}`, error)
           this.step({ type: 'sent', to: effect.to, through: effect.fromIndex - 1, bytes: 0 })
         },
       )

@@ -75,6 +75,7 @@ export class PeerInbound {
     for (const [type, request] of clientRequestTypes) this.serveRequest(connection, type + forwardedOffset, request, forwarded)
     for (const request of memberRequests) this.serveRequest(connection, ServerMessageType[request], request, ofMember)
     this.serveCore(connection)
+    connection.onProgress?.(() => this.reportProgress(connection))
     connection.handle(
       ServerMessageType.membership,
       guarded((bytes, respond) => this.serveMembership(connection, caller, bytes, respond)),
@@ -113,6 +114,14 @@ export class PeerInbound {
     forwardToLeader(phase.peers, ServerMessageType.membership, [caller.prefix, retainBytes(bytes)], respond, (response) => [
       response,
     ])
+  }
+
+  private reportProgress(connection: Connection): void {
+    const phase = this.phase()
+    if (phase.kind !== 'running') return
+
+    const server = phase.peers.serverOf(connection)
+    if (server !== undefined) phase.node.receivePart(server)
   }
 
   private serveCore(connection: Connection): void {

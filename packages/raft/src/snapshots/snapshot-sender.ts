@@ -40,7 +40,8 @@ export class SnapshotSender {
     const offset = same === undefined ? 0 : asked.offset
     if (same === undefined && asked.offset > 0) cover('snapshot-sender.newer-snapshot')
     try {
-      const chunk = await snapshot.read(offset, buggify('snapshot-sender.small-chunk') ? 25 : maxChunkBytes)
+      const length = buggify('snapshot-sender.small-chunk') ? 25 : maxChunkBytes
+      const chunk = await this.driver.diskReads.watch(snapshot.read(offset, length), to)
       // This server may have lost leadership during the disk read.
       if (this.core.currentTerm !== term || this.core.role !== 'leader') return this.sent(to, undefined)
       const message: FilledInstallSnapshot = {
@@ -57,9 +58,11 @@ export class SnapshotSender {
       this.sent(to, { index: lastIndex, term: lastTerm, size })
     } catch (error) {
       cover('snapshot-sender.unreadable')
-      this.logger.warn(`the snapshot at entry ${lastIndex} cannot be read for server ${to}`, error)
-      // Only the file is corrupt, so a new snapshot of the state in memory can replace it.
-      if (CopycatError.is(error, 'COPYCAT_STORAGE_CORRUPTION')) await this.renewal.renew()
+      if (CopycatError.is(error, 'COPYCAT_STORAGE_CORRUPTION')) {
+        this.logger.warn(`the snapshot at entry ${lastIndex} cannot be read for server ${to}`, error)
+        // Only the file is corrupt, so a new snapshot of the state in memory can replace it.
+        await this.renewal.renew()
+      }
       this.sent(to, undefined)
     }
   }

@@ -100,6 +100,22 @@ export function unavailableReasonsOf(active: Capabilities, members: readonly Mem
   return unavailableReasons
 }
 
+/** Describes the resource types that some members lack. Types that the same members lack share one sentence. */
+export function missingTypesOf(members: readonly MemberCode[]): string[] {
+  const counted = members.filter(({ isOutdated }) => !isOutdated)
+
+  const typesByMembers = new Map<string, string[]>()
+  for (const type of typesOf(counted)) {
+    const names = namesOf(counted.filter(({ code }) => code?.has(type) === false))
+    if (names !== '') typesByMembers.set(names, [...(typesByMembers.get(names) ?? []), type])
+  }
+
+  return Array.from(typesByMembers, ([names, types]) => {
+    const subject = types.length === 1 ? `the type ${types[0]} is` : `the types ${types.join(', ')} are`
+    return `${subject} not in the \`resources\` of ${names}, so no such resource can be created yet`
+  })
+}
+
 /** The types that members must agree on. Definitions are not among them, because applying the log does not need them. */
 function typesOf(members: readonly MemberCode[]): string[] {
   return [...new Set(members.flatMap(({ code }) => [...(code?.keys() ?? [])]))].filter(

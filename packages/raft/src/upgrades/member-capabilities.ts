@@ -6,7 +6,13 @@ import { missingRevision, type ReplicatedState } from '@copycat/replicated-state
 import { type Capabilities, definitionPrefix } from '@copycat/state-machine/runtime'
 import type { Context, LogIndex } from '@copycat/utils'
 import type { Peers } from '../peers/peers.ts'
-import { type MemberCode, unavailableReasonsOf, type PendingRevision, pendingRevisions } from './common-capabilities.ts'
+import {
+  type MemberCode,
+  missingTypesOf,
+  unavailableReasonsOf,
+  type PendingRevision,
+  pendingRevisions,
+} from './common-capabilities.ts'
 
 /** What {@link MemberCapabilities} need of their server's options. */
 export interface MemberCapabilitiesOptions {
@@ -60,9 +66,7 @@ export class MemberCapabilities {
       const time = upgradeAfter === Infinity ? '' : `, or until all members have had it for ${upgradeAfter / 1_000} seconds`
       return `${nameOf(pending)} is waiting for \`copycat upgrade\`${time}; until then you can still roll back`
     })
-    const types = [...this.state.unavailableReasons]
-      .filter(([key]) => !key.includes(' ') && this.codes.some(({ code }) => code?.has(key) === false))
-      .map(([, unavailableReason]) => `${unavailableReason}, so no resource of this type can be created yet; ${noRollbackNote}`)
+    const types = missingTypesOf(this.codes).map((text) => `${text}; ${noRollbackNote}`)
     const since = this.changedAt
     const stopped = this.core.configuration.servers.flatMap(({ id }) => {
       const stop = this.peers.hellos.stopOf(id)
@@ -140,7 +144,7 @@ export class MemberCapabilities {
   }
 }
 
-const noRollbackNote = 'after the first `create`, you cannot roll back to a release without this type'
+const noRollbackNote = 'after the first `create`, you cannot roll back to a release without the type'
 
 /** Such as "revision 3 of order". */
 function nameOf({ type, revision }: PendingRevision): string {

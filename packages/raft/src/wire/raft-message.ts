@@ -91,6 +91,8 @@ export function encodeRaftMessage(message: RaftMessage, wall: number = 0): Encod
       return fixed(ServerMessageType.installSnapshotResponse, [message.term, message.lastIndex, message.offset, message.round])
     case 'TimeoutNowRequest':
       return fixed(ServerMessageType.timeoutNowRequest, [message.term])
+    case 'ReceivingReport':
+      return fixed(ServerMessageType.receivingReport, [message.term])
     case 'AckReport':
       return { type: ServerMessageType.ackReport, parts: [encodeAckReport(message)] }
   }
@@ -146,6 +148,9 @@ export function decodeRaftMessage(type: number, bytes: Uint8Array, checksum: (by
     case ServerMessageType.timeoutNowRequest:
       expect(1)
       return { type: 'TimeoutNowRequest', term: field(0) }
+    case ServerMessageType.receivingReport:
+      expect(1)
+      return { type: 'ReceivingReport', term: field(0) }
     case ServerMessageType.ackReport:
       return decodeAckReport(bytes)
     default:

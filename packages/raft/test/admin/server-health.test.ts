@@ -16,6 +16,7 @@ function expiryApplied(now: number, changes: Partial<HealthFacts>, before: reado
       isServing: true,
       isConnected: true,
       freshAt: now,
+      leaderHeardAt: now,
       pendingWriteMillis: 0,
       storageLevel: 'DISK',
       alarms: [],
@@ -33,6 +34,16 @@ function expiryApplied(now: number, changes: Partial<HealthFacts>, before: reado
 }
 
 describe('ServerHealth', () => {
+  it('tells a member that is catching up from one whose leader is silent', () => {
+    const stale = { role: 'follower', leader: 2, freshAt: 2_000 } as const
+
+    expect(expiryApplied(9_000, stale)).toMatchObject({
+      isReady: false,
+      problems: [{ code: 'COPYCAT_MEMBER_BEHIND', message: 'this member is catching up with the leader, member 2' }],
+    })
+    expect(expiryApplied(9_000, { ...stale, leaderHeardAt: 8_000 }).problems).toMatchObject([{ code: 'COPYCAT_LEADER_SILENT' }])
+  })
+
   it('names members that are missing, since when and why, and can write all the same', () => {
     const missingMembers = [{ id: 3, reason: 'connection refused', reachedAt: 5_000, behind: 0 }]
     expect(expiryApplied(9_000, { leader: 1, missingMembers })).toEqual({

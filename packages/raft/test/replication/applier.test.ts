@@ -6,6 +6,7 @@ import type { Log } from '@copycat/storage'
 import { type Context, type LogIndex, silentLogger, SystemContext } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
 import { Applier } from '../../src/replication/applier.ts'
+import { DiskReads } from '../../src/replication/disk-reads.ts'
 
 const session = 1
 
@@ -103,7 +104,7 @@ function start(
       from >= diskFrom ? undefined : blocksFrom(from).filter(({ firstIndex }) => firstIndex < diskFrom),
     read: (from: LogIndex) => new Promise((resolve) => reads.push(() => resolve(blocksFrom(from)))),
   }
-  const applier = new Applier(log as unknown as Log, state, context, {
+  const applier = new Applier(log as unknown as Log, state, context, new DiskReads({ monotonic: () => 0 }, silentLogger), {
     largeCommandIsNext: () => announced.push(turn),
     applied: (index) => applied.push([turn, index]),
     failed: (error) => {

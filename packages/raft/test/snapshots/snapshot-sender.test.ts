@@ -2,6 +2,7 @@ import type { Input, Role, SendSnapshotEffect } from '@copycat/consensus'
 import { StorageCorruptionError, type StoredSnapshot } from '@copycat/storage'
 import { silentLogger } from '@copycat/utils'
 import { expect, it } from 'vitest'
+import { DiskReads } from '../../src/replication/disk-reads.ts'
 import { SnapshotSender } from '../../src/snapshots/snapshot-sender.ts'
 import type { FilledInstallSnapshot } from '../../src/wire/raft-message.ts'
 import { fake } from '../fake.ts'
@@ -30,6 +31,7 @@ function sending(stored: StoredSnapshot[]) {
   const inputs: Input[] = []
   const sent: FilledInstallSnapshot[] = []
   const driver = {
+    diskReads: new DiskReads({ monotonic: () => 0 }, silentLogger),
     step: (input: Input) => void inputs.push(input),
     sendNow: (_to: string, message: unknown) => void sent.push(message as FilledInstallSnapshot),
   }

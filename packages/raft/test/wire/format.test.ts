@@ -116,6 +116,7 @@ describeGolden(new URL('../golden/formats.json', import.meta.url), {
   }),
   'InstallSnapshot response': raft({ type: 'InstallSnapshotResponse', term: 7, lastIndex: 300, offset: 5, round: 3 }),
   TimeoutNow: raft({ type: 'TimeoutNowRequest', term: 7 }),
+  ReceivingReport: raft({ type: 'ReceivingReport', term: 7 }),
   'ack report': raft({
     type: 'AckReport',
     ...position,

@@ -9,6 +9,7 @@ const noChecksum = (): number => 0
 /** Type and bytes, as they stand on the wire. */
 const golden: readonly (readonly [RaftMessage, number, string])[] = [
   [{ type: 'TimeoutNowRequest', term: 7 }, 71, '0700000000000000'],
+  [{ type: 'ReceivingReport', term: 7 }, 82, '0700000000000000'],
   [
     { type: 'RequestVoteRequest', term: 2, lastLogIndex: 3, lastLogTerm: 1 },
     67,

@@ -150,6 +150,10 @@ export class SegmentedLog implements Log {
     this.queue.watch(Promise.reject(error))
   }
 
+  get isClosing(): boolean {
+    return this.closing !== undefined
+  }
+
   get bytesOnDisk(): number {
     return this.files.bytes
   }

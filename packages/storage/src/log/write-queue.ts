@@ -1,7 +1,7 @@
 import { assert, type Context, type LogIndex, type Term, type Timer } from '@copycat/utils'
 import type { Block, LogPosition } from '@copycat/raft-types'
 import { buggify, cover } from '@copycat/utils/instruments'
-import { StorageFailedError } from '../errors.ts'
+import { messageOf, StorageFailedError } from '../errors.ts'
 import { storedBytes } from './block-format.ts'
 import type { LogContents } from './log-contents.ts'
 import type { SegmentWriter } from './segment-writer.ts'
@@ -267,7 +267,9 @@ export class WriteQueue {
   private fail(error: unknown): void {
     if (this.failure !== undefined) return
     const failure =
-      error instanceof StorageFailedError ? error : new StorageFailedError('the log could not be written', { cause: error })
+      error instanceof StorageFailedError
+        ? error
+        : new StorageFailedError(`the log could not be written: ${messageOf(error)}`, { cause: error })
     this.failure = failure
     this.context.execute(() => this.failed(failure))
   }

@@ -27,6 +27,7 @@ import {
   quarantine,
   quarantineFolder,
 } from './quarantine.ts'
+import { RetryingFileSystem } from './retrying-file-system.ts'
 
 /** Options of {@link MemberDirectory.open}. */
 export interface MemberDirectoryOptions extends SegmentSizes {
@@ -39,6 +40,10 @@ export interface MemberDirectoryOptions extends SegmentSizes {
   readonly cacheBytes: number
   /** Whether to keep a disk reserve: ballast files that are deleted when the disk is full. */
   readonly hasReserve: boolean
+}
+
+interface LockedOptions extends MemberDirectoryOptions {
+  readonly fileSystem: RetryingFileSystem
 }
 
 /** The disk usage that is assumed until the log is open. */
@@ -56,7 +61,7 @@ const unopened: DiskUse = {
 
 /** The directory of one member, with the files `lock`, `identity` and `meta` and the folder `log`. */
 export class MemberDirectory implements MemberStorage {
-  private readonly options: MemberDirectoryOptions
+  private readonly options: LockedOptions
   private readonly lock: FileLock
   private readonly meta: MetaFile
   private readonly space: DiskSpace
@@ -67,7 +72,7 @@ export class MemberDirectory implements MemberStorage {
   /** Resolves when all queued changes of the identity have ended. It never rejects. */
   private storing: Promise<unknown> = Promise.resolve()
 
-  private constructor(options: MemberDirectoryOptions, lock: FileLock, meta: MetaFile, identity: StoredIdentity) {
+  private constructor(options: LockedOptions, lock: FileLock, meta: MetaFile, identity: StoredIdentity) {
     this.options = options
     this.lock = lock
     this.meta = meta
@@ -93,7 +98,9 @@ export class MemberDirectory implements MemberStorage {
     const { directory } = given
     await makeDirectoryDurably(given.fileSystem, directory)
     const lock = await lockDirectory(given.fileSystem, directory, given.onLockWait)
-    const fileSystem = lock.lease === undefined ? given.fileSystem : fenced(given.fileSystem, lock.lease)
+    const locked = lock.lease === undefined ? given.fileSystem : fenced(given.fileSystem, lock.lease)
+    // The retries wrap the fence, so that each attempt checks the lock again.
+    const fileSystem = new RetryingFileSystem(locked, given.context, given.logger)
     const options = { ...given, fileSystem }
     try {
       if (cause === undefined) await finishQuarantine(options)
@@ -117,6 +124,7 @@ export class MemberDirectory implements MemberStorage {
       }
       const member = new MemberDirectory(options, lock, meta, identity)
       await member.space.open()
+      fileSystem.mayWait = () => member.log?.isClosing !== true
       return member
     } catch (error) {
       await lock.release()
@@ -146,6 +154,10 @@ export class MemberDirectory implements MemberStorage {
 
   get disk(): DiskStatus {
     return this.space.status
+  }
+
+  get shortage(): string | undefined {
+    return this.options.fileSystem.shortage
   }
 
   onMeasured(listener: () => void): void {
@@ -257,6 +269,8 @@ export class MemberDirectory implements MemberStorage {
   }
 
   private async closeFiles(): Promise<void> {
+    this.options.fileSystem.mayWait = () => false
+
     // After the lock is released, the directory may belong to another process, so nothing may be written any more.
     await this.storing
     await this.space.close()

@@ -53,6 +53,8 @@ export interface MemberStorage {
   readonly pressure: DiskPressure
   /** The {@link pressure} with the numbers that lead to it. */
   readonly disk: DiskStatus
+  /** Set while a file operation waits for descriptors or memory: a message that names the system's error. */
+  readonly shortage: string | undefined
   /** Sets the one listener that is called after each measurement of the free space. */
   onMeasured(listener: () => void): void
   /**

@@ -1,7 +1,7 @@
 import type { Context, Logger, MemberId } from '@copycat/utils'
 import type { HardState } from '@copycat/raft-types'
 import { cover } from '@copycat/utils/instruments'
-import { StorageCorruptionError, StorageFailedError, StorageMismatchError } from '../errors.ts'
+import { messageOf, StorageCorruptionError, StorageFailedError, StorageMismatchError } from '../errors.ts'
 import type { File, FileSystem } from '../file-system.ts'
 import type { Checksum } from '../checksum.ts'
 import { decodeMetaSlot, encodeMetaSlot, type MetaSlot, slotBytes, slotDistance } from './meta-slot.ts'
@@ -91,7 +91,7 @@ export class MetaFile {
     } else {
       // After a failed sync, the content of the disk is unknown, so this member must not vote any more.
       cover('meta-file.not-stored')
-      this.failure = new StorageFailedError('the term and vote could not be stored', { cause: error })
+      this.failure = new StorageFailedError(`the term and vote could not be stored: ${messageOf(error)}`, { cause: error })
     }
     this.options.context.execute(() => done(this.failure))
   }

@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { withoutAsyncContext } from '@copycat/utils'
-import { codeOf, StorageFailedError } from '../errors.ts'
+import { codeOf, isShortage, StorageFailedError } from '../errors.ts'
 import type { FileLease } from '../file-system.ts'
 import type { LockSystem } from './lock-system.ts'
 
@@ -61,7 +61,7 @@ export class LockLease implements FileLease {
     } catch (error) {
       if (isMissing(error)) return false
       // A process that is out of file descriptors can still write its log, so that must not stop it.
-      if (codeOf(error) !== 'EMFILE' && codeOf(error) !== 'ENFILE') throw error
+      if (!isShortage(error)) throw error
       return statSync(this.path, { bigint: true, throwIfNoEntry: false })?.ino === this.inode
     }
   }

@@ -212,6 +212,7 @@ function serverMessages(context: SystemContext): readonly MessageSamples[] {
     { type: 'RequestVoteRequest', term: 4, lastLogIndex: 9, lastLogTerm: 3 },
     { type: 'RequestVoteRequest', term: 4, lastLogIndex: 9, lastLogTerm: 3, transfer: true },
     { type: 'TimeoutNowRequest', term: 4 },
+    { type: 'ReceivingReport', term: 4 },
     {
       type: 'AckReport',
       term: 4,

@@ -28,6 +28,7 @@ import { type ApplianceWorld, runClone, slowDownAllDisks } from './faults/applia
 import { OldCopy } from './faults/old-copy.ts'
 import { chooseBackup, handOut, type Restore } from './faults/restores.ts'
 import type { RunOptions } from './faults/run-options.ts'
+import { breakReads, runOutOfDescriptors } from './faults/sick-members.ts'
 import { MarkedPlaces } from './marked-places.ts'
 import { chartLine } from './report/chart-line.ts'
 import { errorText } from './error-text.ts'
@@ -197,6 +198,9 @@ export class Run {
     } else if (healing === 'appliance') {
       healedAt += this.options.partlyHealedMillis
       await this.runAppliance()
+    } else if (healing === 'sick') {
+      healedAt += this.options.partlyHealedMillis
+      await this.runSickMembers()
     } else if (healing !== 'all') {
       await this.until(faultMillis + 10 * this.options.electionTimeout + 1_000)
       this.checkLeader('V1')
@@ -245,10 +249,10 @@ export class Run {
     this.healing.rest()
   }
 
-  private async runAppliance(): Promise<void> {
+  private scenarioWorld(): ApplianceWorld {
     const { servers, supervisor, scheduler, workload } = this
     const random = SeededRandom.of(this.options.seed, 'appliance')
-    const world: ApplianceWorld = {
+    return {
       servers,
       supervisor,
       random,
@@ -261,6 +265,17 @@ export class Run {
         ),
       fail: (invariant, text) => this.fail(invariant, text),
     }
+  }
+
+  private async runSickMembers(): Promise<void> {
+    const world = this.scenarioWorld()
+    await world.pass(graceMillis)
+    await runOutOfDescriptors(world)
+    if (this.violation === undefined) await breakReads(world)
+  }
+
+  private async runAppliance(): Promise<void> {
+    const world = this.scenarioWorld()
     await world.pass(graceMillis)
     await slowDownAllDisks(world)
     this.healing.rest()

@@ -1,5 +1,5 @@
 /** Error codes of the disk: those that Node.js uses. */
-export type DiskErrorCode = 'EIO' | 'ENOSPC' | 'ENOENT'
+export type DiskErrorCode = 'EIO' | 'ENOSPC' | 'ENOENT' | 'EMFILE'
 
 /** An error of the simulated disk. Its `code` is the one that the file system of Node.js would use. */
 export class DiskError extends Error {

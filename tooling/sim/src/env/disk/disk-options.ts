@@ -14,6 +14,8 @@ export interface SimDiskOptions {
   readonly syncLatency?: Range
   /** Size of the disk in bytes. @default Infinity */
   readonly capacity?: number
+  /** Whether opening a file, and listing or syncing a folder, fail with `EMFILE`. @default false */
+  readonly isOutOfDescriptors?: boolean
   /** Chance that a read fails. @default 0 */
   readonly readError?: number
   /** Chance that a write or an allocation fails and changes nothing. @default 0 */
@@ -42,6 +44,7 @@ export const simDiskDefaults: Readonly<Required<SimDiskOptions>> = Object.freeze
   changeLatency: { least: 20, most: 500 },
   syncLatency: { least: 100, most: 2_000 },
   capacity: Infinity,
+  isOutOfDescriptors: false,
   readError: 0,
   writeError: 0,
   shortWrite: 0,

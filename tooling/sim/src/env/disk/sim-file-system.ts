@@ -21,6 +21,7 @@ export class SimFileSystem implements FileSystem {
 
   /** Opens like Node.js with `r+`; with `create`, like `w+`: an existing file is emptied and keeps its name. */
   open(path: string, { create = false }: { readonly create?: boolean } = {}): Promise<File> {
+    if (this.state.faults.options.isOutOfDescriptors) return this.failToOpen(path)
     return this.change(() => {
       const { names } = this.state
       const known = names.seen.get(path)
@@ -37,6 +38,7 @@ export class SimFileSystem implements FileSystem {
 
   /** The order of the names is random and changes with each call. */
   list(directory: string): Promise<readonly string[]> {
+    if (this.state.faults.options.isOutOfDescriptors) return this.failToOpen(directory)
     this.life.checkAlive()
     return this.state.queue.answer(this.life, () => this.state.faults.random('latency').shuffle(this.state.names.list(directory)))
   }
@@ -58,6 +60,7 @@ export class SimFileSystem implements FileSystem {
   }
 
   syncDirectory(path: string): Promise<void> {
+    if (this.state.faults.options.isOutOfDescriptors) return this.failToOpen(path)
     this.life.checkAlive()
     const { faults, names, queue } = this.state
     if (!names.hasFolder(path))
@@ -90,6 +93,13 @@ export class SimFileSystem implements FileSystem {
       if (owner !== undefined && owner.isAlive) throw new StorageLockedError(path, owner.process.number)
       locks.set(path, this.life)
       return { release: () => this.release(path) }
+    })
+  }
+
+  private failToOpen(path: string): Promise<never> {
+    this.life.checkAlive()
+    return this.state.queue.answer(this.life, () => {
+      throw new DiskError('EMFILE', path, 'too many open files')
     })
   }
 

@@ -41,7 +41,8 @@ export async function runClone(world: ApplianceWorld): Promise<void> {
   clone.kill()
 }
 
-async function expectProgress(world: ApplianceWorld, invariant: string, situation: string): Promise<void> {
+/** Checks for 15 seconds that clients are served, and that no election takes place. */
+export async function expectProgress(world: ApplianceWorld, invariant: string, situation: string): Promise<void> {
   const committed = (): number => Math.max(...world.servers.map(({ server }) => server?.status.commitIndex ?? 0))
   const [term, acknowledged, index] = [world.highestTerm(), world.acknowledged(), committed()]
   await world.pass(15_000)

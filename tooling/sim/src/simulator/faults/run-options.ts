@@ -20,6 +20,7 @@ import type { FaultClass } from './fault-classes.ts'
  * - `membership`: members join, lose and get votes, are removed and come back, also all initial members.
  * - `partial`: for half a minute, a part of the cluster is broken, and a majority is connected.
  * - `appliance`: all disks become slow and the leader dies, and then a clone of a member runs beside the original.
+ * - `sick`: members run out of descriptors for a while, and then cannot read what a returning follower needs.
  * - `upgrade`: members with two releases, rollbacks, and the upgrade to a new revision; restores, and clocks that jump.
  * - `edits`: a class is edited without a new revision, and deployed to a minority, a majority or all members.
  * - `long`: ten minutes with faults.
@@ -44,6 +45,7 @@ export const profileNames = [
   'disk',
   'partial',
   'appliance',
+  'sick',
   'membership',
   'upgrade',
   'edits',
@@ -101,8 +103,9 @@ export interface RunOptions {
    * rest later. `partial`: something stays broken for a while, but a majority is still connected.
    * `oldCopy`: everything is healed, and then a member comes back with an old copy of its disk.
    * `appliance`: everything is healed, and then come slow disks and a clone.
+   * `sick`: everything is healed, and then come a shortage of descriptors and failing reads.
    */
-  readonly healing: 'all' | 'core' | 'partial' | 'oldCopy' | 'appliance'
+  readonly healing: 'all' | 'core' | 'partial' | 'oldCopy' | 'appliance' | 'sick'
   /** Milliseconds between the two healing steps, if `healing` is not `all`. */
   readonly partlyHealedMillis: number
   readonly faults: readonly FaultClass[]

@@ -60,6 +60,7 @@ export function drawOptions(seed: number, profile: ProfileName): RunOptions {
   if (profile === 'disk') return withOldCopy(diskOptions(drawn, SeededRandom.of(seed, 'swarm-disk')))
   if (profile === 'membership') return membershipOptions(drawn, SeededRandom.of(seed, 'swarm-membership'))
   if (profile === 'appliance') return applianceOptions(drawn, SeededRandom.of(seed, 'swarm-appliance'))
+  if (profile === 'sick') return sickOptions(drawn, SeededRandom.of(seed, 'swarm-sick'))
   if (profile === 'partial') return partialOptions(drawn, SeededRandom.of(seed, 'swarm-partial'))
   if (profile === 'sessions' || profile === 'events') return withRareThings(withEndedSessions(drawn))
   if (profile === 'reads' || profile === 'overload' || profile === 'resources') return withRareThings(drawn)
@@ -84,6 +85,21 @@ function applianceOptions(options: RunOptions, random: SeededRandom): RunOptions
     healing: 'appliance',
     partlyHealedMillis: 85_000,
     healedMillis: 103_000,
+  }
+}
+
+/** As {@link applianceOptions}, but followed by the scenarios of `faults/sick-members.ts`. */
+function sickOptions(options: RunOptions, random: SeededRandom): RunOptions {
+  return {
+    ...applianceOptions(options, random),
+    // The log must need new files during a shortage.
+    maxSegmentSize: 2_048,
+    // A member stops if it cannot read the entries that it has to apply itself.
+    cacheBytes: 1_048_576,
+    always: random.chance(1, 2) ? ['snapshotter.small-log'] : [],
+    healing: 'sick',
+    partlyHealedMillis: 86_000,
+    healedMillis: 104_000,
   }
 }
 
