@@ -33,53 +33,53 @@ const noBytes = new Uint8Array()
  *         \____________________\___failure, or the stream ended___________/
  */
 export class StreamConnection extends BaseConnection {
-  private readonly stream: ByteStream
-  private readonly limits: Required<StreamLimits>
-  private readonly frameTimeout: number
-  private readonly checksum: Checksum
-  private readonly load: ConnectionLoad | undefined
-  private readonly handshake: Handshake
-  private readonly decoder: FrameDecoder
-  private readonly outgoing: OutgoingFrames
-  private readonly heartbeat = new Heartbeat()
+  readonly #stream: ByteStream
+  readonly #limits: Required<StreamLimits>
+  readonly #frameTimeout: number
+  readonly #checksum: Checksum
+  readonly #load: ConnectionLoad | undefined
+  readonly #handshake: Handshake
+  readonly #decoder: FrameDecoder
+  readonly #outgoing: OutgoingFrames
+  readonly #heartbeat = new Heartbeat()
   maxMessageBytes = 0
   /**
    * Received chunks that wait until the user has set its handlers, or until the `ConnectionScheduler` resumes this connection.
    */
-  private held: Uint8Array[] | undefined
-  private isFlushScheduled = false
+  #held: Uint8Array[] | undefined
+  #isFlushScheduled = false
   /** Whether the stream is full: `write` has returned false, and `onDrain` was not called since. */
-  private isBlocked = false
+  #isBlocked = false
   /**
    * Bytes that the stream had queued after the last write: a cached upper bound, because asking the socket for each message is
    * slow.
    */
-  private streamQueuedBytes = 0
-  private isPongQueued = false
-  private partialSince = Infinity
+  #streamQueuedBytes = 0
+  #isPongQueued = false
+  #partialSince = Infinity
   /** The bytes of the incomplete message that have been reported as progress. */
-  private reportedBytes = 0
+  #reportedBytes = 0
   /** Whether a long message has made progress in this heartbeat interval. */
-  private hasProgressed = false
-  private progressCallback: (() => void) | undefined
-  private sentWhileClosing = 0
-  private openCallback: ((error: TransportError | undefined) => void) | undefined
-  private readonly flush = (): void => this.flushNow()
+  #hasProgressed = false
+  #progressCallback: (() => void) | undefined
+  #sentWhileClosing = 0
+  #openCallback: ((error: TransportError | undefined) => void) | undefined
+  readonly #flush = (): void => this.#flushNow()
 
   constructor(stream: ByteStream, options: StreamConnectionOptions) {
     super(options.context, options.logger)
     this.state = 'handshake'
-    this.stream = stream
-    this.load = options.load
-    this.limits = resolveStreamLimits(options)
-    this.frameTimeout = options.frameTimeout ?? frameTimeoutDefault
-    this.checksum = (bytes, seed) => this.context.checksum(bytes, seed)
-    this.outgoing = new OutgoingFrames(this.checksum)
-    this.decoder = new FrameDecoder(this.checksum, this.limits.maxFrameBytes, (kind, type, correlation, body) =>
-      this.receiveFrame(kind, type, correlation, body),
+    this.#stream = stream
+    this.#load = options.load
+    this.#limits = resolveStreamLimits(options)
+    this.#frameTimeout = options.frameTimeout ?? frameTimeoutDefault
+    this.#checksum = (bytes, seed) => this.context.checksum(bytes, seed)
+    this.#outgoing = new OutgoingFrames(this.#checksum)
+    this.#decoder = new FrameDecoder(this.#checksum, this.#limits.maxFrameBytes, (kind, type, correlation, body) =>
+      this.#receiveFrame(kind, type, correlation, body),
     )
-    const { heartbeatInterval, maxFrameBytes } = this.limits
-    this.handshake = new Handshake({
+    const { heartbeatInterval, maxFrameBytes } = this.#limits
+    this.#handshake = new Handshake({
       transportName: options.transportName,
       maxFrameBytes,
       heartbeatInterval,
@@ -87,27 +87,27 @@ export class StreamConnection extends BaseConnection {
       authentication: options.authentication,
       memberId: options.memberId,
       nonce: () => this.context.random('transport-nonce').bytes(nonceBytes),
-      checksum: this.checksum,
+      checksum: this.#checksum,
     })
-    this.phaseDeadline = this.context.monotonic() + this.limits.handshakeTimeout
-    stream.onClose((reason) => this.streamEnded(reason))
-    stream.onDrain(() => this.streamDrained())
-    stream.onData((chunk) => this.receive(chunk))
-    this.isBlocked = !this.write([this.handshake.initialBytes])
+    this.phaseDeadline = this.context.monotonic() + this.#limits.handshakeTimeout
+    stream.onClose((reason) => this.#streamEnded(reason))
+    stream.onDrain(() => this.#streamDrained())
+    stream.onData((chunk) => this.#receive(chunk))
+    this.#isBlocked = !this.#write([this.#handshake.initialBytes])
     this.armTimer()
   }
 
   get remoteAddress(): string {
-    return this.stream.remoteAddress
+    return this.#stream.remoteAddress
   }
 
   get identity(): PeerIdentity | undefined {
-    return this.handshake.identity
+    return this.#handshake.identity
   }
 
   /** Whether the peer has asked for this side's member id, and was rejected for its secret. */
   get wasSoughtWithWrongSecret(): boolean {
-    return this.handshake.wasSoughtWithWrongSecret
+    return this.#handshake.wasSoughtWithWrongSecret
   }
 
   /**
@@ -115,11 +115,11 @@ export class StreamConnection extends BaseConnection {
    * open. No message is delivered before the next turn.
    */
   onOpen(callback: (error: TransportError | undefined) => void): void {
-    this.openCallback = callback
+    this.#openCallback = callback
   }
 
   onProgress(callback: () => void): void {
-    this.progressCallback = callback
+    this.#progressCallback = callback
   }
 
   close(): void {
@@ -130,176 +130,177 @@ export class StreamConnection extends BaseConnection {
     }
     if (this.state !== 'open') return
     this.beginClosing()
-    this.decoder.stop()
-    this.held = undefined
-    this.stream.resume()
+    this.#decoder.stop()
+    this.#held = undefined
+    this.#stream.resume()
     this.phaseDeadline = this.context.monotonic() + closeTimeout
     this.armTimer()
-    this.scheduleFlush()
+    this.#scheduleFlush()
   }
 
-  private get queuedBytes(): number {
-    return this.outgoing.bytes + this.streamQueuedBytes
+  get #queuedBytes(): number {
+    return this.#outgoing.bytes + this.#streamQueuedBytes
   }
 
   protected get hasRoom(): boolean {
-    return this.queuedBytes <= queuedBytesHigh
+    return this.#queuedBytes <= queuedBytesHigh
   }
 
   protected override get queuePosition(): number {
-    return this.outgoing.addedBytes
+    return this.#outgoing.addedBytes
   }
 
   protected override get sentPosition(): number {
-    return this.outgoing.takenBytes
+    return this.#outgoing.takenBytes
   }
 
   protected queue(kind: FrameKind, type: number, correlation: number, parts: Parts, bodyBytes: number): void {
-    if (this.isOverfull(bodyBytes)) {
-      const sizes = `${this.queuedBytes} bytes are queued, and ${bodyBytes} more would exceed ${maxQueuedBytesOf(this.limits)}`
+    if (this.#isOverfull(bodyBytes)) {
+      const sizes = `${this.#queuedBytes} bytes are queued, and ${bodyBytes} more would exceed ${maxQueuedBytesOf(this.#limits)}`
       this.fail(new TransportError('COPYCAT_TRANSPORT_OVERFLOW', `the peer is reading too slowly: ${sizes}`))
       return
     }
-    this.outgoing.add(kind, type, correlation, parts, bodyBytes)
-    if (this.isBlocked) this.reportLoad()
-    this.scheduleFlush()
+    this.#outgoing.add(kind, type, correlation, parts, bodyBytes)
+    if (this.#isBlocked) this.#reportLoad()
+    this.#scheduleFlush()
     if (kind !== FrameKind.response) return
     if (buggify('stream-connection.closes-after-response') && buggify('stream-connection.closes-after-response')) this.close()
   }
 
-  private isOverfull(bodyBytes: number): boolean {
-    const room = maxQueuedBytesOf(this.limits) - batchHeaderBytes - frameHeaderBytes - bodyBytes
-    if (this.queuedBytes <= room) return false
-    this.streamQueuedBytes = this.stream.queuedBytes
+  #isOverfull(bodyBytes: number): boolean {
+    const room = maxQueuedBytesOf(this.#limits) - batchHeaderBytes - frameHeaderBytes - bodyBytes
+    if (this.#queuedBytes <= room) return false
+    this.#streamQueuedBytes = this.#stream.queuedBytes
     // A few queued bytes, such as a ping, must not make a message of the largest size end the connection.
-    return !this.hasRoom && this.queuedBytes > room
+    return !this.hasRoom && this.#queuedBytes > room
   }
 
-  private scheduleFlush(): void {
-    if (this.isFlushScheduled || this.isBlocked) return
-    this.isFlushScheduled = true
-    this.context.execute(this.flush)
+  #scheduleFlush(): void {
+    if (this.#isFlushScheduled || this.#isBlocked) return
+    this.#isFlushScheduled = true
+    this.context.execute(this.#flush)
   }
 
-  private flushNow(): void {
-    this.isFlushScheduled = false
-    while (!this.isBlocked && this.outgoing.bytes > 0 && this.state !== 'closed') {
-      this.isPongQueued = false
-      if (!this.write(this.outgoing.take(buggify('stream-connection.small-write') ? 16 : maxWriteBytes))) this.isBlocked = true
+  #flushNow(): void {
+    this.#isFlushScheduled = false
+    while (!this.#isBlocked && this.#outgoing.bytes > 0 && this.state !== 'closed') {
+      this.#isPongQueued = false
+      if (!this.#write(this.#outgoing.take(buggify('stream-connection.small-write') ? 16 : maxWriteBytes))) this.#isBlocked = true
     }
-    this.streamQueuedBytes = this.stream.queuedBytes
-    this.reportLoad()
-    if (this.isBlocked || this.state === 'closed') return
-    if (this.state === 'closing') return this.stream.end()
+    this.#streamQueuedBytes = this.#stream.queuedBytes
+    this.#reportLoad()
+    if (this.#isBlocked || this.state === 'closed') return
+    if (this.state === 'closing') return this.#stream.end()
     if (!this.wantsDrain || !this.hasRoom) return
     this.wantsDrain = false
     this.drainCallback?.()
   }
 
   /** A stream that throws has lost bytes, so it counts as broken. The connection ends later, because it may be half built. */
-  private write(parts: Parts): boolean {
+  #write(parts: Parts): boolean {
     try {
-      return this.stream.write(parts)
+      return this.#stream.write(parts)
     } catch (cause) {
       this.context.execute(() => this.fail(transportErrorOf('COPYCAT_TRANSPORT_CONNECTION_CLOSED', 'cannot write', cause)))
       return false
     }
   }
 
-  private streamDrained(): void {
-    this.isBlocked = false
-    this.flushNow()
+  #streamDrained(): void {
+    this.#isBlocked = false
+    this.#flushNow()
   }
 
-  private receive(chunk: Uint8Array): void {
-    this.heartbeat.heard = true
+  #receive(chunk: Uint8Array): void {
+    this.#heartbeat.heard = true
     try {
-      if (this.state === 'handshake') this.receiveHandshake(chunk)
-      else if (this.held !== undefined) this.held.push(chunk)
-      else this.decode(chunk)
+      if (this.state === 'handshake') this.#receiveHandshake(chunk)
+      else if (this.#held !== undefined) this.#held.push(chunk)
+      else this.#decode(chunk)
     } catch (error) {
       this.fail(error as Error)
     }
   }
 
-  private receiveHandshake(chunk: Uint8Array): void {
-    const taken = this.handshake.push(chunk, (bytes) => {
-      if (!this.write([bytes])) this.isBlocked = true
+  #receiveHandshake(chunk: Uint8Array): void {
+    const taken = this.#handshake.push(chunk, (bytes) => {
+      if (!this.#write([bytes])) this.#isBlocked = true
     })
-    if (!this.handshake.isComplete) return
-    const { tags } = this.handshake
+    if (!this.#handshake.isComplete) return
+    const { tags } = this.#handshake
     if (tags !== undefined) {
-      this.outgoing.useTags(tags.outgoing)
-      this.decoder.useTags(tags.incoming)
+      this.#outgoing.useTags(tags.outgoing)
+      this.#decoder.useTags(tags.incoming)
     }
-    this.maxMessageBytes = Math.min(this.limits.maxFrameBytes, this.handshake.maxPeerFrameBytes)
+    this.maxMessageBytes = Math.min(this.#limits.maxFrameBytes, this.#handshake.maxPeerFrameBytes)
     this.state = 'open'
-    this.phaseDeadline = this.context.monotonic() + this.limits.heartbeatInterval
+    this.phaseDeadline = this.context.monotonic() + this.#limits.heartbeatInterval
     this.armTimer()
-    this.held = taken < chunk.length ? [chunk.subarray(taken)] : []
-    this.stream.pause()
-    this.context.nextTurn(() => this.releaseHeld())
-    const callback = this.openCallback
-    this.openCallback = undefined
+    this.#held = taken < chunk.length ? [chunk.subarray(taken)] : []
+    this.#stream.pause()
+    this.context.nextTurn(() => this.#releaseHeld())
+    const callback = this.#openCallback
+    this.#openCallback = undefined
     callback?.(undefined)
   }
 
-  private releaseHeld(): void {
-    const chunks = this.held ?? []
-    this.held = undefined
+  #releaseHeld(): void {
+    const chunks = this.#held ?? []
+    this.#held = undefined
     if (this.state !== 'open') return
-    for (const chunk of chunks) this.receive(chunk)
-    if (this.held === undefined) this.stream.resume()
+    for (const chunk of chunks) this.#receive(chunk)
+    if (this.#held === undefined) this.#stream.resume()
   }
 
   /** Holds back `chunk` and stops reading until the `ConnectionScheduler` resumes this connection. */
-  private waitForTurn({ scheduler, account }: ConnectionLoad, chunk: Uint8Array): void {
-    this.held = [chunk]
-    this.stream.pause()
-    scheduler.wait(account, () => this.releaseHeld())
+  #waitForTurn({ scheduler, account }: ConnectionLoad, chunk: Uint8Array): void {
+    this.#held = [chunk]
+    this.#stream.pause()
+    scheduler.wait(account, () => this.#releaseHeld())
   }
 
-  private reportLoad(): void {
-    this.load?.holds(this.decoder.heldBytes + this.queuedBytes)
+  #reportLoad(): void {
+    this.#load?.holds(this.#decoder.heldBytes + this.#queuedBytes)
   }
 
-  private decode(chunk: Uint8Array): void {
-    const { load, decoder } = this
-    if (load?.scheduler.begin() === false) return this.waitForTurn(load, chunk)
+  #decode(chunk: Uint8Array): void {
+    const load = this.#load
+    const decoder = this.#decoder
+    if (load?.scheduler.begin() === false) return this.#waitForTurn(load, chunk)
     const framesBefore = decoder.frames
     if (decoder.isPaused) decoder.resume()
     else decoder.decode(chunk)
-    if (decoder.partialBytes === 0) this.partialSince = Infinity
-    else if (this.partialSince === Infinity || decoder.frames > framesBefore) this.partialSince = this.context.monotonic()
-    if (decoder.frames > framesBefore) this.reportedBytes = 0
-    this.reportProgress()
+    if (decoder.partialBytes === 0) this.#partialSince = Infinity
+    else if (this.#partialSince === Infinity || decoder.frames > framesBefore) this.#partialSince = this.context.monotonic()
+    if (decoder.frames > framesBefore) this.#reportedBytes = 0
+    this.#reportProgress()
     if (load === undefined) return
     load.scheduler.end()
-    this.reportLoad()
-    if (decoder.isPaused && this.state === 'open') this.waitForTurn(load, noBytes)
+    this.#reportLoad()
+    if (decoder.isPaused && this.state === 'open') this.#waitForTurn(load, noBytes)
   }
 
-  private reportProgress(): void {
-    const { partialBytes } = this.decoder
-    if (partialBytes - this.reportedBytes < progressBytes) return
+  #reportProgress(): void {
+    const { partialBytes } = this.#decoder
+    if (partialBytes - this.#reportedBytes < progressBytes) return
 
-    this.reportedBytes = partialBytes
-    this.hasProgressed = true
-    this.progressCallback?.()
+    this.#reportedBytes = partialBytes
+    this.#hasProgressed = true
+    this.#progressCallback?.()
   }
 
-  private receiveFrame(kind: FrameKind, type: number, correlation: number, body: Uint8Array): void {
-    if (kind === FrameKind.ping) this.pong()
+  #receiveFrame(kind: FrameKind, type: number, correlation: number, body: Uint8Array): void {
+    if (kind === FrameKind.ping) this.#pong()
     else this.dispatch(kind, type, correlation, body)
-    if (this.load?.scheduler.isOver() === true) this.decoder.pause()
+    if (this.#load?.scheduler.isOver() === true) this.#decoder.pause()
   }
 
   /** One pong answers all pings since the previous pong, so that pings cannot fill the memory. */
-  private pong(): void {
-    if (this.isPongQueued || this.state !== 'open') return
-    this.isPongQueued = true
-    this.outgoing.addUrgent(FrameKind.pong)
-    this.scheduleFlush()
+  #pong(): void {
+    if (this.#isPongQueued || this.state !== 'open') return
+    this.#isPongQueued = true
+    this.#outgoing.addUrgent(FrameKind.pong)
+    this.#scheduleFlush()
   }
 
   protected override evaluatePhase(now: number): void {
@@ -307,54 +308,57 @@ export class StreamConnection extends BaseConnection {
       return this.fail(
         new TransportError(
           'COPYCAT_TRANSPORT_HANDSHAKE',
-          `the peer did not complete the handshake within ${this.limits.handshakeTimeout} ms`,
+          `the peer did not complete the handshake within ${this.#limits.handshakeTimeout} ms`,
         ),
       )
     }
-    this.streamQueuedBytes = this.stream.queuedBytes
-    const sentBytes = this.outgoing.takenBytes - this.streamQueuedBytes
+    this.#streamQueuedBytes = this.#stream.queuedBytes
+    const sentBytes = this.#outgoing.takenBytes - this.#streamQueuedBytes
     if (this.state === 'closing') {
-      if (this.queuedBytes === 0 || sentBytes <= this.sentWhileClosing) return this.finish({})
-      this.sentWhileClosing = sentBytes
+      if (this.#queuedBytes === 0 || sentBytes <= this.#sentWhileClosing) return this.finish({})
+      this.#sentWhileClosing = sentBytes
       this.phaseDeadline = now + closeTimeout
       return
     }
-    this.phaseDeadline = now + this.limits.heartbeatInterval
-    if (now - this.partialSince >= this.frameTimeout) {
+    this.phaseDeadline = now + this.#limits.heartbeatInterval
+    if (now - this.#partialSince >= this.#frameTimeout) {
       return this.fail(
-        new TransportError('COPYCAT_TRANSPORT_FRAME_INVALID', `the peer did not complete a frame within ${this.frameTimeout} ms`),
+        new TransportError(
+          'COPYCAT_TRANSPORT_FRAME_INVALID',
+          `the peer did not complete a frame within ${this.#frameTimeout} ms`,
+        ),
       )
     }
 
     // The peer's pings are queued after its long message, so answer them in advance.
-    if (this.hasProgressed) this.pong()
-    this.hasProgressed = false
+    if (this.#hasProgressed) this.#pong()
+    this.#hasProgressed = false
 
     // The peer is alive: its data has arrived, and only waits for the scheduler.
-    if (this.held !== undefined) this.heartbeat.heard = true
-    const verdict = this.heartbeat.evaluate(sentBytes, this.queuedBytes > 0)
+    if (this.#held !== undefined) this.#heartbeat.heard = true
+    const verdict = this.#heartbeat.evaluate(sentBytes, this.#queuedBytes > 0)
     if (verdict === 'gone') {
       cover('stream-connection.peer-is-silent')
       return this.fail(
         new TransportError(
           'COPYCAT_TRANSPORT_HEARTBEAT',
-          `the peer has sent nothing for ${3 * this.limits.heartbeatInterval} ms`,
+          `the peer has sent nothing for ${3 * this.#limits.heartbeatInterval} ms`,
         ),
       )
     }
-    if (verdict === 'alive' && !buggify('stream-connection.early-ping')) return this.outgoing.release()
-    this.outgoing.addUrgent(FrameKind.ping)
-    this.scheduleFlush()
+    if (verdict === 'alive' && !buggify('stream-connection.early-ping')) return this.#outgoing.release()
+    this.#outgoing.addUrgent(FrameKind.ping)
+    this.#scheduleFlush()
   }
 
-  private streamEnded(reason: CloseReason): void {
+  #streamEnded(reason: CloseReason): void {
     if (this.state === 'closed') return
     // Deliver the messages first that arrived before the end.
-    if (this.held !== undefined) return this.context.nextTurn(() => this.streamEnded(reason))
+    if (this.#held !== undefined) return this.context.nextTurn(() => this.#streamEnded(reason))
     if (this.state === 'closing') return this.finish({})
     if (this.state === 'handshake') cover('stream-connection.ended-in-handshake')
-    if (this.state === 'handshake') return this.endedInHandshake(reason)
-    if (this.decoder.partialBytes > 0) {
+    if (this.state === 'handshake') return this.#endedInHandshake(reason)
+    if (this.#decoder.partialBytes > 0) {
       cover('stream-connection.ended-within-frame')
       return this.fail(
         new TransportError('COPYCAT_TRANSPORT_CONNECTION_CLOSED', 'the peer ended the connection in the middle of a frame', {
@@ -369,23 +373,23 @@ export class StreamConnection extends BaseConnection {
     })
   }
 
-  private endedInHandshake(reason: CloseReason): void {
-    const error = this.handshake.ended(reason.error)
+  #endedInHandshake(reason: CloseReason): void {
+    const error = this.#handshake.ended(reason.error)
     // A peer that sends nothing before it ends or resets the connection is a health check or a port scan. That is no reason for a
     // warning. Neither is a peer that cancels a valid attempt, as members do when they dial each other at the same time.
     const isSilent = reason.error === undefined || (reason.error as { readonly code?: unknown }).code === 'ECONNRESET'
-    if ((this.handshake.hasHeard && !this.handshake.hasAcceptedPreface) || !isSilent) return this.fail(error)
+    if ((this.#handshake.hasHeard && !this.#handshake.hasAcceptedPreface) || !isSilent) return this.fail(error)
     this.logger.debug(`connection with ${this.remoteAddress} ended: ${error.message}`)
     this.finish({ error })
   }
 
   protected release(reason: CloseReason, wasHandshake: boolean): void {
-    this.held = undefined
-    this.decoder.stop()
-    this.outgoing.clear()
-    this.stream.destroy(reason.error)
-    const callback = this.openCallback
-    this.openCallback = undefined
+    this.#held = undefined
+    this.#decoder.stop()
+    this.#outgoing.clear()
+    this.#stream.destroy(reason.error)
+    const callback = this.#openCallback
+    this.#openCallback = undefined
     if (wasHandshake) callback?.(reason.error as TransportError)
   }
 }
