@@ -86,7 +86,7 @@ export const storage: readonly Mutant[] = [
     edits: [
       {
         file: 'storage/src/member/meta-file.ts',
-        replace: "this.failure = new StorageFailedError('the term and vote could not be stored', { cause: error })",
+        replace: 'this.failure = new StorageFailedError(message, { cause: error })',
         by: 'this.current = hardState',
       },
     ],

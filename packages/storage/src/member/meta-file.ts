@@ -91,7 +91,8 @@ export class MetaFile {
     } else {
       // After a failed sync, the content of the disk is unknown, so this member must not vote any more.
       cover('meta-file.not-stored')
-      this.failure = new StorageFailedError(`the term and vote could not be stored: ${messageOf(error)}`, { cause: error })
+      const message = `the term and vote could not be stored: ${messageOf(error)}`
+      this.failure = new StorageFailedError(message, { cause: error })
     }
     this.options.context.execute(() => done(this.failure))
   }
