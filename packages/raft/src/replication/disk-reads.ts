@@ -79,7 +79,8 @@ export class DiskReads {
     // Without an error of the system, the file was merely removed or closed during the read.
     if (CopycatError.is(error, 'COPYCAT_STORAGE_FAILED') && error.cause === undefined) return
 
-    const message = `a follower needs data that this member failed to read: ${error instanceof Error ? error.message : String(error)}`
+    const reason = error instanceof Error ? error.message : String(error)
+    const message = `a follower needs data that this member failed to read: ${reason}`
     if (!this.failures.has(follower)) this.logger.warn(message, error)
     this.failures.set(follower, { message, at: this.context.monotonic() })
   }

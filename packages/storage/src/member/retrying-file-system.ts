@@ -12,7 +12,7 @@ const retryInterval = 100
  * to repeat. Writes and syncs are not, because their failure leaves the content of the file unknown.
  */
 export class RetryingFileSystem implements FileSystem {
-  /** While this returns false, a shortage is an error like any other, so that opening and closing a directory never wait for its end. */
+  /** Returns false while the directory opens or closes. A shortage is then an error like any other. */
   mayWait: () => boolean = () => false
   private readonly inner: FileSystem
   private readonly context: Context
