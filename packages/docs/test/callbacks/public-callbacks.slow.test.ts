@@ -106,6 +106,8 @@ class CallbackFinder {
 /** Whether we declare it, and applications can use it. `Resource` is the only class with protected methods that they extend. */
 function isVisible(declaration: ts.Declaration | undefined): declaration is ts.Declaration {
   if (declaration === undefined || declaration.getSourceFile().fileName.includes('node_modules')) return false
+  if (ts.getNameOfDeclaration(declaration)?.kind === ts.SyntaxKind.PrivateIdentifier) return false
+
   const flags = ts.getCombinedModifierFlags(declaration)
   if ((flags & ts.ModifierFlags.Protected) !== 0) return (declaration.parent as ts.ClassDeclaration).name?.text === 'Resource'
   return (flags & ts.ModifierFlags.Private) === 0
