@@ -1374,9 +1374,6 @@ importers:
       '@copycat/core':
         specifier: workspace:*
         version: link:../core
-      '@copycat/executor':
-        specifier: workspace:*
-        version: link:../executor
       '@copycat/protocol':
         specifier: workspace:*
         version: link:../protocol
