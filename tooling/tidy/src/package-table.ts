@@ -41,7 +41,10 @@ const readers: readonly (readonly [title: string, folders: RegExp])[] = [
 /** The packages in the diagram. */
 const landmarks = ['all', 'open', 'replica', 'resources-collections', 'kit', 'core', 'client', 'raft', 'consensus', 'storage']
 
-const generators = { [packagesPagePath]: packageTable, [packagesReadmePath]: packageGuide }
+const generators: Record<typeof packagesPagePath | typeof packagesReadmePath, typeof packageTable> = {
+  [packagesPagePath]: packageTable,
+  [packagesReadmePath]: packageGuide,
+}
 
 type PagePath = keyof typeof generators
 
