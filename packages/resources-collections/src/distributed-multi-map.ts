@@ -31,6 +31,7 @@ import { CountOf, decodePairs, PairsOf, DeleteAllOf, ReplaceAllOf } from './mult
 import { keyEnd, keyStart, MultiMapStateMachine, pairKey, pairOf } from './multi-map/multi-map-state-machine.ts'
 import { multiMapView, type MultiMapView } from './map/transaction-views.ts'
 import { isForAll } from './map/map-resource.ts'
+import { guardSize } from './size-guard.ts'
 
 /**
  * A change of a {@link DistributedMultiMap}: a pair was added, removed, or has expired. It expires when its time to live has run
@@ -135,6 +136,10 @@ export class DistributedMultiMap<K, V> extends Resource {
   async size(options?: ReadOptions): Promise<number> {
     checkOptions(options, readRules, 'size(options)')
     return this.submit(new Size(), options)
+  }
+
+  static {
+    guardSize(this.prototype)
   }
 
   async isEmpty(options?: ReadOptions): Promise<boolean> {

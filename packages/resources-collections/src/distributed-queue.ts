@@ -4,6 +4,7 @@ import type { StateMachine } from '@copycat/state-machine'
 import { checkOptions, CopycatError, copyError, type InstanceTest, shareClass } from '@copycat/utils'
 import { AwaitItem, ClearQueue, IsWaiting, Add, Peek, Poll, QueueSize, StopWaiting, Take } from './queue/queue-operations.ts'
 import { itemAvailable, QueueStateMachine } from './queue/queue-state-machine.ts'
+import { guardSize } from './size-guard.ts'
 
 /** A queue in a transaction. @inline */
 export interface QueueView<T> {
@@ -73,6 +74,10 @@ export class DistributedQueue<T> extends Resource {
   async size(options?: ReadOptions): Promise<number> {
     checkOptions(options, readRules, 'size(options)')
     return this.submit(new QueueSize(), options)
+  }
+
+  static {
+    guardSize(this.prototype)
   }
 
   async isEmpty(options?: ReadOptions): Promise<boolean> {

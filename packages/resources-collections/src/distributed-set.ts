@@ -28,6 +28,7 @@ import { decodeFields, type IterationOptions, iterationRules, readPages, type Se
 import { allKeys } from './map/map-selection.ts'
 import { MapStateMachine } from './map/map-state-machine.ts'
 import { setView, type SetView } from './map/transaction-views.ts'
+import { guardSize } from './size-guard.ts'
 
 /**
  * A replicated set. Its values can be anything that the serializer supports. Two values are equal if their serialized bytes are
@@ -72,6 +73,10 @@ export class DistributedSet<T> extends Resource {
   async size(options?: ReadOptions): Promise<number> {
     checkOptions(options, readRules, 'size(options)')
     return this.submit(new Size(), options)
+  }
+
+  static {
+    guardSize(this.prototype)
   }
 
   async isEmpty(options?: ReadOptions): Promise<boolean> {

@@ -73,3 +73,11 @@ it('compareAndSet with undefined matches only a missing key or a stored undefine
   expect(await map.compareAndSet('key', undefined, 1)).toBe(false)
   expect(await map.get('key')).toBe(0)
 })
+
+for (const type of [DistributedMap, DistributedSortedMap, DistributedMultiMap, DistributedQueue, DistributedSet]) {
+  it(`${type.name} rejects size as a number`, () => {
+    const collection = type.prototype as unknown as { size: number }
+
+    expect(() => collection.size > 0).toThrow('size is a method')
+  })
+}

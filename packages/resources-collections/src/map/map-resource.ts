@@ -65,6 +65,7 @@ import { decodeFields, type SendQuery } from './map-pages.ts'
 import { allKeys, oneKey, type Selection } from './map-selection.ts'
 import { ChangeCounter, type MapChange, type MapGap, MapWatch, retryInNewSession, type WatchOptions } from './map-watch.ts'
 import { type MapView, mapView } from './transaction-views.ts'
+import { guardSize } from '../size-guard.ts'
 
 /** A value with the index of the log entry that wrote it. No other write of its key has the same index. */
 export interface VersionedEntry<V> {
@@ -333,6 +334,10 @@ export abstract class MapResource<K, V> extends Resource {
   async size(options?: ReadOptions): Promise<number> {
     checkOptions(options, readRules, 'size(options)')
     return this.submit(new Size(), options)
+  }
+
+  static {
+    guardSize(this.prototype)
   }
 
   async isEmpty(options?: ReadOptions): Promise<boolean> {
