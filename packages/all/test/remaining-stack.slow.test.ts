@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { allResources, type ResourceType } from '../src/index.ts'
 
 /** Encoded operations of all resources, from the files with which their packages check the format. */
-const recorded = ['atomic', 'collections', 'coordination'].flatMap((group) => {
+const recorded = ['atomic', 'collections', 'coordination', 'jobs'].flatMap((group) => {
   const file = new URL(`../../resources-${group}/test/golden/formats.json`, import.meta.url)
   const { operations } = JSON.parse(readFileSync(file, 'utf8')) as { operations: Readonly<Record<string, string>> }
   return Object.values(operations).map((digits) => Buffer.from(digits, 'hex'))

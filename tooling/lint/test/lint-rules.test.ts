@@ -84,7 +84,7 @@ const refused: readonly (readonly [string, string, string, string])[] = [
     `import { randomBytes } from 'node:crypto'\nexport const a = randomBytes(1)`,
     'no-restricted-imports',
   ],
-  ['a file of 801 lines', test, 'run()\n'.repeat(801).trim(), 'max-lines'],
+  ['a file of 801 lines', test, 'Symbol()\n'.repeat(801).trim(), 'max-lines'],
   ['a line of 131 columns', test, `//${'x'.repeat(129)}`, '@stylistic/max-len'],
   ['a constructor with six parameters', test, 'export class A { constructor(a, b, c, d, e, f) {} }', 'no-restricted-syntax'],
   ...[
@@ -118,7 +118,7 @@ const accepted: readonly (readonly [string, string, string])[] = [
   ['node:assert', product, `import assert from 'node:assert'\nexport const a = (): void => assert.ok(true)`],
   ['Node.js in a folder that browsers do not load', `${forBrowsers}/file`, `import 'node:assert'`],
   ['Node.js in a conformance suite', `${forBrowsers}/conformance`, `import 'node:assert'`],
-  ['a file of 800 lines, and comments of 130 columns', test, `//${'𝕏'.repeat(128)}\nrun()\n\n`.repeat(800).trim()],
+  ['a file of 800 lines, and comments of 130 columns', test, `//${'𝕏'.repeat(128)}\nSymbol()\n\n`.repeat(800).trim()],
   ['a long URL on a line of its own', test, `// https://example.org/${'x'.repeat(130)}`],
   ['the clock behind a door', door, `export const a = (): number => Date.now() + performance.now()`],
   ['timers and files in a test', test, `import fs from 'node:fs'\nsetTimeout(() => fs.existsSync('a'), 1)`],
