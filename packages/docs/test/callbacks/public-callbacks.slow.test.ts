@@ -35,6 +35,7 @@ const unlisted = [
   /^(ForwardingCopycat|ClusterPorts|ResourceClient|ResourceEvents)\./,
   // Only our own code passes a function to these.
   /^(new (Cluster|CopiedEntry|CopycatReplicaBuilder|LocalMap|LocalSet|SessionLease)\(|ResourceManager\.)/,
+  /^TransportServerOptions\.onWrongSecret/,
   // Only a server opens a member's directory, and it does so before it serves requests.
   /^StorageMember\./,
   // Messages of a diagnostics channel, by which tracers set the context themselves.
