@@ -4,15 +4,15 @@ import type { Commit, Executor, StateMachine } from '@copycat/state-machine'
 
 /** When a server applied something of a map that has to do with time. */
 export interface TimeRecord {
-  readonly kind: 'put' | 'expire'
+  readonly kind: 'set' | 'expire'
   readonly index: number
-  /** Logged time of the entry that put, or at which the key was due. */
+  /** Logged time of the entry that set the key, or at which the key was due. */
   readonly time: number
   /** Milliseconds since 1970, with a fraction, on the clock of the machine when it was applied. */
   readonly at: number
 }
 
-/** `DistributedMap`, of which a replica keeps a record of puts and expiries. */
+/** `DistributedMap`, of which a replica keeps a record of writes and expiries. */
 export function recordedMap(records: TimeRecord[]): ResourceType {
   const stateMachine = (): StateMachine => {
     const machine = DistributedMap.stateMachine()
@@ -29,7 +29,7 @@ function recording(executor: Executor, records: TimeRecord[]): Executor {
   const register = (type: { readonly operation?: string }, handler?: (commit: Commit<never>) => unknown): void => {
     const kind = type.operation
     const watched =
-      handler === undefined || (kind !== 'put' && kind !== 'expire')
+      handler === undefined || (kind !== 'set' && kind !== 'expire')
         ? handler
         : function (this: unknown, commit: Commit<never>): unknown {
             records.push({ kind, index: commit.index, time: commit.time, at: performance.timeOrigin + performance.now() })
