@@ -272,7 +272,7 @@ class ReplaceValueStep extends KeyValueStep {
   }
 
   async run(model: Model, real: Real): Promise<void> {
-    const matches = this.has(model) && isSame(this.present(model), this.expected)
+    const matches = isSame(this.present(model), this.expected)
     expect(await real.compareAndSet(this.key, this.expected, this.value)).toBe(matches)
     if (matches) this.set(model, this.value)
   }
