@@ -33,7 +33,7 @@ const noBytes = new Uint8Array()
  *         \____________________\___failure, or the stream ended___________/
  */
 export class StreamConnection extends BaseConnection {
-  readonly #stream: ByteStream
+  private readonly stream: ByteStream
   readonly #limits: Required<StreamLimits>
   readonly #frameTimeout: number
   readonly #checksum: Checksum
@@ -69,7 +69,7 @@ export class StreamConnection extends BaseConnection {
   constructor(stream: ByteStream, options: StreamConnectionOptions) {
     super(options.context, options.logger)
     this.state = 'handshake'
-    this.#stream = stream
+    this.stream = stream
     this.#load = options.load
     this.#limits = resolveStreamLimits(options)
     this.#frameTimeout = options.frameTimeout ?? frameTimeoutDefault
@@ -98,7 +98,7 @@ export class StreamConnection extends BaseConnection {
   }
 
   get remoteAddress(): string {
-    return this.#stream.remoteAddress
+    return this.stream.remoteAddress
   }
 
   get identity(): PeerIdentity | undefined {
@@ -132,7 +132,7 @@ export class StreamConnection extends BaseConnection {
     this.beginClosing()
     this.#decoder.stop()
     this.#held = undefined
-    this.#stream.resume()
+    this.stream.resume()
     this.phaseDeadline = this.context.monotonic() + closeTimeout
     this.armTimer()
     this.#scheduleFlush()
@@ -170,7 +170,7 @@ export class StreamConnection extends BaseConnection {
   #isOverfull(bodyBytes: number): boolean {
     const room = maxQueuedBytesOf(this.#limits) - batchHeaderBytes - frameHeaderBytes - bodyBytes
     if (this.#queuedBytes <= room) return false
-    this.#streamQueuedBytes = this.#stream.queuedBytes
+    this.#streamQueuedBytes = this.stream.queuedBytes
     // A few queued bytes, such as a ping, must not make a message of the largest size end the connection.
     return !this.hasRoom && this.#queuedBytes > room
   }
@@ -187,10 +187,10 @@ export class StreamConnection extends BaseConnection {
       this.#isPongQueued = false
       if (!this.#write(this.#outgoing.take(buggify('stream-connection.small-write') ? 16 : maxWriteBytes))) this.#isBlocked = true
     }
-    this.#streamQueuedBytes = this.#stream.queuedBytes
+    this.#streamQueuedBytes = this.stream.queuedBytes
     this.#reportLoad()
     if (this.#isBlocked || this.state === 'closed') return
-    if (this.state === 'closing') return this.#stream.end()
+    if (this.state === 'closing') return this.stream.end()
     if (!this.wantsDrain || !this.hasRoom) return
     this.wantsDrain = false
     this.drainCallback?.()
@@ -199,7 +199,7 @@ export class StreamConnection extends BaseConnection {
   /** A stream that throws has lost bytes, so it counts as broken. The connection ends later, because it may be half built. */
   #write(parts: Parts): boolean {
     try {
-      return this.#stream.write(parts)
+      return this.stream.write(parts)
     } catch (cause) {
       this.context.execute(() => this.fail(transportErrorOf('COPYCAT_TRANSPORT_CONNECTION_CLOSED', 'cannot write', cause)))
       return false
@@ -237,7 +237,7 @@ export class StreamConnection extends BaseConnection {
     this.phaseDeadline = this.context.monotonic() + this.#limits.heartbeatInterval
     this.armTimer()
     this.#held = taken < chunk.length ? [chunk.subarray(taken)] : []
-    this.#stream.pause()
+    this.stream.pause()
     this.context.nextTurn(() => this.#releaseHeld())
     const callback = this.#openCallback
     this.#openCallback = undefined
@@ -249,13 +249,13 @@ export class StreamConnection extends BaseConnection {
     this.#held = undefined
     if (this.state !== 'open') return
     for (const chunk of chunks) this.#receive(chunk)
-    if (this.#held === undefined) this.#stream.resume()
+    if (this.#held === undefined) this.stream.resume()
   }
 
   /** Holds back `chunk` and stops reading until the `ConnectionScheduler` resumes this connection. */
   #waitForTurn({ scheduler, account }: ConnectionLoad, chunk: Uint8Array): void {
     this.#held = [chunk]
-    this.#stream.pause()
+    this.stream.pause()
     scheduler.wait(account, () => this.#releaseHeld())
   }
 
@@ -312,7 +312,7 @@ export class StreamConnection extends BaseConnection {
         ),
       )
     }
-    this.#streamQueuedBytes = this.#stream.queuedBytes
+    this.#streamQueuedBytes = this.stream.queuedBytes
     const sentBytes = this.#outgoing.takenBytes - this.#streamQueuedBytes
     if (this.state === 'closing') {
       if (this.#queuedBytes === 0 || sentBytes <= this.#sentWhileClosing) return this.finish({})
@@ -387,7 +387,7 @@ export class StreamConnection extends BaseConnection {
     this.#held = undefined
     this.#decoder.stop()
     this.#outgoing.clear()
-    this.#stream.destroy(reason.error)
+    this.stream.destroy(reason.error)
     const callback = this.#openCallback
     this.#openCallback = undefined
     if (wasHandshake) callback?.(reason.error as TransportError)

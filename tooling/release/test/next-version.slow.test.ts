@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
@@ -13,7 +13,7 @@ it('a minor change of one package gives all packages the next minor version', { 
   const manifests = ['packages', 'tooling'].flatMap((group) =>
     readdirSync(path.join(root, group))
       .map((folder) => `${group}/${folder}/package.json`)
-      .filter((file) => readdirSync(path.join(root, path.dirname(file))).includes('package.json')),
+      .filter((file) => existsSync(path.join(root, file))),
   )
   mkdirSync(path.join(copy, '.changeset'))
   for (const file of [...manifests, 'package.json', 'pnpm-workspace.yaml', '.changeset/config.json', '.changeset/changelog.cjs'])
