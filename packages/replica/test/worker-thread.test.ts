@@ -117,7 +117,7 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
   })
 
   it('halts when a handler reads the clock, and names the line', async () => {
-    const replica = await openReplica()
+    await using replica = await CopycatReplica.open({ ...options, checkDeterminism: true })
     const misbehaving = await replica.create('/b', Misbehaving)
     await expect(misbehaving.readClock()).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'unknown' })
     expect(replica.server.state).toBe('failed')
