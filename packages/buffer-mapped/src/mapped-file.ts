@@ -23,6 +23,7 @@ export class MappedFile {
   static open(path: string, native: NativeMemory): MappedFile {
     const descriptor = trying(path, 'cannot be opened', () => openOrCreateFile(path))
     const file = new MappedFile(path, native, descriptor)
+
     try {
       if (!file.#lock(false)) throw new BufferFileError(path, 'is being truncated by another process', { outcome: 'not-applied' })
       return file

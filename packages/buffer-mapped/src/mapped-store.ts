@@ -90,6 +90,7 @@ export function mappedMemory(
   try {
     const size = file.size()
     if (size > maxSize) throw new RangeError(`${path} has ${size} bytes, more than ${maxSize}`)
+
     const store = new MappedStore(file)
     const memory = new Memory(store, maxSize)
     store.resize(memory, Math.max(size, minSize))

@@ -70,12 +70,14 @@ const systemSource: NativeSource = {
 /** @throws {MappingUnavailableError} */
 export function loadNativeMemory({ platform, loadKoffi }: NativeSource = systemSource): NativeMemory {
   if (platform !== 'linux') throw new MappingUnavailableError(`this requires Linux, but the system is ${platform}`)
+
   let koffi: Koffi
   try {
     koffi = loadKoffi() as Koffi
   } catch (cause) {
     throw new MappingUnavailableError('the koffi package cannot be loaded', cause)
   }
+
   try {
     return new LibcMemory(koffi)
   } catch (cause) {
@@ -95,6 +97,7 @@ class LibcMemory implements NativeMemory {
     // `null` stands for the process itself. Node.js has already loaded the C library, whatever its name is.
     const library = koffi.load(null)
     this.#koffi = koffi
+
     this.#mmap = library.func(
       'void *mmap(void *address, size_t length, int protection, int flags, int descriptor, int64_t offset)',
     )
@@ -118,10 +121,12 @@ class LibcMemory implements NativeMemory {
 
   unmap({ address, buffer }: Mapping): void {
     const { byteLength } = buffer
+
     // Replace the mapping by an empty one instead of removing it: an access to a view that still exists would end the process
     // otherwise.
     if (BigInt(this.#mmap(address, byteLength, protReadWrite, mapBlank, -1, 0)) !== address)
       throw nativeError('mmap', this.#koffi.errno())
+
     // From Node.js 22 on, the ArrayBuffer can be detached, which invalidates all views. Only then is it safe to free the address
     // range.
     const detachable = buffer as { transfer?(length: number): ArrayBuffer }
@@ -148,6 +153,7 @@ class LibcMemory implements NativeMemory {
     const lock = new Uint8Array(32)
     lock[0] = isExclusive ? lockKinds.exclusive : lockKinds.shared
     if (Number(this.#fcntl(descriptor, setLock, lock)) === 0) return true
+
     const reason = this.#koffi.errno()
     if (lockRefused.has(reason)) return false
     throw nativeError('fcntl', reason)

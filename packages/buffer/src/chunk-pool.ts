@@ -37,6 +37,7 @@ export class ChunkPool {
       this.#idleBytes -= chunk.bytes.length
       return chunk
     }
+
     const rounded = minChunkBytes * 2 ** classed
     const bytes = this.#create(rounded <= maxChunkBytes ? rounded : size)
     return { bytes, view: viewOver(bytes) }
@@ -46,9 +47,11 @@ export class ChunkPool {
   put(chunk: Chunk): void {
     const size = chunk.bytes.length
     if (size > maxChunkBytes || this.#idleBytes + size > maxIdleBytes) return
+
     const classed = classOf(size)
     // A chunk larger than the largest size class was allocated with an exact size, and is not pooled.
     if (minChunkBytes * 2 ** classed !== size) return
+
     const idle = (this.#idle[classed] ??= [])
     idle.push(chunk)
     this.#idleBytes += size

@@ -125,11 +125,13 @@ export abstract class MemoryBuffer implements Buffer {
 
   slice(length?: number): this {
     this.memory.requireOpen()
+
     const available = Math.max(0, this.readLimit() - this.#position)
     const wanted = length ?? available
     if (!Number.isInteger(wanted) || wanted < 0 || wanted > available) {
       throw new BufferUnderflowError({ position: this.#position, limit: this.#position + available, length: wanted })
     }
+
     const slice = this.over(this.base + this.#position, wanted)
     slice.littleEndian = this.littleEndian
     slice.#readOnly = this.#readOnly
@@ -138,6 +140,7 @@ export abstract class MemoryBuffer implements Buffer {
 
   duplicate(): this {
     this.memory.requireOpen()
+
     const twin = this.over(this.base, this.#maxCapacity)
     twin.#position = this.#position
     twin.#limit = this.#limit
@@ -239,6 +242,7 @@ export abstract class MemoryBuffer implements Buffer {
     const { view } = this.memory
     const upper = this.littleEndian ? view.getUint32(i + 4, true) : view.getUint32(i)
     const lower = this.littleEndian ? view.getUint32(i, true) : view.getUint32(i + 4)
+
     if (upper <= 0x1f_ffff) return upper * twoTo32 + lower
     throw new MalformedBytesError(`integer at ${this.#stepBack(8, at)} is beyond 2^53 - 1`)
   }
@@ -257,6 +261,7 @@ export abstract class MemoryBuffer implements Buffer {
     const i = this.reading(1, at)
     const first = this.memory.view.getUint8(i)
     if (first < 0x80) return first
+
     const from = this.#stepBack(1, at)
     const value = this.#longVarint(from)
     this.advance(from + varintLength(value), at)
@@ -268,6 +273,7 @@ export abstract class MemoryBuffer implements Buffer {
     const length = this.readVarint(from)
     const start = from + varintLength(length)
     const text = this.readUtf8(length, start)
+
     this.advance(start + length, at)
     return text
   }
@@ -335,6 +341,7 @@ export abstract class MemoryBuffer implements Buffer {
 
   writeUint24(value: number, at?: number): this {
     if ((value & 0xff_ffff) !== value) throw outOfRange(value, 0, 0xff_ffff)
+
     const i = this.writing(3, at)
     const { view } = this.memory
     if (this.littleEndian) {
@@ -344,6 +351,7 @@ export abstract class MemoryBuffer implements Buffer {
       view.setUint8(i, value >>> 16)
       view.setUint16(i + 1, value)
     }
+
     return this
   }
 
@@ -377,6 +385,7 @@ export abstract class MemoryBuffer implements Buffer {
 
   writeSafeInteger(value: number, at?: number): this {
     if (!isSafe(value)) throw outOfRange(value, 0, Number.MAX_SAFE_INTEGER)
+
     const i = this.writing(8, at)
     const { view } = this.memory
     // `setUint32` takes the value modulo 2^32 and ignores fractions.
@@ -387,6 +396,7 @@ export abstract class MemoryBuffer implements Buffer {
       view.setUint32(i, value / twoTo32)
       view.setUint32(i + 4, value >>> 0)
     }
+
     return this
   }
 
@@ -408,6 +418,7 @@ export abstract class MemoryBuffer implements Buffer {
       this.memory.view.setUint8(i, value)
       return this
     }
+
     if (!isSafe(value)) throw outOfRange(value, 0, Number.MAX_SAFE_INTEGER)
     const i = this.writing(varintLength(value), at)
     writeVarint(this.memory.bytes, i, value)
@@ -418,12 +429,14 @@ export abstract class MemoryBuffer implements Buffer {
     const from = at ?? this.position
     const guess = varintLength(text.length)
     let length = this.#putText(text, from, guess)
+
     if (length === undefined || varintLength(length) !== guess) {
       // The slow path: the buffer has little room, or the text's byte length needs a longer varint prefix than expected.
       length ??= utf8Length(text)
       const i = this.writing(varintLength(length) + length, from)
       writeUtf8(this.memory.bytes, i + varintLength(length), text)
     }
+
     const prefix = varintLength(length)
     writeVarint(this.memory.bytes, this.writing(prefix + length, from), length)
     this.advance(from + prefix + length, at)
@@ -438,6 +451,7 @@ export abstract class MemoryBuffer implements Buffer {
       const i = this.writing(length, from)
       writeUtf8(this.memory.bytes, i, text)
     }
+
     this.advance(from + length, at)
     return this
   }
@@ -460,11 +474,13 @@ export abstract class MemoryBuffer implements Buffer {
   compact(): this {
     if (this.isReadOnly) throw new ReadOnlyBufferError()
     this.memory.requireOpen()
+
     const from = this.position
     const length = Math.max(0, this.readLimit() - from)
     for (let done = 0; done < length; done += moveBytes) {
       this.writeBytes(this.readView(Math.min(moveBytes, length - done), from + done), done)
     }
+
     this.clear()
     this.position = length
     return this
@@ -482,8 +498,10 @@ export abstract class MemoryBuffer implements Buffer {
       writeAscii(this.memory.bytes, i, text)
       return length
     }
+
     if (!isWellFormed(text)) throw new RangeError('the text has a lone surrogate, which UTF-8 cannot represent')
     if (this.room(from) < gap + 3 * length + 1) return undefined
+
     const i = this.writing(gap, from) + gap
     return writeUtf8(this.memory.bytes, i, text)
   }
@@ -504,6 +522,7 @@ export abstract class MemoryBuffer implements Buffer {
     const limit = this.readLimit()
     const length = Math.min(maxVarintBytes + 1, limit - from)
     const i = this.reading(length, from)
+
     const value = readVarint(this.memory.bytes, i, i + length, from)
     if (value === undefined) throw new BufferUnderflowError({ position: from, limit, length: length + 1 })
     return value
@@ -525,6 +544,7 @@ export abstract class MemoryBuffer implements Buffer {
     const from = at ?? this.#position
     const end = from + length
     const { memory, base } = this
+
     // The fast path. `(x | 0) === x` excludes fractions, NaN and numbers from 2^31 on; the other checks are as cheap as possible.
     if (
       (from | 0) === from
@@ -538,6 +558,7 @@ export abstract class MemoryBuffer implements Buffer {
       if (at === undefined) this.#position = end
       return base + from - memory.start
     }
+
     return this.#readSlowly(length, at)
   }
 
@@ -546,6 +567,7 @@ export abstract class MemoryBuffer implements Buffer {
     const from = at ?? this.#position
     const end = from + length
     const { memory, base } = this
+
     if (
       (from | 0) === from
       && (end | 0) === end
@@ -559,6 +581,7 @@ export abstract class MemoryBuffer implements Buffer {
       if (at === undefined) this.#position = end
       return base + from - memory.start
     }
+
     return this.#writeSlowly(length, at)
   }
 
@@ -576,11 +599,14 @@ export abstract class MemoryBuffer implements Buffer {
 
   #readSlowly(length: number, at: number | undefined): number {
     this.memory.requireOpen()
+
     const from = at ?? this.#position
     const limit = this.readLimit()
     if (!isRange(from, length, limit)) throw new BufferUnderflowError({ position: from, limit, length })
+
     const first = this.base + from
     if (!this.#windowHas(first, length, this.memory.end)) this.memory.load(first, length, false)
+
     if (at === undefined) this.#position = from + length
     return first - this.memory.start
   }
@@ -588,11 +614,14 @@ export abstract class MemoryBuffer implements Buffer {
   #writeSlowly(length: number, at: number | undefined): number {
     if (this.#readOnly) throw new ReadOnlyBufferError()
     this.memory.requireOpen()
+
     const from = at ?? this.#position
     if (!isRange(from, length, this.#limit)) throw new BufferOverflowError({ position: from, limit: this.#limit, length })
+
     const first = this.base + from
     if (first + length > this.memory.size) this.memory.grow(first + length)
     if (!this.#windowHas(first, length, this.memory.writeEnd)) this.memory.load(first, length, true)
+
     if (at === undefined) this.#position = from + length
     return first - this.memory.start
   }

@@ -129,10 +129,12 @@ export class Memory {
   /** Releases one reference. @returns whether it was the last one. */
   release(): boolean {
     this.requireOpen()
+
     if (this.references > 1) {
       this.references--
       return false
     }
+
     this.close()
     return true
   }
@@ -140,6 +142,7 @@ export class Memory {
   close(): void {
     if (this.references === 0) return
     this.references = 0
+
     try {
       this.store.close(this)
     } finally {

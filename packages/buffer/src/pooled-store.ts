@@ -31,11 +31,13 @@ class Lease implements Store {
   resize(memory: Memory, size: number): void {
     const old = this.#chunk
     const kept = Math.min(size, memory.size)
+
     if (size > old.bytes.length) {
       this.#chunk = this.#pool.take(size)
       this.#chunk.bytes.set(old.bytes.subarray(0, kept))
       this.#pool.put(old)
     }
+
     // Clear the bytes of the chunk's previous user.
     zero(this.#chunk.bytes, kept, size)
     memory.showAll(this.#chunk.bytes, this.#chunk.view, size)

@@ -56,6 +56,7 @@ export function allocateShared(size: number, maxSize: number): SharedArrayBuffer
   const Shared = globalThis.SharedArrayBuffer as unknown as GrowableMemoryConstructor | undefined
   if (Shared === undefined)
     throw new TypeError('SharedArrayBuffer is not available; browsers only provide it on pages with cross-origin isolation')
+
   if (size === maxSize) return new Shared(size)
   const shared = new Shared(size, { maxByteLength: maxSize })
   if (shared.growable !== true)

@@ -32,11 +32,13 @@ export function utf8InRange(bytes: Uint8Array, start: number, end: number, place
     const text = asciiFromBytes(bytes, start, end)
     if (text !== undefined) return text
   }
+
   if (native !== undefined) {
     const text = native.utf8Slice.call(bytes, start, end)
     // Native code replaces invalid bytes by U+FFFD. Without this character, the text is valid.
     if (!text.includes('\ufffd')) return text
   }
+
   return strictUtf8(bytes, start, end, place)
 }
 
@@ -81,6 +83,7 @@ export function utf8LengthInLoop(text: string): number {
     // A surrogate pair has two characters and four bytes. Its second character is already counted.
     if (isPair) i++
   }
+
   return length
 }
 

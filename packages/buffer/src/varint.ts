@@ -19,17 +19,21 @@ export function varintLength(value: number): number {
  */
 export function writeVarint(bytes: Uint8Array, at: number, value: number): number {
   if (!Number.isSafeInteger(value) || value < 0) throw new RangeError(`${value} is not a non-negative safe integer`)
+
   let rest = value
   let end = at
+
   // Use division as long as bit operations would overflow.
   while (rest >= 0x8000_0000) {
     bytes[end++] = (rest % 0x80) | 0x80
     rest = Math.floor(rest / 0x80)
   }
+
   while (rest >= 0x80) {
     bytes[end++] = (rest & 0x7f) | 0x80
     rest >>>= 7
   }
+
   bytes[end++] = rest
   return end - at
 }
@@ -44,16 +48,20 @@ export function writeVarint(bytes: Uint8Array, at: number, value: number): numbe
 export function readVarint(bytes: Uint8Array, at: number, end: number, place: number = at): number | undefined {
   let value = 0
   let scale = 1
+
   for (let i = at; i < end; i++) {
     const byte = bytes[i]!
     value += (byte & 0x7f) * scale
     if (value > Number.MAX_SAFE_INTEGER || i - at >= maxVarintBytes)
       throw new MalformedBytesError(`varint at ${place} is beyond 2^53 - 1`)
+
     if (byte < 0x80) {
       if (byte === 0 && i > at) throw new MalformedBytesError(`varint at ${place} has unnecessary bytes`)
       return value
     }
+
     scale *= 0x80
   }
+
   return undefined
 }

@@ -26,6 +26,7 @@ export interface BullMQBackendOptions {
 export function createBackend(copycat: Copycat, options: BullMQBackendOptions = {}): BackendFactory<IQueueBackend> {
   checkOptions(options, { path: checkPath }, 'createBackend(options)')
   if (typeof copycat?.create !== 'function') throw new ConfigurationError('copycat', copycat, 'must be a client or a replica')
+
   const { path = '/bullmq' } = options
   const host = new Host({
     copycat,
@@ -38,6 +39,7 @@ export function createBackend(copycat: Copycat, options: BullMQBackendOptions = 
     errorOf: (refusal) => RedisQueueBackend.prototype.finishedErrors(refusal),
     closedError: () => new ConnectionClosedError(),
   })
+
   return (name, queueOptions, { withBlockingConnection = false } = {}) =>
     new CopycatBackend(host, name, queueOptions as BackendOptions, withBlockingConnection)
 }

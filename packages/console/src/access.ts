@@ -18,7 +18,9 @@ export class Access {
   constructor(token: string) {
     if (typeof token !== 'string' || token.length < minTokenLength)
       throw new ConfigurationError('token', '(hidden)', `must be at least ${minTokenLength} characters long`)
+
     this.tokenHash = hashOf(token, 'comparison')
+
     const proof = hashOf(token, 'value').toString('hex')
     // Derive the cookie's name from the token. Browsers share cookies between ports, so two consoles on one host would clash.
     const name = `copycat-${hashOf(token, 'name').toString('hex').slice(0, 8)}`

@@ -49,11 +49,13 @@ export class ClusterHistory {
   add(view: ClusterView, latency: number | undefined): LoadPoint {
     const { last } = this
     this.last = view
+
     const [change] = this.changes
     if (change === undefined || change.leader !== view.leader || (view.leader !== undefined && change.term !== view.term)) {
       const { at, term, leader } = view
       this.changes = [{ at, term, ...(leader === undefined ? {} : { leader }) }, ...this.changes].slice(0, maxChanges)
     }
+
     const passed = last === undefined ? Infinity : view.at - last.at
     const isKnown = last !== undefined && passed > 0 && passed < pauseMillis
     const point: LoadPoint = {
@@ -61,6 +63,7 @@ export class ClusterHistory {
       ...(isKnown ? { rate: (Math.max(0, view.commitIndex - last.commitIndex) * 1_000) / passed } : {}),
       ...(latency === undefined ? {} : { latency }),
     }
+
     // The graphs begin again after a pause, rather than show a long gap.
     if (!isKnown) this.points.length = 0
     this.points.push(point)

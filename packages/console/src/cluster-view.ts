@@ -64,6 +64,7 @@ export function clusterView(asked: readonly MemberReportResult[], at: number, pr
     .sort((one, other) => (other.term === one.term ? other.commitIndex - one.commitIndex : other.term - one.term))
   const [best] = reports
   if (best === undefined) return silentView(asked, at, previous)
+
   const leader = reports.find(({ state, term }) => state === 'leader' && term === best.term)
   const commitIndex = Math.max(...reports.map((report) => report.commitIndex))
   const members = best.members.map(({ id, host, port, type }): MemberView => {
@@ -75,6 +76,7 @@ export function clusterView(asked: readonly MemberReportResult[], at: number, pr
       ...(report === undefined ? {} : reportedView(report, commitIndex)),
     }
   })
+
   return {
     at,
     ...(leader === undefined ? {} : { leader: leader.memberId }),
@@ -141,9 +143,11 @@ function problemsOf(
     }
   }
   const problems = [...found.values()]
+
   // The other members report a missing member too, but only after a delay.
   const silent = members.filter(({ state }) => state === undefined).map(({ id }) => id)
   if (silent.length === 0 || problems.some(({ code }) => code === 'COPYCAT_MEMBER_MISSING')) return problems
+
   const message =
     silent.length === 1 ? `member ${silent[0]} is not responding` : `members ${silent.join(', ')} are not responding`
   return [ownProblem('COPYCAT_NO_RESPONSE', message, at, previous), ...problems]

@@ -58,11 +58,13 @@ export class ClusterWatch {
   add(viewer: Viewer): Listener {
     this.viewers.add(viewer)
     viewer('history', this.history.view)
+
     if (this.admin === undefined) {
       const admin = (this.admin = this.newClient())
       // All viewers share the polling loop, so it must not inherit one request's async context.
       withoutAsyncContext(() => this.poll(admin, 0))
     }
+
     const close = (): void => {
       if (this.viewers.delete(viewer) && this.viewers.size === 0) this.disconnect()
     }
@@ -92,11 +94,14 @@ export class ClusterWatch {
     void admin.reports().then((asked) => {
       // The last viewer left during the poll, and the client was closed.
       if (this.admin !== admin) return
+
       this.timer = this.context.timer(next, () => this.poll(admin, earlierPolls + 1))
+
       this.last = clusterView(asked, Math.round(this.context.wall()), this.last)
       const point = this.history.add(this.last, this.latency)
       this.latency = undefined
       this.broadcast('cluster', { ...this.last, point, changes: this.history.view.changes })
+
       if (this.last.leader !== undefined && !this.isAskingLeader) void this.askLeader(admin)
     })
   }
@@ -108,6 +113,7 @@ export class ClusterWatch {
       const start = this.context.monotonic()
       await admin.confirmLeader()
       this.latency = this.context.monotonic() - start
+
       this.broadcast('sessions', await admin.sessions({ limit: maxSessions }))
       this.broadcast('queues', await this.queueScan.step((options) => admin.resources(options)))
     } catch {

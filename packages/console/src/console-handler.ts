@@ -70,9 +70,11 @@ export function consoleHandler(options: ConsoleOptions): ConsoleHandler {
     { members: true, transport: true, context: true, token: true, manageJobs: checkBoolean },
     'consoleHandler(options)',
   )
+
   const { members, transport, context = new SystemContext(), token, manageJobs = false } = options
   const jobsApi = manageJobs ? new JobsApi({ members, transport, context }) : undefined
   const server = new ConsoleServer(new Access(token), new ClusterWatch({ members, transport }, context), jobsApi)
+
   return (request, response) => {
     void server.serve(request, response).catch((error: unknown) => {
       if (response.headersSent) response.destroy()
@@ -96,15 +98,19 @@ class ConsoleServer {
 
   async serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
     for (const [name, value] of Object.entries(securityHeaders)) response.setHeader(name, value)
+
     const { pathname, searchParams } = new URL(request.url ?? '/', 'http://console')
     // The console may be mounted below another path, so route by the last path segment only.
     const name = pathname.slice(pathname.lastIndexOf('/') + 1)
     if (request.method === 'POST' && name === 'login') return this.logIn(request, response)
+
     const isChange = request.method === 'POST' && name === 'jobs' && this.jobsApi !== undefined
     if (request.method !== 'GET' && !isChange) return refuse(response, 405, 'read only')
+
     const mayLook = this.access.hasCookie(request.headers.cookie)
     if (name === '') return this.sendFile(response, mayLook ? 'index.html' : 'login.html')
     if (!mayLook && !openFiles.has(name)) return refuse(response, 401, 'log in first')
+
     if (Object.hasOwn(this.files, name)) return this.sendFile(response, name)
     if (name === 'events') return this.sendEvents(response)
     if (name === 'resources')
@@ -124,6 +130,7 @@ class ConsoleServer {
       form += String(chunk)
       if (form.length > maxFormBytes) return refuse(response, 413, 'the form is too large')
     }
+
     const isRight = this.access.isToken(new URLSearchParams(form).get('token') ?? '')
     if (isRight) response.setHeader('set-cookie', this.access.setCookie('encrypted' in request.socket))
     // The URL fragment makes the login page show its error message, the element with the id `refused`.
@@ -135,14 +142,17 @@ class ConsoleServer {
     // The page may have left while the application's middleware ran. Then no `close` event would follow.
     if (response.destroyed) return
     if (this.viewers >= maxViewers) return refuse(response, 503, `${maxViewers} pages are already open`)
+
     response.writeHead(200, { 'content-type': 'text/event-stream' })
     this.viewers += 1
+
     const send: Viewer = (kind, data) => {
       response.write(`event: ${kind}\ndata: ${JSON.stringify(data)}\n\n`)
       if (response.writableLength > maxBacklog) response.destroy()
     }
     send('options', { manageJobs: this.jobsApi !== undefined })
     const listener = this.watch.add(send)
+
     response.once('close', () => {
       this.viewers -= 1
       listener.close()
@@ -159,13 +169,17 @@ class ConsoleServer {
     const api = this.jobsApi
     if (api === undefined) return refuse(response, 403, 'this console was started without the manageJobs option')
     if (this.viewers === 0) return refuse(response, 503, 'the console is not connected to the cluster: reload the page')
+
     const text = (parameter: string): string => query.get(parameter) ?? ''
     const [path, id] = [text('path'), Number(text('id'))]
+
     if (name === 'job') return sendJson(response, api.job(path, id))
     if (name === 'counts') return sendJson(response, api.counts(path))
     if (name === 'schedules') return sendJson(response, api.schedules(path))
+
     const after = query.has('after') ? Number(text('after')) : undefined
     if (method === 'GET') return sendJson(response, api.list(path, { state: text('state'), search: text('search'), after }))
+
     if (headers[ownHeader] === undefined) return refuse(response, 403, "jobs can only be changed from the console's own page")
     return sendJson(response, api.change(path, text('action'), id))
   }

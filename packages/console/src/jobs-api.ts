@@ -91,6 +91,7 @@ export class JobsApi {
   private open(): Promise<CopycatClient> {
     const limits = { openTimeout: timeout, callTimeout: timeout }
     const opening = CopycatClient.open({ ...this.options, ...limits, name: 'copycat console', logger: silentLogger })
+
     const forget = (): void => {
       if (this.client === opening) this.client = undefined
     }

@@ -25,9 +25,11 @@ export class QueueScan {
     const resources = await list({ after, limit: scanLimit })
     const queues = resources.filter(({ type }) => type === DistributedJobQueue.type)
     this.pages[page] = queues.map(({ path, counts }) => ({ path, counts }))
+
     const isLast = resources.length < scanLimit
     if (isLast) this.pages.length = page + 1
     this.position = isLast ? { page: 0, after: '' } : { page: page + 1, after: resources.at(-1)!.path }
+
     // Deduplicate: when resources are created or deleted, a queue can move to another page, and appear twice for one scan.
     const distinct = new Map(this.pages.flat().map((queue) => [queue.path, queue]))
     return [...distinct.values()].sort((one, other) => failedOf(other) - failedOf(one)).slice(0, maxQueues)

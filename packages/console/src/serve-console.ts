@@ -22,11 +22,13 @@ export async function serveConsole({ host = '127.0.0.1', port = 0, ...options }:
   await withoutAsyncContext(
     () => new Promise<void>((resolve, reject) => server.once('error', reject).listen(port, host, resolve)),
   )
+
   const close = async (): Promise<void> => {
     const closed = new Promise<void>((resolve) => void server.close(() => resolve()))
     server.closeAllConnections()
     await closed
   }
+
   const { port: bound } = server.address() as AddressInfo
   return { url: `http://${formatAddress({ host, port: bound })}/`, close, [Symbol.asyncDispose]: close }
 }

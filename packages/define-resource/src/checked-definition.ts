@@ -43,12 +43,14 @@ export function checkDefinition(definition: AnyDefinition): CheckedDefinition {
     ...{ name: any, version: any, state: any, events: any, errors: any, input: any, timers: any, commands: any, queries: any },
     ...{ allowedOverQuota: any, onSessionEnd: checkHandler, migrations: any },
   })
+
   const { name, version = 1, migrations = {}, errors = [] } = definition
   if (typeof name !== 'string' || !/^[\w.-]{1,64}$/.test(name))
     throw new ConfigurationError('name', name, 'must be 1 to 64 characters from a-z A-Z 0-9 . _ -')
   if (!isList(errors) || errors.some((code) => !/^(?!COPYCAT_).{1,64}$/.test(code)))
     throw new ConfigurationError('errors', errors, 'must list codes of 1 to 64 characters that do not start with COPYCAT_')
   checkInteger('version', version, 1)
+
   const fields = entriesOf('state', definition.state)
   const tables = new Set(fields.flatMap(([field, value]) => (value === tableMark ? [field] : [])))
   return {
@@ -69,6 +71,7 @@ function migrationsOf(migrations: unknown, version: number, tables: ReadonlySet<
   const rule = 'must be an object whose keys are the target versions, from 2 up to the version option'
   if (typeof migrations !== 'object' || migrations === null || Array.isArray(migrations))
     throw new ConfigurationError('migrations', migrations, rule)
+
   const entries = Object.entries(migrations).map(([to, migration]: [string, unknown]) => {
     if (!/^[1-9]\d*$/.test(to) || Number(to) < 2 || Number(to) > version) throw new ConfigurationError('migrations', to, rule)
     checkMigration(`migrations.${to}`, migration, tables)
@@ -100,22 +103,27 @@ function operationsOf({
 }: AnyDefinition): CheckedDefinition['operations'] {
   const schemas = new Map(entriesOf('input', input) as [string, InputSchema][])
   const operations = new Map<string, DefinedOperation>()
+
   for (const [option, handlers] of Object.entries({ commands, queries })) {
     for (const [name, handler] of handlersOf(option, handlers)) {
       if (name in Resource.prototype || reservedNames.includes(name) || operations.has(name))
         throw new ConfigurationError(option, name, 'must not use a name that the resource already has')
+
       const isAllowed = isList(allowedOverQuota) && allowedOverQuota.includes(name)
       operations.set(name, { isQuery: option === 'queries', handler, schema: schemas.get(name), allowedOverQuota: isAllowed })
     }
   }
+
   for (const [name, schema] of schemas) {
     // A misspelled name would leave its operation without a schema.
     if (!operations.has(name)) throw new ConfigurationError('input', name, 'must contain only the names of commands and queries')
     if (typeof (Object(schema) as Partial<InputSchema>)['~standard']?.validate !== 'function')
       throw new ConfigurationError(`input.${name}`, schema, 'must be a Standard Schema, such as a zod or valibot schema')
   }
+
   if (!isList(allowedOverQuota) || allowedOverQuota.some((name) => operations.get(name)?.isQuery !== false))
     throw new ConfigurationError('allowedOverQuota', allowedOverQuota, 'must list command names')
+
   return operations
 }
 
@@ -141,6 +149,7 @@ function handlersOf(option: string, handlers: unknown): [string, AnyHandler][] {
 
 function checkHandler(option: string, handler: unknown): void {
   checkCallback(option, handler)
+
   const refuse = (rule: string): never => {
     throw new ConfigurationError(option, handler, rule, `${option} ${rule}`)
   }
@@ -153,6 +162,7 @@ function checkHandler(option: string, handler: unknown): void {
 function entriesOf(option: string, value: unknown): [string, unknown][] {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     throw new ConfigurationError(option, value, 'must be an object')
+
   const entries = Object.entries(value)
   for (const [name] of entries) {
     if (!namePattern.test(name) || name === '__proto__')
@@ -162,6 +172,7 @@ function entriesOf(option: string, value: unknown): [string, unknown][] {
         'must have names of up to 48 letters, digits and _ that do not start with a digit',
       )
   }
+
   return entries
 }
 

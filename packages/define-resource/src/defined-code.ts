@@ -32,6 +32,7 @@ export class DefinedCode implements DefinitionCode, RunnableDefinition {
     this.version = version
     this.context = new HandlerContext(definition)
     this.operations = new OperationTypes(definition)
+
     const counts = Array.from(tables, (table) => [rowCountKey(table), encodeValue(0)] as const)
     this.initial = { writes: new Map([[versionKey, encodeValue(version)], ...values, ...counts]), events: [] }
   }
@@ -49,10 +50,12 @@ export class DefinedCode implements DefinitionCode, RunnableDefinition {
       const { input, after, isRepeated } = Object(fields) as Partial<DefinedQuery>
       if (!isQuery)
         return operation === migrateOperation ? { name: operation, input: undefined } : this.checked(operation, input, false)
+
       const hasCommands = operation.endsWith(afterCommands)
       const name = hasCommands ? operation.slice(0, -afterCommands.length) : operation
       if (hasCommands ? !Array.isArray(after) : after !== undefined)
         throw new UnknownOperationError(`the query '${name}' is malformed`)
+
       const commands = after?.map(([command, commandInput]) => this.checked(command, commandInput, false))
       return { ...this.checked(name, input, true), isRepeated: isRepeated === true, ...(commands && { after: commands }) }
     } catch (error) {

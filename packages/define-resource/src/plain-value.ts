@@ -28,8 +28,10 @@ export class InvalidValueError extends TypeError {
 export function measure(value: unknown, maxBytes: number, depth: number = 0): number {
   let bytes = partBytes + lengthOf(value)
   if (bytes > maxBytes) throw new TooLargeError('a value is too large for one handler: split it up')
+
   if (typeof value !== 'object' || value === null) return bytes
   if (depth === maxDepth) throw new InvalidValueError(`must not be nested more than ${maxDepth} levels deep`)
+
   if (Array.isArray(value)) {
     // Only `Array.prototype` itself is an array, in whatever realm.
     if (!Array.isArray(Object.getPrototypeOf(value))) throw notPlainInstance(value)
@@ -39,6 +41,7 @@ export function measure(value: unknown, maxBytes: number, depth: number = 0): nu
   } else if (isPlainObject(value)) {
     for (const name of Object.keys(value)) bytes += name.length + measurePart(value, name, maxBytes - bytes, depth)
   } else if (!isBytes(value) && !isDate(value)) throw notPlainInstance(value)
+
   return bytes
 }
 
@@ -58,6 +61,7 @@ export function copyOf(value: unknown): unknown {
   if (Array.isArray(value)) return [...(value as unknown[])].map(copyOf)
   if (isBytes(value)) return new Uint8Array(value)
   if (isDate(value)) return new Date(value.getTime())
+
   const copy: Record<string, unknown> = {}
   for (const name of Object.keys(value)) {
     const field = copyOf(value[name as never])
@@ -74,6 +78,7 @@ export function areEqual(a: unknown, b: unknown): boolean {
   if (isBytes(a) || isBytes(b)) return isBytes(a) && isBytes(b) && a.length === b.length && a.every((byte, at) => byte === b[at])
   if (Array.isArray(a) || Array.isArray(b))
     return Array.isArray(a) && Array.isArray(b) && a.length === b.length && a.every((item, at) => areEqual(item, b[at]))
+
   const fieldOf = (object: object, name: string): unknown => (Object.hasOwn(object, name) ? Reflect.get(object, name) : undefined)
   return (
     Object.keys(a).every((name) => areEqual(fieldOf(a, name), fieldOf(b, name)))

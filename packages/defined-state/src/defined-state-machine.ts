@@ -107,6 +107,7 @@ export class DefinedStateMachine extends StateMachine implements Snapshottable, 
   apply({ writes, events }: Changes, stamp: number): void {
     const { data, timers, subscribers } = this
     this.stamp = stamp
+
     for (const [key, value] of writes) {
       const isTimer = isTimerKey(key)
       if (value === null) {
@@ -120,6 +121,7 @@ export class DefinedStateMachine extends StateMachine implements Snapshottable, 
         if (key === versionKey) this.version = decodeValue(value) as number
       }
     }
+
     for (const [name, value] of events) if (subscribers.has(name)) subscribers.publish([name, decodeValue(value)], name)
   }
 
@@ -151,10 +153,12 @@ export class DefinedStateMachine extends StateMachine implements Snapshottable, 
       // Skip the rows of a table.
       const last = rowCountKey(name)
       key = this.nextKey(`${key > last ? key : last}\0`)
+
       const stored = this.data.get(rowCountKey(name)) ?? this.data.get(name)
       const value = stored !== undefined && stored.length <= maxNumberBytes ? decodeState(stored) : undefined
       if (Number.isFinite(value)) counts.set(name, value as number)
     }
+
     if (this.timers.size > 0) counts.set('timers', this.timers.size)
     return this.subscribers.summarize({ counts: Object.fromEntries(counts) })
   }
@@ -162,6 +166,7 @@ export class DefinedStateMachine extends StateMachine implements Snapshottable, 
   override problems(): readonly HealthProblem[] {
     const [first] = this.timers.failed
     if (first === undefined) return []
+
     const advice = 'The error is in the log of the member that was leader when it first failed. Fix the handler and redeploy'
     const since = this.migrationTimer()?.failedSince ?? 0
     if (since !== 0) {
@@ -170,6 +175,7 @@ export class DefinedStateMachine extends StateMachine implements Snapshottable, 
         + `Either the resource is over quota, or the migration failed or took too long. ${advice}`
       return [{ code: 'COPYCAT_MIGRATION_FAILED', message, since }]
     }
+
     const { size } = this.timers.failed
     const message = `${describeTimer(first.key)} keeps failing and is being retried (${size} failing in total). ${advice}`
     return [{ code: 'COPYCAT_TIMER_FAILED', message, since: first.failedSince }]
@@ -192,6 +198,7 @@ export class DefinedStateMachine extends StateMachine implements Snapshottable, 
     this.timers.clear()
     yield* this.parts.installInSlices(chunks)
     yield* forEachInSlices(this.executor.eachScheduled(), (timer) => this.timers.add(timer))
+
     const version = this.data.get(versionKey)
     this.version = version === undefined ? 0 : (decodeValue(version) as number)
     if (this.timers.due.size > 0) this.onDue?.()
@@ -218,13 +225,16 @@ export class DefinedStateMachine extends StateMachine implements Snapshottable, 
 
   private *restoredWrites(time: number): Generator<readonly [string, string], void, undefined> {
     yield* this.data.entries(firstFieldKey)
+
     for (const { operation, due, isByDate } of this.executor.eachScheduled()) {
       if (!(operation instanceof FireTimer)) continue
       const isAtOnce = operation.isDue || operation.owner !== 0
       yield [operation.key, encodeTimer(isAtOnce ? atOnce : { isByDate, millis: isByDate ? due : due - time })]
     }
+
     for (const [key] of this.data.entriesWithPrefix(sessionPrefix))
       yield [timerKey('', key.slice(sessionPrefix.length)), encodeTimer(atOnce)]
+
     if (this.isMigrating) yield [cursorKey, this.data.get(cursorKey)!]
     if (this.version > 0) yield [versionKey, encodeValue(this.version)]
   }

@@ -53,6 +53,7 @@ export class Layer implements StateView {
   private nextKeyBelow(from: string): string | undefined {
     let key = this.below.nextKey(from)
     if (key === undefined || this.writes.get(key) !== null) return key
+
     const runs = (this.deletedThrough ??= new Map<string, string>())
     const passed: string[] = []
     let last = key
@@ -61,6 +62,7 @@ export class Layer implements StateView {
       last = runs.get(key) ?? key
       key = this.below.nextKey(`${last}\0`)
     }
+
     for (const start of passed) runs.set(start, last)
     return key
   }

@@ -37,8 +37,10 @@ export function encodeOutcome({ base, stamp, writes, events, result, hasFailed }
     out.writeString(key).writeVarint(value === null ? 0 : value.length + 1)
     if (value !== null) out.writeLatin1(value)
   }
+
   out.writeVarint(events.length)
   for (const [name, value] of events) writeSizedOpaque(out.writeString(name), value)
+
   out.writeUint8(Number(hasFailed)).writeLatin1(result ?? '')
 }
 
@@ -46,14 +48,17 @@ export function encodeOutcome({ base, stamp, writes, events, result, hasFailed }
 export function readOutcome(bytes: Uint8Array, start: number, end: number): HandlerOutcome {
   const input = new OpaqueReader(bytes, start, end)
   const [base, stamp] = [input.varint(), input.varint()]
+
   const writes = new Map<string, string | null>()
   for (let left = input.varint(); left > 0; left--) {
     const [key, size] = [input.text(), input.varint()]
     const at = input.skip(Math.max(0, size - 1))
     writes.set(key, size === 0 ? null : latin1FromBytes(bytes, at, at + size - 1))
   }
+
   const events: EncodedEvent[] = []
   for (let left = input.varint(); left > 0; left--) events.push([input.text(), input.sized()])
+
   const hasFailed = input.varint() === 1
   return { base, stamp, writes, events, hasFailed, result: input.isAtEnd ? undefined : input.rest() }
 }
@@ -65,6 +70,7 @@ export function bytesOfChanges({ writes, events }: Changes): number {
     const [keyBytes, size] = [utf8Length(key), value?.length ?? 0]
     bytes += varintLength(keyBytes) + keyBytes + varintLength(size + 1) + size
   }
+
   for (const [name, value] of events) bytes += sizedLength(name) + sizedLength(value)
   return bytes
 }

@@ -37,9 +37,11 @@ export function* restoreCommands(writes: Iterable<readonly [string, string]>): G
       yield new Restore(batch)
       ;[batch, bytes] = [new Map<string, string>(), 0]
     }
+
     batch.set(key, value)
     bytes += size
   }
+
   if (batch.size > 0) yield new Restore(batch)
 }
 
@@ -62,7 +64,9 @@ function isRestorable(key: string, value: string): boolean {
     const version = decodeValue(value)
     return Number.isSafeInteger(version) && (version as number) >= 1
   }
+
   if (!isTimerKey(key)) return key >= firstFieldKey || key === cursorKey
+
   const { isByDate, millis, owner, attempts, failedSince } = decodeTimer(value)
   const isOnTime = typeof isByDate === 'boolean' && typeof millis === 'number' && Math.abs(millis) < maxTimerMillis
   return isOnTime && owner === 0 && attempts === 0 && failedSince === 0

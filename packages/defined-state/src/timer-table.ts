@@ -107,11 +107,13 @@ export class TimerTable implements MemoryUser {
   cancel(key: string): void {
     const scheduled = this.byKey.get(key)
     if (scheduled === undefined) return
+
     const timer = scheduled.operation as FireTimer
     scheduled.cancel()
     this.byKey.delete(key)
     this.failed.delete(timer)
     this.due.delete(timer)
+
     const owned = this.byOwner.get(timer.owner)
     if (owned?.delete(timer) === true && owned.size === 0) this.byOwner.delete(timer.owner)
   }
@@ -120,6 +122,7 @@ export class TimerTable implements MemoryUser {
   add(scheduled: Scheduled): void {
     const timer = scheduled.operation
     if (!(timer instanceof FireTimer)) return
+
     this.byKey.set(timer.key, scheduled)
     if (timer.isDue) this.due.add(timer)
     if (timer.failedSince !== 0) this.failed.add(timer)

@@ -37,10 +37,12 @@ const plainStrict: ts.CompilerOptions = {
 export function typeCheck(root: string, files: readonly string[]): Map<string, string[]> {
   const program = ts.createProgram([...files], { ...compilerOptions(root), ...plainStrict })
   const messages = new Map<string, string[]>()
+
   for (const file of files) {
     const source = program.getSourceFile(file)!
     const diagnostics = [...program.getSyntacticDiagnostics(source), ...program.getSemanticDiagnostics(source)]
     if (diagnostics.length === 0) continue
+
     messages.set(
       file,
       diagnostics.map((one) => {
@@ -49,6 +51,7 @@ export function typeCheck(root: string, files: readonly string[]): Map<string, s
       }),
     )
   }
+
   return messages
 }
 
@@ -84,6 +87,7 @@ export function runSnippet(root: string, file: string, timeout: number): Promise
         killSignal: 'SIGKILL',
       },
     )
+
     let output = ''
     child.stdout.on('data', (chunk: Buffer) => {
       output += chunk.toString()
@@ -91,6 +95,7 @@ export function runSnippet(root: string, file: string, timeout: number): Promise
     child.stderr.on('data', (chunk: Buffer) => {
       output += chunk.toString()
     })
+
     child.on('error', reject)
     child.on('close', (code) => resolve({ exitCode: code ?? undefined, output }))
   })

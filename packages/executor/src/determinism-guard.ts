@@ -136,10 +136,12 @@ export class DeterminismGuard {
         this.reportViolation(name, advice, apply)
       return Reflect.apply(target, self, values)
     }
+
     const construct = (target: Ambient, values: unknown[], newTarget: Ambient): object => {
       if (this.running !== undefined) this.reportViolation(`new ${name}`, advice, construct)
       return Reflect.construct(target, values, newTarget) as object
     }
+
     return new Proxy(original, { apply, construct })
   }
 
@@ -153,11 +155,13 @@ export class DeterminismGuard {
   private isPrinting(): boolean {
     const { running } = this
     const { stackTraceLimit } = Error
+
     // Formatting the stack may call forbidden functions itself, such as process.cwd().
     this.running = undefined
     // There are many frames of streams between the console and this function.
     Error.stackTraceLimit = 50
     const { stack } = new Error()
+
     Error.stackTraceLimit = stackTraceLimit
     this.running = running
     return stack?.includes('node:internal/console/') === true
@@ -193,11 +197,13 @@ export class DeterminismGuard {
       if (this.running !== undefined) this.reportViolation('Date()', clock, apply)
       return target()
     }
+
     const construct = (target: DateConstructor, values: unknown[], newTarget: Ambient): object => {
       if (values.length === 0 && this.running !== undefined) this.reportViolation('new Date()', clock, construct)
       if (values.length > 1 && this.running !== undefined) this.reportViolation('new Date(year, month)', zone, construct)
       return Reflect.construct(target, values, newTarget) as object
     }
+
     return new Proxy<DateConstructor>(Date, { apply, construct })
   }
 }
@@ -212,10 +218,12 @@ function replacementOf(place: string, property: string, guard: (original: Ambien
   for (let object = objectAt(place) ?? null; object !== null; object = Reflect.getPrototypeOf(object)) {
     const descriptor = Object.getOwnPropertyDescriptor(object, property)
     if (descriptor === undefined) continue
+
     const original: unknown = descriptor.value
     if (descriptor.writable !== true || typeof original !== 'function') break
     return [{ object: object as Record<string, unknown>, property, original, guarded: guard(original as Ambient) }]
   }
+
   return []
 }
 

@@ -17,9 +17,11 @@ export function replayEntries(
   failed: (error: unknown) => void,
 ): void {
   const fire = (time: number, index: LogIndex): void => timers.fireDue(time, index, failed)
+
   for (const entry of entries) {
     const { kind, session, bytes } = entry
     fire(entry.firedThrough ?? entry.time, entry.index)
+
     if (kind === 'clock') live.replayOffset(entry)
     else if (kind === 'upgrade') target.upgrade(entry)
     else if (kind === 'registration') target.sessionRegistered(session, entry)
@@ -34,5 +36,6 @@ export function replayEntries(
       }
     }
   }
+
   fire(firedThrough, (entries.at(-1)?.index ?? 0) + 1)
 }

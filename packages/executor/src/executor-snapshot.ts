@@ -29,6 +29,7 @@ export function snapshotChunks(
 ): IterableIterator<Uint8Array> {
   const own = machine[Symbol.iterator]()
   const first = timerChunks(timers, serializer, revision)
+
   const iterator: IterableIterator<Uint8Array> = {
     [Symbol.iterator]: () => iterator,
     next: () => {
@@ -52,6 +53,7 @@ function* timerChunks(
 ): Generator<Uint8Array, void, undefined> {
   yield serializer.encode([version, timers.length, ...(revision > 1 ? [revision] : [])])
   if (timers.length === 0) return
+
   const out = HeapBuffer.allocate(128)
   yield* listChunks(
     timers,
@@ -85,14 +87,17 @@ export function* readSnapshot(
     if (step.done === true) throw new RangeError('the snapshot is truncated')
     return serializer.readObject(step.value)
   }
+
   const [format, count, revision = 1] = next() as [number, number, number?]
   if (format !== version) throw new RangeError(`the snapshot has version ${format}, but this server reads version ${version}`)
+
   const timers: CapturedTimer[] = []
   while (timers.length < count) {
     for (const [due, interval, order, bytes] of next() as TimerFields[])
       timers.push({ due, isByDate: interval === byDate, interval: Math.max(0, interval), order, operation: decode(bytes) })
     yield
   }
+
   return { revision, timers, machineChunks: { [Symbol.iterator]: () => iterator } }
 }
 

@@ -99,6 +99,7 @@ export class HandlerTable {
     if (!isWireName(type.operation)) {
       throw new ConfigurationError(option, type.operation, 'must be 1 to 64 characters from a-z A-Z 0-9 . _ -')
     }
+
     this.types.push(type)
     if (handler !== undefined) this.handlers.set(type, handler.bind(this.machine))
     if (check !== undefined) this.checks.set(type, check.bind(this.machine))
@@ -107,6 +108,7 @@ export class HandlerTable {
   /** Finds the handler of each class. @throws {ConfigurationError} when two classes have one name, or a class has no handler. */
   seal(): void {
     this.sealed = true
+
     for (const type of this.types) {
       const handler = this.handlerOf(type)
       const option = `${type.name}.operation`
@@ -114,6 +116,7 @@ export class HandlerTable {
         const rule = 'needs a handler, a parent class with a handler, or a default handler'
         throw new ConfigurationError(option, type.operation, rule)
       }
+
       const registration: Registration = {
         type,
         handler,
@@ -123,6 +126,7 @@ export class HandlerTable {
         supersedes: type.supersedes?.bind(type),
         lastIndex: 0,
       }
+
       const check = this.checks.get(type)
       const isNew = this.named.add(type.operation, {
         ...registration,
@@ -134,6 +138,7 @@ export class HandlerTable {
         },
       })
       if (!isNew) throw new ConfigurationError(option, type.operation, 'must be unique within its state machine')
+
       this.names.push(type.operation)
     }
   }
@@ -158,6 +163,7 @@ export class HandlerTable {
       throw new TypeError(
         `${operation.constructor.name} must extend ScheduledCommand to be scheduled, so that no client can send it`,
       )
+
     return operation
   }
 
@@ -193,17 +199,21 @@ export class HandlerTable {
     entry: LogIndex | undefined,
   ): Registration {
     if (active === undefined) return this.find(bytes, start, end, isQuery)
+
     const { operations } = active
     const known = this.named.find(bytes, start, end)
     if (known !== undefined && operations.has(known.type.operation))
       return known.isQuery === isQuery ? known : this.find(bytes, start, end, isQuery)
+
     const name = operationNameAt(bytes, start, end)
     if (name === undefined) return this.unmatched(bytes, start, end, isQuery)
+
     const isNamed = isWireName(name) && operations.has(name)
     if (!isNamed && !operations.has(anyOperation))
       throw new UnknownOperationError(`this state machine has no operation '${name}' at revision ${active.revision}`)
     if (entry !== undefined && (isNamed || this.fallback === undefined))
       throw new OutdatedCodeError(`operation '${name}' of ${type}`, `entry ${entry}`)
+
     return this.unmatched(bytes, start, end, isQuery)
   }
 
@@ -237,6 +247,7 @@ export class HandlerTable {
     const name = operationNameAt(bytes, start, end)
     if (name === undefined) throw new UnknownOperationError('the operation is truncated')
     if (this.fallback === undefined) throw new UnknownOperationError(`this state machine has no operation '${name}'`)
+
     const type: AnyType = { prototype: UnmatchedOperation.prototype, name: 'UnmatchedOperation', operation: name }
     return {
       type,
@@ -264,6 +275,7 @@ export function fieldsOf(
 ): Operation<unknown> {
   const fields = start + 1 + type.operation.length
   if (type.prototype === UnmatchedOperation.prototype) return new UnmatchedOperation(type.operation, bytes.slice(fields, end))
+
   try {
     return readOperation(type, bytes, fields, end, serializer)
   } catch (error) {

@@ -117,6 +117,7 @@ export class LiveEntries {
   release(index: LogIndex): void {
     const entry = this.entries.get(index)
     if (entry?.kind !== 'command') return
+
     this.remove(entry)
     const own = this.sessions.get(entry.session)!
     own.commands -= 1
@@ -127,12 +128,14 @@ export class LiveEntries {
   snapshot(): HashedChunks {
     const entries = [...this.entries.values()]
     const { hash, firedThrough } = this
+
     let at = -1
     const iterator: HashedChunks = {
       stateHash: hash,
       [Symbol.iterator]: () => iterator,
       next: () => {
         if (at === entries.length) return { done: true, value: undefined }
+
         const out = HeapBuffer.allocate(at < 0 ? 64 : chunkBytes)
         if (at < 0) {
           out.writeVarint(firedThrough)
@@ -156,6 +159,7 @@ export class LiveEntries {
     this.hash = 0
     this.firedThrough = 0
     this.offset = noClockOffset
+
     let firedThrough: number | undefined
     const entries: LiveEntry[] = []
     for (const chunk of chunks) {
@@ -163,6 +167,7 @@ export class LiveEntries {
       firedThrough ??= input.readVarint()
       while (input.remaining > 0) entries.push(readEntry(input))
     }
+
     if (firedThrough === undefined) throw new RangeError('the snapshot has no live entries')
     return { entries, firedThrough }
   }

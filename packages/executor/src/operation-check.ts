@@ -31,10 +31,12 @@ export function checkOf(
   // Such a machine keeps and cleans commands by their index, and all commands of a transaction have the same index.
   if (machine.compaction === 'entries')
     throw new UnknownOperationError('a state machine that is compacted by entries cannot be used in a transaction')
+
   if ((revisions.active ?? revisions.code).operations.has(check?.announced ?? type.operation + withCheck)) {
     if (check !== undefined) return check
     if (entry !== undefined)
       throw new OutdatedCodeError(`the check of '${type.operation}' of ${revisions.type}`, `entry ${entry}`)
   }
+
   throw new UnknownOperationError(`'${type.operation}' cannot be used in a transaction: register it with a check`)
 }

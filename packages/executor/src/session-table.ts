@@ -60,6 +60,7 @@ export class SessionTable {
     const past = new Map<SessionId, TableSession>()
     this.past = past
     this.last = undefined
+
     try {
       replay()
     } finally {

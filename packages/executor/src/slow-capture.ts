@@ -13,9 +13,11 @@ const wasSlow = new WeakSet<object>()
 export function reportSlowCapture<T>(host: StateMachineHost, machine: object, capture: () => T): T {
   const type = machine.constructor
   if (Object.hasOwn(type, 'deterministic')) return capture()
+
   const begun = host.cpuTime?.() ?? 0
   const captured = capture()
   const millis = (host.cpuTime?.() ?? 0) - begun
+
   if (millis <= maxCaptureMillis) wasSlow.delete(machine)
   else if (!wasSlow.has(machine)) wasSlow.add(machine)
   else {
@@ -24,5 +26,6 @@ export function reportSlowCapture<T>(host: StateMachineHost, machine: object, ca
         + 'Keep its large collections in a VersionedMap, which needs no copy',
     )
   }
+
   return captured
 }

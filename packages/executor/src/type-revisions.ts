@@ -44,6 +44,7 @@ export class TypeRevisions {
     isPart: boolean = false,
   ): UnknownOperationError | undefined {
     if (unavailableReasons === undefined || unavailableReasons.size === 0) return undefined
+
     const key = `${this.type} ${operationNameAt(bytes, start, end)}`
     const unavailableReason = unavailableReasons.get(key) ?? (isPart ? unavailableReasons.get(key + withCheck) : undefined)
     return unavailableReason === undefined ? undefined : new UnknownOperationError(unavailableReason)

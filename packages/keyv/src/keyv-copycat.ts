@@ -101,17 +101,21 @@ export class KeyvCopycat {
    */
   async clear(): Promise<void> {
     if (this.namespace === undefined || this.namespace === '') return this.clearAll()
+
     let batch: string[] = []
     let characters = 0
     for await (const key of this.map.keys()) {
       if (!isOf(this.namespace, key)) continue
+
       batch.push(key)
       characters += key.length
       if (batch.length < batchSize && characters < maxBatchCharacters) continue
+
       await this.map.deleteAll(batch)
       batch = []
       characters = 0
     }
+
     if (batch.length > 0) await this.map.deleteAll(batch)
   }
 
@@ -126,15 +130,18 @@ export class KeyvCopycat {
 
   private async clearAll(): Promise<void> {
     if (this.noNamespaceAffectsAll) return this.map.clear()
+
     // Only Keyv 5 sets `namespace` on the store. It separates namespace and key by `:`, whereas Keyv 6 uses `::`.
     const separator = 'namespace' in this ? ':' : '::'
     for await (const key of this.map.keys()) {
       if (!key.includes(separator)) continue
+
       const rule =
         `must be set, unless you set noNamespaceAffectsAll, because the map has keys containing '${separator}', which look `
         + 'namespaced'
       throw new ConfigurationError('namespace', this.namespace, rule)
     }
+
     return this.map.clear()
   }
 }

@@ -33,12 +33,14 @@ const maxTraceContextBytes = 512
 export function collectTraces(options: CollectTracesOptions = {}): Listener {
   checkOptions(options, { tracer: true } satisfies OptionRules<CollectTracesOptions>, 'collectTraces(options)')
   const { tracer = trace.getTracer('@copycat/metrics') } = options
+
   const onEvent = (message: unknown): void => {
     const event = message as JobsEvent
     if (event.type === 'add') traceAdd(tracer, event)
     else if (event.type === 'process') traceAttempt(tracer, event)
   }
   subscribe(jobsChannel, onEvent)
+
   const close = (): void => void unsubscribe(jobsChannel, onEvent)
   return { close, [Symbol.dispose]: close }
 }
@@ -50,6 +52,7 @@ function traceAdd(tracer: Tracer, event: JobsAddEvent): void {
     kind: SpanKind.PRODUCER,
     attributes: { ...attributesOf('send', queue), ...jobs },
   })
+
   event.traceContext = encodeContext(trace.setSpan(context.active(), span))
   event.onEnd((end) => {
     if (end.added?.length === 1) span.setAttribute('messaging.message.id', String(end.added[0]!.id))
@@ -68,9 +71,11 @@ function traceAttempt(tracer: Tracer, event: JobProcessEvent): void {
     'copycat.job.name': job.name,
     'copycat.job.attempt': job.attempt,
   }
+
   // OpenTelemetry's conventions require a link to the producer span. It is also set as the parent, so that both form one trace.
   const links = producer === undefined ? [] : [{ context: producer }]
   const span = tracer.startSpan(`process ${queue}`, { kind: SpanKind.CONSUMER, attributes, links }, parent)
+
   event.wrap((run) => context.with(trace.setSpan(parent, span), run))
   event.onEnd(({ outcome, error }) => {
     span.setAttribute('copycat.job.outcome', outcome)
@@ -104,8 +109,10 @@ function recordError(span: Span, error: unknown): void {
 function encodeContext(active: Context): string | undefined {
   const carrier: Record<string, string> = {}
   propagation.inject(active, carrier)
+
   const fields = Object.entries(carrier).sort(([, one], [, other]) => one.length - other.length)
   while (String(new URLSearchParams(fields)).length > maxTraceContextBytes) fields.pop()
+
   if (fields.length === 0) return undefined
   return fields.length === 1 && fields[0]![0] === 'traceparent' ? fields[0]![1] : String(new URLSearchParams(fields))
 }

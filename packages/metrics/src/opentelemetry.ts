@@ -29,6 +29,7 @@ export interface CollectMetricsOptions {
 export function collectMetrics(options: CollectMetricsOptions = {}): Listener {
   checkOptions(options, { meter: true } satisfies OptionRules<CollectMetricsOptions>, 'collectMetrics(options)')
   const { meter = metrics.getMeter('@copycat/metrics') } = options
+
   const histogram = ({ name, ...instrument }: Instrument): Histogram =>
     meter.createHistogram(name, { ...described(instrument), advice: { explicitBucketBoundaries: bucketBounds } })
   const histograms: Readonly<Record<DurationMetrics, Histogram>> = {
@@ -39,11 +40,13 @@ export function collectMetrics(options: CollectMetricsOptions = {}): Listener {
   }
   const changes = meter.createCounter(leaderChanges.name, described(leaderChanges))
   const refused = meter.createCounter(refusals.name, described(refusals))
+
   const servers = new ServerMetrics({
     duration: (of, seconds, server) => histograms[of].record(seconds, server),
     leaderChange: (server) => changes.add(1, server),
     refusal: (code, server) => refused.add(1, { ...server, 'error.type': code }),
   })
+
   const ends = gauges.map((gauge) => {
     const observed = new Map<string, Attributes>()
     const observe = (result: ObservableResult): void => {
@@ -54,6 +57,7 @@ export function collectMetrics(options: CollectMetricsOptions = {}): Listener {
         gone.delete(key)
         result.observe(value, attributes)
       }
+
       // Report 0 once for a series that is gone, such as a resolved problem. Otherwise the SDK keeps reporting its last value.
       for (const [key, attributes] of gone) {
         result.observe(0, attributes)
@@ -61,10 +65,12 @@ export function collectMetrics(options: CollectMetricsOptions = {}): Listener {
         observed.delete(key)
       }
     }
+
     const instrument = meter.createObservableGauge(gauge.name, described(gauge))
     instrument.addCallback(observe)
     return () => instrument.removeCallback(observe)
   })
+
   const close = (): void => {
     servers.close()
     for (const end of ends) end()

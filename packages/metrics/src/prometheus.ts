@@ -29,6 +29,7 @@ const unitSuffixes: Readonly<Record<string, string>> = { s: '_seconds', d: '_day
 export function collectMetrics(options: CollectMetricsOptions = {}): Listener {
   checkOptions(options, { register: true } satisfies OptionRules<CollectMetricsOptions>, 'collectMetrics(options)')
   const { register = globalRegister } = options
+
   const names: string[] = []
   const configure = (instrument: Instrument, suffix = ''): Configuration => {
     const name = prometheusName(instrument.name) + (unitSuffixes[instrument.unit] ?? '') + suffix
@@ -36,6 +37,7 @@ export function collectMetrics(options: CollectMetricsOptions = {}): Listener {
     const labelNames = [...serverAttributes, ...instrument.attributes].map(prometheusName)
     return { name, help: instrument.description, labelNames, registers: [register] }
   }
+
   const histogram = (instrument: Instrument): Histogram => new Histogram({ ...configure(instrument), buckets: bucketBounds })
   const histograms = {
     commit: histogram(durations.commit),
@@ -45,11 +47,13 @@ export function collectMetrics(options: CollectMetricsOptions = {}): Listener {
   }
   const changes = new Counter(configure(leaderChanges, '_total'))
   const refused = new Counter(configure(refusals, '_total'))
+
   const servers = new ServerMetrics({
     duration: (of, seconds, server) => histograms[of].observe(labelsOf(server), seconds),
     leaderChange: (server) => changes.inc(labelsOf(server)),
     refusal: (code, server) => refused.inc(labelsOf({ ...server, 'error.type': code })),
   })
+
   for (const gauge of gauges) {
     new Gauge({
       ...configure(gauge),
@@ -60,6 +64,7 @@ export function collectMetrics(options: CollectMetricsOptions = {}): Listener {
       },
     })
   }
+
   const close = (): void => {
     servers.close()
     for (const name of names) register.removeSingleMetric(name)

@@ -40,6 +40,7 @@ export class ServerMetrics {
     const { cluster, member } = measurement
     const key = `${member} ${cluster}`
     const attributes = { [serverAttributes[0]]: cluster, [serverAttributes[1]]: member }
+
     switch (measurement.type) {
       case 'status':
         this.servers.set(key, { attributes, status: measurement.status })

@@ -69,6 +69,7 @@ export class DistributedAtomicLong extends Resource {
       const own = parts.written.get(key)
       return own instanceof Increment ? own.input : 0n
     }
+
     return {
       get: async () => {
         const own = parts.written.get(key)

@@ -174,12 +174,14 @@ export class DistributedAtomicValue<T> extends Resource {
   /** Calls `listener` with every later change, in order. Resolves when the cluster has registered the listener. */
   async onChange(listener: (change: ValueChange<T>) => void, options?: ListenerOptions): Promise<Listener> {
     checkListening('onChange', listener, options)
+
     const decoder = new ValueDecoder(this, options)
     const tell = ([type, version, , bytes, previous]: PublishedChange): void => {
       const value = bytes && decoder.decode<T>(bytes)
       if (type === 'delete' || value === undecodable) return undefined
       return listener({ type, value, ...decoder.previous<T>(previous), version })
     }
+
     return this.subscribe(changed, '', tell, options)
   }
 

@@ -37,9 +37,11 @@ export class IdStateMachine extends StateMachine implements Snapshottable {
     this.executor = executor
     executor.register(TakeBlock, ({ operation: { input: count }, index }) => {
       if (count < 1 || count > maxBlockSize) throw new RangeError(`a block must have 1 to ${maxBlockSize} ids, not ${count}`)
+
       // Start at the log index or above. A restore from backup raises the index, so ids never repeat after it.
       const first = Math.max(this.next, index)
       if (!Number.isSafeInteger(first + count)) throw new RangeError('there are no more ids')
+
       this.next = first + count
       return first
     })
@@ -113,9 +115,11 @@ export class DistributedIdGenerator extends Resource {
   async nextId(options: IdOptions = {}): Promise<number> {
     checkOptions(options, idRules, 'nextId(options)')
     const { blockSize = blockSizeDefault, ...callOptions } = options
+
     for (;;) {
       const id = this.#take()
       if (id !== undefined) return id
+
       const { signal, timeout } = { ...this.callDefaults, ...definedOptions(callOptions) }
       // A shared fetch would ignore the signal and timeout of this call.
       if (signal !== undefined || timeout !== undefined) await this.fetch(this.inFlight === 0 ? blockSize : 1, callOptions)
@@ -126,8 +130,10 @@ export class DistributedIdGenerator extends Resource {
   #take(): number | undefined {
     const epoch = this.eventEpoch
     while (this.blocks.length > 0 && this.blocks[0]!.epoch !== epoch) this.blocks.shift()
+
     const [block] = this.blocks
     if (block === undefined) return undefined
+
     const id = block.next++
     if (block.next === block.end) this.blocks.shift()
     return id
@@ -139,6 +145,7 @@ export class DistributedIdGenerator extends Resource {
     this.fetching ??= this.fetch(count).finally(() => {
       this.fetching = undefined
     })
+
     try {
       await this.fetching
     } catch (error) {
@@ -152,6 +159,7 @@ export class DistributedIdGenerator extends Resource {
     this.inFlight += 1
     // Read the epoch before the request: a deletion event may arrive just before the response.
     const epoch = this.eventEpoch
+
     try {
       await this.submitDecoded(
         new TakeBlock(count),

@@ -37,6 +37,7 @@ export function valueSource<T>(
       return value === undecodable ? undecodable : [undefined, value]
     },
   })
+
   return {
     topic: '',
     updateOf: (event) => {

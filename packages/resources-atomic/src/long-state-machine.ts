@@ -27,6 +27,7 @@ export class LongStateMachine extends StateMachine implements Snapshottable {
     executor.register(CompareAndSetLong, ({ operation }) => {
       const { expected, value } = operation.input
       if (this.value !== expected) return false
+
       this.replace(value)
       return true
     })

@@ -41,10 +41,12 @@ export class ValueStateMachine extends StateMachine implements Snapshottable {
   configure(executor: Executor): void {
     this.values.configure(executor)
     this.subscribers.configure(executor)
+
     executor.register(Set, (commit) => void this.write(commit), cannotFail)
     executor.register(GetAndSet, (commit) => this.write(commit))
     executor.register(CompareAndSet, this.compareAndSet)
     executor.register(SetIfVersion, this.setIfVersion)
+
     executor.register(Get, () => this.values.get(key)?.value)
     executor.register(GetVersioned, (): Versioned | undefined => this.values.get(key), cannotFail)
   }

@@ -110,9 +110,11 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   async addBulk(jobs: Iterable<NewJob<T>>, options?: CallOptions): Promise<AddedJob[]> {
     checkOptions(options, callRules, 'addBulk(options)')
     checkIterable('addBulk(jobs)', jobs)
+
     const all = Array.from(jobs)
     if (all.length > limits.jobs)
       throw new ConfigurationError('addBulk(jobs)', all.length, `must be at most ${limits.jobs} in one call`)
+
     const inputs = all.map((job) => {
       checkOptions(job ?? null, newJobRules, 'addBulk(jobs)')
       return this.inputOf(job.data, job)
@@ -138,6 +140,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   async result(job: JobReference, options: WaitOptions = {}): Promise<R> {
     const selector = selectorOf('result', job)
     checkOptions(options, callRules, 'result(options)')
+
     const request = this.nextRequest()
     // Resolve the key to a job id only once, because a newer job may take over the key during the wait.
     let id = selector.id === 0 ? undefined : selector.id
@@ -145,11 +148,13 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
       id ??= await this.submit(new FindKey(selector.key), { ...callOptions, consistency: 'LINEARIZABLE' })
       return this.submit(new AwaitEnd({ request, id }), callOptions)
     }
+
     // Ignore an expired session: the new session triggers a gap notification, on which `awaitEvent` calls `ask` again.
     const unlessRecovering = (error: unknown): undefined => {
       if (CopycatError.is(error, 'COPYCAT_SESSION_EXPIRED') && this['~context'].client.isOpen) return undefined
       throw error
     }
+
     const { state, error, output } = await this.awaitEvent<{ request: number; end: Uint8Array }, JobEnd>(
       {
         operation: 'result',
@@ -169,6 +174,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
       },
       options,
     )
+
     const jobError = error === '' ? undefined : decodeError(error)
     if (state === 'failed' || state === 'cancelled') throw new JobFailedError(this.path, id!, state, jobError)
     if (state !== 'completed' || jobError !== undefined) throw new JobNotFoundError(this.path, id === 0 ? job : id!, jobError)
@@ -270,6 +276,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
     checkOptions(options, callRules, 'clean(options)')
     const { state } = filter
     checkState('state', state)
+
     return this.changeAll(
       state,
       filter,
@@ -314,6 +321,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   async schedule(name: string, schedule: Schedule, data: T, options: JobRunOptions & CallOptions = {}): Promise<void> {
     checkName('schedule(name)', name)
     checkOptions(options, { ...runRules, ...callRules }, 'schedule(options)')
+
     const context = this['~context']
     const job = specOf(encodeValue(context, data, 'the data of a schedule', limits.scheduleDataBytes), options)
     // Copy `schedule`, because the caller may mutate it while this call waits.
@@ -322,6 +330,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
       schedule: Object.prototype.toString.call(schedule) === '[object Object]' ? { ...schedule } : schedule,
       job,
     }
+
     return this.withinLimit({ ...callOptionsOf(options), operation: 'schedule' }, (callOptions) =>
       withSlot(context, callOptions.signal, () =>
         setSchedule(context, wanted, {
@@ -342,6 +351,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   /** Returns all schedules, in the order of their names. */
   async schedules(options?: ReadOptions): Promise<ScheduleInfo<T>[]> {
     checkOptions(options, readRules, 'schedules(options)')
+
     const all: ScheduleInfo<T>[] = []
     for (;;) {
       const page = await this.submit(new ListSchedules(all.at(-1)?.name ?? ''), options)

@@ -42,7 +42,9 @@ export class FileStore implements Store {
       memory.writeEnd = memory.end
       return
     }
+
     this.#leave(memory)
+
     const start = Math.floor(from / pageBytes) * pageBytes
     const wanted = Math.min(Math.max(windowBytes, from + length - start), memory.size - start)
     this.#fit(wanted)
@@ -112,6 +114,7 @@ export function fileMemory(
     const size = file.size()
     if (size > maxSize) throw new RangeError(`${file.path} has ${size} bytes, more than ${maxSize}`)
     if (size < minSize) file.resize(minSize)
+
     const store = new FileStore(file)
     const memory = new Memory(store, maxSize)
     memory.size = Math.max(size, minSize)

@@ -43,6 +43,7 @@ export function openFile(path: string): OpenFile {
  */
 export function openOrCreateFile(path: string): number {
   const descriptor = openSync(path, constants.O_RDWR | constants.O_CREAT, 0o666)
+
   try {
     // Sync the folder for any empty file: an earlier process may have created it and crashed before the sync. Windows cannot sync
     // folders.

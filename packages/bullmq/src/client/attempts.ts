@@ -24,11 +24,13 @@ export class Attempts {
 
   begin(id: string, token: string, lockDuration: number, endWork: () => void): void {
     const now = this.context.monotonic()
+
     // Drop attempts whose locks have expired. A job from `getNextJob` may be finished by another process, which we never see.
     for (const [other, { deadline, isCompleted }] of this.attempts) {
       if (deadline + (isCompleted ? lockDuration : 0) > now) break
       this.remove(other)
     }
+
     this.remove(id)
     this.attempts.set(id, { token, endWork, deadline: now + lockDuration, isCompleted: false })
   }

@@ -49,6 +49,7 @@ export class CloseTimeout {
         this.waits.delete(wait)
         this.updateTimer()
       }
+
       this.waits.add(wait)
       this.updateTimer()
       call.then(resolve, reject)
@@ -68,10 +69,13 @@ export class CloseTimeout {
 
   private check(): void {
     this.timer = undefined
+
     for (const wait of this.waits) {
       if (--wait.checksLeft > 0) continue
+
       this.waits.delete(wait)
       this.hasExpired = true
+
       // The message must not name the connection errors: BullMQ repeats a call for ever if its error mentions ECONNREFUSED.
       wait.reject(
         new TimeoutError(`the worker is stopping, and the cluster has not answered for ${closeTimeout} ms`, {
@@ -79,6 +83,7 @@ export class CloseTimeout {
         }),
       )
     }
+
     this.updateTimer()
   }
 }

@@ -94,10 +94,12 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
   /** @param name empty for a `FlowProducer`, which has no queue of its own. */
   constructor(host: Host, name: string, options: BackendOptions, isWorker: boolean = false) {
     super()
+
     const prefix = options.prefix ?? defaultPrefix
     this.connection = new QueueConnection(host, `${prefix}:${name}`, name === '' ? '' : host.environment.pathOf(name, prefix))
     this.name = name
     this.options = options
+
     const signal = isWorker
       ? new JobSignal(this.connection, this.clientName(textOf(options.name) === '' ? '' : `:w:${options.name}`))
       : undefined
@@ -176,6 +178,7 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
         if (length > bulkLength && jobs.length > 0) break
         jobs.push(this.colocated(newJobOf(this.qualifiedName, job, jobId, parentKeyOpts)))
       }
+
       const added = await this.connection.send(commands.Add, { jobs })
       for (const [at, { code, id }] of added.entries()) if (code === ErrorCode.none) onJobAdded?.(ids.length + at, id)
       for (const { code, id } of added) {
@@ -183,6 +186,7 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
         ids.push(id)
       }
     }
+
     return ids
   }
 
@@ -193,10 +197,12 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
         `one call can add at most ${limits.flow} flow jobs, but this one has ${entries.length}. `
           + 'Add the remaining children with addBulk and the parent option',
       )
+
     const root = this.forQueue(entries[0]!.queueName, entries[0]!.prefix)
     const jobs = entries.map(({ prefix, queueName, jobData, jobId, parentKeyOpts }) =>
       root.colocated(newJobOf(`${prefix}:${queueName}`, jobData, jobId, parentKeyOpts)),
     )
+
     // Track the call on this backend's connection, so that `close()` waits for it.
     const added = await this.connection.track(root.connection.send(commands.Add, { jobs }))
     return added.map(({ code, id }) => [null, code === ErrorCode.none ? id : code])
@@ -220,6 +226,7 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
       offset: whole(offset),
       startDate: whole(repeat.startDate),
     })
+
     this.connection.checked(scheduled.code, { command: 'addJobScheduler' })
     return [scheduled.id, scheduled.delay]
   }
@@ -273,6 +280,7 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
   ): Promise<unknown[]> {
     const times = { now: whole(timestamp), delay: whole(delay), skipAttempt: Boolean(options.skipAttempt) }
     const report = { id: textOf(jobId), token, to: 'delayed', ...times, ...failureOf(options.fieldsToUpdate) } as const
+
     const { next } = await this.processing.report(report, Boolean(options.fetchNext), { command: 'moveToDelayed' })
     return next === undefined || next[0] === null ? [] : next
   }
@@ -328,6 +336,7 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
       resetAttemptsMade: false,
       resetAttemptsStarted: false,
     } as const
+
     const code = await this.connection.send(commands.MoveToWait, input)
     // BullMQ expects the "not in the delayed state" error also when the job does not exist.
     if (code < 0) this.connection.checked(ErrorCode.wrongState, { command: 'promote', jobId, state: 'delayed' })
@@ -530,10 +539,12 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
     const read = async (type: JobType): Promise<string[]> => {
       const list = listOf(type)
       if (list === undefined) return []
+
       const ids = (await this.connection.range(list, { start, end, isAscending: asc })).entries.map(({ value }) => value)
       // For ascending order, BullMQ itself reverses the waiting and active lists, as it must for Redis. So reverse them here too.
       return asc && (list === 'waiting' || list === 'active') ? ids.reverse() : ids
     }
+
     return (await Promise.all(types.map(read))) as [string][]
   }
 
@@ -549,6 +560,7 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
   async getDependencies(jobId: string, options: DependenciesOpts = {}): Promise<Result<'getDependencies'>> {
     const isPaged = childKinds.some((kind) => options[kind] !== undefined)
     const result: Result<'getDependencies'> = {}
+
     const read = async (kind: ChildKind): Promise<void> => {
       const { cursor = 0, count = defaultPageSize } = options[kind] ?? {}
       const { children, total } = await this.children(jobId, kind, isPaged ? { start: cursor, end: cursor + count - 1 } : {})
@@ -557,6 +569,7 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
       else result[kind] = children.map(({ key }) => key)
       if (isPaged) result[cursorNames[kind]] = cursor + count < total ? cursor + count : 0
     }
+
     await Promise.all(childKinds.filter((kind) => !isPaged || options[kind] !== undefined).map(read))
     return result
   }
@@ -575,14 +588,17 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
       ? /^(.*):(processed|dependencies)$/s.exec(key.slice(this.toKey('').length))
       : null
     if (match === null) throw new Error(`Copycat can only paginate a job's children, not ${key}`)
+
     const isProcessed = match[2] === 'processed'
     const { children, total } = await this.children(match[1]!, isProcessed ? 'processed' : 'unprocessed', options)
     const items = children.map((child) => (isProcessed ? { id: child.key, v: parsed(child.value) } : { id: child.key }))
+
     const jobs: JobJson[] = []
     for (const { queue, id } of options.fetchJobs ? children : []) {
       const [job] = await this.connection.send(queries.GetJobs, { ids: [id], queue })
       if (job !== undefined) jobs.push(jobJsonOf(job))
     }
+
     return { cursor: '0', items, total, jobs }
   }
 
@@ -656,6 +672,7 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
   async getClientList(): Promise<string[]> {
     const { entries } = await this.connection.range('clients')
     const now = this.connection.environment.now()
+
     const lines = entries.map(({ key, value }) => {
       const [session, age] = [numberAt(key, 0), whole((now - numberAt(value, 0)) / 1_000)]
       return `id=${session} addr=session-${session} age=${age} name=${value.slice(numberKeyLength).replace(/\s/g, '_')}`
@@ -680,6 +697,7 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
   private async clean(state: StoredState, olderThan: number | undefined, limit: number): Promise<string[]> {
     const ids: string[] = []
     let cursor: commands.CleanCursor | undefined
+
     do {
       const type = cursor === undefined ? commands.Clean : commands.CleanMore
       const page: commands.Cleaned = await this.connection.send(type, {
@@ -691,6 +709,7 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
       ids.push(...page.ids)
       cursor = page.cursor
     } while (cursor !== undefined)
+
     await this.relativesRemoved()
     return ids
   }
@@ -711,6 +730,7 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
       return result
     } catch (error) {
       if (!CopycatError.is(error, 'COPYCAT_QUOTA')) throw error
+
       const message = `job progress and logs are not being stored: ${(error as Error).message}`
       if (!this.isQuotaReported && this.listenerCount('error') > 0) this.emit('error', new Error(message, { cause: error }))
       this.isQuotaReported = true
@@ -722,11 +742,13 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
   private colocated(job: NewJob): NewJob {
     for (const queue of [job.definition.queue, job.definition.parentQueue]) {
       if (queue === '' || queue === this.qualifiedName) continue
+
       const colon = queue.lastIndexOf(':')
       const path = this.connection.environment.pathOf(queue.slice(colon + 1), queue.slice(0, Math.max(colon, 0)))
       const rule = `must be ${this.connection.path} for the queue ${queue}, because it shares a flow with ${this.qualifiedName}`
       if (path !== this.connection.path) throw new ConfigurationError('path', path, rule)
     }
+
     return job
   }
 
@@ -757,6 +779,7 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
   private async scheduler(id: string): Promise<{ fields: Record<string, string>; next: number } | undefined> {
     const scheduler = await this.connection.send(queries.GetScheduler, { id: textOf(id) })
     if (scheduler === undefined) return undefined
+
     const { name, data, template, repeat, offset, iterationCount, next } = scheduler
     const fields = { ...(parsed(repeat) as object), name, offset, ic: iterationCount }
     const texts = Object.entries({ data, opts: template }).filter(([, json]) => json !== '{}')

@@ -49,11 +49,14 @@ export class EventReader {
   async read(id: string, timeout: number): Promise<StreamReadRaw> {
     const start = await this.start()
     await this.presence.begin()
+
     const [batch, place] = id.split('-').map(whole)
     this.position ??= id === '$' ? { batch: start, place: Infinity } : { batch: batch!, place: place ?? 0 }
+
     const hasNothing = !this.isBehind && this.buffered.length === 0
     if (hasNothing && !this.connection.isClosed) await this.waits.sleep(timeout === 0 ? Infinity : timeout)
     if (this.connection.isClosed) return null
+
     const events = (this.isBehind ? await this.catchUp() : this.takeBuffered()).flatMap((each) => this.unread(each))
     return events.length === 0 ? null : [[this.connection.queue, events]]
   }
@@ -90,11 +93,13 @@ export class EventReader {
 
   private async catchUp(): Promise<readonly EventBatch[]> {
     const { batch, place } = this.position!
+
     // Clear the flag before the query, so that an event gap during the query can set it again.
     this.isBehind = false
     try {
       const { batches, hasMore, latest } = await this.connection.send(GetEvents, { from: place === Infinity ? batch + 1 : batch })
       this.isBehind ||= hasMore
+
       // The position is ahead of the stream: it is an old Redis event id, or the cluster was restored from a backup.
       if (batch > latest) this.position = { batch: latest, place: Infinity }
       return batches

@@ -51,8 +51,10 @@ export class FetchAhead {
   countFor(token: string): number {
     const counter = counterOf(token)
     const running = this.owner.running()
+
     // The counter starts again when a paused worker resumes. Otherwise an old token means that a single slot wants another job.
     if (counter === undefined || (counter <= this.counter && running > 0)) return 1
+
     this.counter = counter
     this.concurrency = Math.max(this.concurrency, running + 1)
     return Math.min(this.concurrency - running, limits.page)
@@ -62,8 +64,10 @@ export class FetchAhead {
   keep(token: string, answers: readonly Fetched[]): void {
     if (answers.length === 0) return
     this.release()
+
     let next = token
     for (const answer of answers) this.answers.set((next = tokenAfter(next)!), answer)
+
     const timer = this.context.timer(this.context.monotonic() + holdDuration, () => this.expire())
     this.hold = { timer, endWork: this.owner.beginWork() }
   }
@@ -72,8 +76,10 @@ export class FetchAhead {
   take<Result>(token: string, use: (answer: Fetched) => Result): Result | undefined {
     const answer = this.answers.get(token)
     if (answer === undefined) return undefined
+
     this.answers.delete(token)
     this.counter = counterOf(token)!
+
     const result = use(answer)
     if (this.answers.size === 0) this.release()
     return result
@@ -83,8 +89,10 @@ export class FetchAhead {
   release(): void {
     const { hold } = this
     if (hold === undefined) return
+
     // Each job goes to the front of the queue, so the last one must go first.
     const calls = [...this.answers].reverse().flatMap(([token, { job }]) => (job ? [this.owner.giveBack(job.id, token)] : []))
+
     this.answers.clear()
     this.hold = undefined
     hold.timer.cancel()

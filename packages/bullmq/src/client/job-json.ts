@@ -22,6 +22,7 @@ export function newJobOf(queue: string, job: JobJson, id: string | undefined, pa
   const rule = (opts.deduplication ?? undefined) as (JobsOptions['deduplication'] & { reschedule?: boolean }) | undefined
   const rules = Object.keys(failureFlags) as (keyof typeof failureFlags)[]
   const onFailure: FailureRule = (parent && rules.find((name) => parent[failureFlags[name]])) ?? 'wait'
+
   return {
     definition: {
       queue,
@@ -68,6 +69,7 @@ export function jobJsonOf(job: StoredJob): JobJson {
   const { parentQueue, parentId, onFailure } = job
   const hasParent = parentId !== ''
   const flag = onFailure === 'wait' ? {} : { [failureFlags[onFailure]]: true }
+
   const json = {
     id: job.id,
     name: job.name,

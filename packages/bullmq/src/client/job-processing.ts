@@ -101,9 +101,11 @@ export class JobProcessing {
     this.options = options
     this.signal = signal
     this.warn = warn
+
     this.attempts = new Attempts(connection.environment.context)
     this.closeTimeout = new CloseTimeout(connection.environment.context)
     this.mayBeRunning = options.skipStalledCheck === true
+
     this.ahead = new FetchAhead(connection.environment.context, whole(options.concurrency), {
       running: () => this.attempts.size,
       beginWork: () => this.resource!['~port'].beginWork(),
@@ -120,12 +122,15 @@ export class JobProcessing {
     try {
       this.resource ??= await connection.open()
       if (this.isStopped) return [null, 0, 0, 0]
+
       const fetch = this.fetchOf(token, name)
       const fetchedAhead = ahead.take(fetch.token, (answer) => this.nextJobOf(answer, fetch))
       if (fetchedAhead !== undefined) return fetchedAhead
+
       // An idle worker polls every few seconds. Check with a query first, which unlike a command writes nothing to the log.
       const idle = this.isIdle ? await this.confirmIdle() : undefined
       if (idle !== undefined) return idle
+
       const input = { fetch, count: fetch.worker === 0 ? 1 : ahead.countFor(fetch.token), running: this.attempts.size }
       const answered = signal?.expectAnswer()
       return await this.asWork(async () => {
@@ -143,9 +148,11 @@ export class JobProcessing {
 
   async wait(timeout: number): Promise<{ member: string; score: number } | null> {
     if (this.connection.isClosed) throw this.connection.environment.closedError()
+
     // BullMQ does not tell the backend of a `resume()` that comes before `pause()` has resolved.
     this.closeTimeout.cancel()
     if (this.ahead.hasJob && !this.isStopped) return { member: '0', score: 0 }
+
     const outcome = await (this.signal?.wait(timeout, () => this.isStopped) ?? this.connection.sleep(timeout))
     this.isIdle = outcome === 'timeout'
     // BullMQ reads `score` as the time from which it may ask for a job: 0 means now.
@@ -187,23 +194,29 @@ export class JobProcessing {
     const { attempts, connection } = this
     const { id } = partial
     const token = tokenOf(partial.token)
+
     if (attempts.isCompleted(id, token)) {
       attempts.end(id, token)
       if (partial.to === 'completed') return { code: 0, next: undefined }
       throw new Error(`job ${id} remains completed, because its transaction already completed it. ${partial.failedReason ?? ''}`)
     }
+
     const unanswered = this.unanswered.get(id)
     // BullMQ reports a job as failed if its first report throws. That must not overtake the first, which may still arrive.
     if (unanswered?.token === token && this.unanswered.delete(id)) throw unanswered.error
+
     const fetch = fetchNext && !connection.isClosed && !this.isStopped ? this.fetchOf(token, this.options.name) : undefined
     const reported = this.asWork(async () => {
       const { code, next } = await this.send(this.reportOf(partial, fetch))
+
       const hasChildren = code === ErrorCode.pendingChildren || code === ErrorCode.failedChildren
       const isStillActive = hasChildren || (partial.to === 'waiting-children' && code === 1)
       if (!isStillActive) attempts.end(id, token)
+
       connection.checked(code, { ...about, jobId: id, state: 'active' })
       return { code, next: next === undefined ? ([] as []) : this.nextJobOf(next, fetch!) }
     })
+
     try {
       return await this.closeTimeout.limit(reported)
     } catch (error) {
@@ -224,8 +237,10 @@ export class JobProcessing {
     const { resource, connection } = this
     if (resource === undefined || job.token === undefined)
       throw new ConfigurationError('job', job.id, 'must be a job that a worker received, with its token')
+
     const finishing = this.finishing(job, 'completed', job.opts.removeOnComplete)
     const report = this.reportOf({ token: job.token, returnValue: returnValueOf(returnValue), ...finishing }, undefined)
+
     const parts = transaction.on(resource)
     parts.write(new (typeOf(report))(report), `${connection.queue}\0${report.id}`)
     parts.onCommit(() => this.attempts.markCompleted(report.id, report.token))
@@ -235,28 +250,34 @@ export class JobProcessing {
   async extendLocks(ids: readonly string[], tokens: readonly string[], duration: number): Promise<string[]> {
     const { attempts } = this
     const lost: string[] = []
+
     for (const locks of pagesOf(ids.map((id, at) => ({ id: textOf(id), token: tokenOf(tokens[at]) })))) {
       const extending = this.deliver(commands.ExtendLocks, { locks, duration: whole(duration) })
       const failed = new Set(await extending.catch((error: unknown) => explainClosed(error, this.connection.isClosed)))
+
       for (const { id, token } of locks) {
         if (failed.has(id) && !attempts.isCompleted(id, token)) lost.push(id)
         else attempts.renew(id, token, duration)
       }
     }
+
     return lost
   }
 
   async recoverStalled(): Promise<string[]> {
     const maxStalledCount = whole(this.options.maxStalledCount ?? defaultMaxStalledCount)
     const recovered: string[] = []
+
     this.mayBeRunning = true
     this.resource ??= await this.connection.open()
+
     for (let cursor: string | undefined = ''; cursor !== undefined && !this.isStopped;) {
       const page: { ids: readonly string[]; cursor: string | undefined } = await this.connection.send(GetStalled, { cursor })
       if (page.ids.length > 0)
         recovered.push(...(await this.connection.send(commands.MoveStalled, { ids: page.ids, maxStalledCount })))
       cursor = page.cursor
     }
+
     return recovered
   }
 
@@ -277,6 +298,7 @@ export class JobProcessing {
   private reportFailed(id: string, token: string, error: unknown): unknown {
     const isClosed = CopycatError.is(error, 'COPYCAT_CLOSED')
     if (this.signal === undefined || !(isClosed || CopycatError.is(error, 'COPYCAT_TIMEOUT'))) return error
+
     this.unanswered.set(id, { token, error })
     const reason = isClosed ? closedEarly : (error as Error).message
     this.resource?.['~port'].warn(
@@ -307,9 +329,11 @@ export class JobProcessing {
   /** Checks by a query that there is nothing to do. @returns undefined if a job may be waiting, or a delayed job is due. */
   private async confirmIdle(): Promise<NextJob | undefined> {
     this.isIdle = false
+
     const answered = this.signal?.expectAnswer()
     const { readyAt } = await this.connection.send(GetStatus, {}, { timeout: Infinity })
     answered?.(readyAt)
+
     if (readyAt <= this.connection.environment.now()) return undefined
     return [null, 0, 0, readyAt === never ? 0 : readyAt]
   }
@@ -317,6 +341,7 @@ export class JobProcessing {
   private reportOf(partial: PartialReport, fetch: Fetch | undefined): Report & Address {
     const { queue, environment } = this.connection
     const { token, failedReason, stacktrace, now = whole(environment.now()) } = partial
+
     return {
       ...defaultReport,
       ...partial,
@@ -339,9 +364,11 @@ export class JobProcessing {
       return await this.deliver(typeOf(report), report)
     } catch (error) {
       if (!CopycatError.is(error, 'COPYCAT_QUOTA') && !CopycatError.is(error, 'COPYCAT_TOO_LARGE')) throw error
+
       const isResultLost = report.returnValue !== ''
       const short = { returnValue: '', failedReason: failedReason?.slice(0, limits.shortReason), stacktrace: undefined }
       const reported = await this.deliver(MoveFromActive, { ...report, ...short, isResultLost })
+
       const lost = isResultLost ? 'return value' : 'stack trace'
       this.warn(new Error(`the ${lost} of job ${report.id} was not stored: ${(error as Error).message}`, { cause: error }))
       return reported
@@ -350,6 +377,7 @@ export class JobProcessing {
 
   private fetchOf(token: string, name: string | undefined): Fetch {
     const { lockDuration = defaultLockDuration, limiter } = this.options
+
     // BullMQ does not say whether its main loop asks, or the application through `getNextJob`. The form of the token does.
     const isMainLoop = this.mayBeRunning && counterOf(textOf(token)) !== undefined
     return {

@@ -43,15 +43,20 @@ export class JobSignal {
     const { context, now } = this.connection.environment
     const { interruptions } = this
     const deadline = context.monotonic() + timeout
+
     // Errors are ignored: without a subscription, the worker still polls for a job after each timeout.
     this.presence.begin().catch(() => undefined)
+
     while (interruptions === this.interruptions) {
       const untilReady = isStopped() ? Infinity : this.readyAt - now()
       if (untilReady <= 0) return 'ready'
+
       const untilDeadline = deadline - context.monotonic()
       if (untilDeadline <= 0) return 'timeout'
+
       await this.waits.sleep(Math.min(untilReady, untilDeadline))
     }
+
     return 'interrupted'
   }
 

@@ -40,8 +40,10 @@ export class Presence<T> {
   /** Ends the subscription and removes the client list entry. Never rejects: the end of the session cleans up anyway. */
   async end(): Promise<void> {
     if (this.hasEnded) return
+
     this.hasEnded = true
     this.subscription?.close()
+
     if (this.request === 0) return
     const { connection, request } = this
     const port = (await connection.open())['~port']
@@ -52,11 +54,13 @@ export class Presence<T> {
     const { type, topic, onEvent, onGap } = this.interest
     const port = (await this.connection.open())['~port']
     if (this.hasEnded) return
+
     this.request ||= port.nextRequest()
     const renew = (): void => {
       void this.connect()
       onGap()
     }
+
     const [subscription] = await Promise.all([port.subscribe(type, topic, onEvent, renew), this.connect()])
     this.subscription = subscription
     if (this.hasEnded) subscription.close()

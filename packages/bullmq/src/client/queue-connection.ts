@@ -78,6 +78,7 @@ export class QueueConnection {
       } catch (error) {
         const isTransient = transientCodes.some((code) => CopycatError.is(error, code))
         if (!isTransient || this.isClosed || !this.environment.copycat.isOpen) throw error
+
         await this.sleep(retryDelay)
       }
     }
@@ -96,10 +97,12 @@ export class QueueConnection {
   async range(list: ListName, { id = '', start = 0, end = -1, isAscending = true }: RangeOptions = {}): Promise<ListRange> {
     let page = await this.send(GetRange, { list, id, start: rank(start), end: rank(end), isAscending, after: undefined })
     const range = { entries: [...page.entries], total: page.total }
+
     while (page.left > 0) {
       page = await this.send(GetRange, { list, id, start: 0, end: page.left - 1, isAscending, after: page.entries.at(-1)!.key })
       range.entries.push(...page.entries)
     }
+
     return range
   }
 
@@ -107,10 +110,12 @@ export class QueueConnection {
   job(id: string): Promise<StoredJob | undefined> {
     // No job has such an id, and the codec would refuse the whole page.
     if (id.length > limits.id || id.includes('\0')) return Promise.resolve(undefined)
+
     if (this.batch === undefined) {
       this.batch = { ids: [], pages: [] }
       void Promise.resolve().then(() => (this.batch = undefined))
     }
+
     const { ids, pages } = this.batch
     const at = ids.push(id) - 1
     if (at % limits.page === 0) pages.push(Promise.resolve(pages.at(-1)).then(() => this.jobs(ids.slice(at, at + limits.page))))

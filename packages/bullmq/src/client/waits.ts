@@ -17,6 +17,7 @@ export class Waits {
         timer.cancel()
         resolve()
       }
+
       const timer = context.timer(context.monotonic() + milliseconds, end)
       pending.add(end)
     })

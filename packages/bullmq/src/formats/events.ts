@@ -39,5 +39,6 @@ export function decodeEvents(text: string): string[][] {
     at = end + 1
     events.push(lengths.map((length) => text.slice(at, (at += Number(length)))))
   }
+
   return events
 }

@@ -80,9 +80,11 @@ const definitionField: FieldCodec<JobDefinition> = {
     nameField.write(out, job.name)
     dataField.write(out, job.data)
     optionsField.write(out, job.opts)
+
     numberField.write(out, job.timestamp)
     numberField.write(out, job.delay)
     numberField.write(out, job.priority)
+
     idField.write(out, job.schedulerId)
     idField.write(out, job.deduplicationId)
     queueField.write(out, job.parentQueue)
@@ -219,19 +221,23 @@ export const storedJobField: FieldCodec<StoredJob> = {
     stateField.write(out, job.state)
     numberField.write(out, job.score)
     countField.write(out, job.order)
+
     numberField.write(out, job.attemptsMade)
     numberField.write(out, job.attemptsStarted)
     numberField.write(out, job.stalledCounter)
     numberField.write(out, job.processedOn)
     numberField.write(out, job.finishedOn)
+
     workerNameField.write(out, job.processedBy)
     tokenField.write(out, job.token)
     countField.write(out, job.lockEnd)
+
     progressField.write(out, job.progress)
     returnValueField.write(out, job.returnValue)
     errorField.write(out, job.failedReason)
     errorField.write(out, job.stacktrace)
     errorField.write(out, job.deferredFailure)
+
     numberField.write(out, job.logStart)
     numberField.write(out, job.logEnd)
     countField.write(out, job.wideTexts)

@@ -146,6 +146,7 @@ function reportField(
   trace: FieldCodec<string>,
 ): FieldCodec<Report & Address> {
   const [failedReason, stacktrace] = [optionalField(reason), optionalField(trace)]
+
   return {
     write(out, report) {
       queueField.write(out, report.queue)
@@ -153,13 +154,16 @@ function reportField(
       idField.write(out, report.id)
       tokenField.write(out, report.token)
       destinationField.write(out, report.to)
+
       returnValue.write(out, report.returnValue)
       failedReason.write(out, report.failedReason)
       stacktrace.write(out, report.stacktrace)
       flagField.write(out, report.isResultLost)
+
       retentionField.write(out, report.retention)
       numberField.write(out, report.attempts)
       dataPointsField.write(out, report.maxDataPoints)
+
       numberField.write(out, report.delay)
       flagField.write(out, report.skipAttempt)
       flagField.write(out, report.lifo)

@@ -24,8 +24,10 @@ export class Additions {
     // BullMQ checks this too. A child that deduplication replaces or drops would leave its parent waiting forever.
     if (jobs.some(({ definition, deduplication }) => deduplication !== undefined && definition.parentId !== ''))
       throw new ApplicationError('a job cannot have both a parent and deduplication options')
+
     const results = jobs.map((job) => this.add(job))
     if (jobs.every(({ definition }) => definition.parentId === '')) return results
+
     // A child that already existed may be completed. So check whether a parent can run only after all its children are attached.
     const mayRelease = new Map<string, boolean>()
     for (const [at, { definition }] of jobs.entries()) {
@@ -33,10 +35,12 @@ export class Additions {
       const key = keyOf(definition.parentQueue, definition.parentId)
       mayRelease.set(key, mayRelease.get(key) !== false && results[at]!.code === ErrorCode.none)
     }
+
     for (const [key, may] of mayRelease) {
       const parent = may ? this.store.jobAt(key) : undefined
       if (parent !== undefined) this.flows.releaseIfDone(parent)
     }
+
     return results
   }
 
@@ -44,16 +48,21 @@ export class Additions {
     const { store } = this
     const parent = this.flows.parentOf(job.definition)
     if (parent === undefined && job.definition.parentId !== '') return { code: ErrorCode.parentNotFound, id: '' }
+
     const queue = store.open(job.definition.queue)
     queue.exists = true
+
     // As in Redis, every job increments the id counter, even if it has a custom id or turns out to be a duplicate.
     const number = String(++queue.record.lastJobId)
     const definition = job.definition.id === '' ? { ...job.definition, id: number } : job.definition
+
     const existing = store.job(queue.name, definition.id)
     if (existing !== undefined) return this.duplicated(existing, definition, parent)
+
     reserveId(queue, definition.id)
     const other = job.deduplication && this.deduplications.claim({ ...job, definition }, job.deduplication)
     if (other !== undefined) return { code: ErrorCode.none, id: other }
+
     const added = this.insert(queue, definition, job)
     if (parent !== undefined) this.flows.attach(parent, added)
     return { code: ErrorCode.none, id: definition.id }
@@ -62,17 +71,21 @@ export class Additions {
   private insert(queue: Queue, definition: JobDefinition, { lifo, waitsForChildren }: NewJob): StoredJob {
     const { store } = this
     const { id, name, timestamp, delay, priority } = definition
+
     const job = Object.assign(copyOf(blankJob), definition)
     job.serial = store.next()
     queue.emit('added', 'jobId', id, 'name', name)
+
     if (waitsForChildren) {
       queue.emit('waiting-children', 'jobId', id)
       return store.add(job, { state: 'waiting-children', score: timestamp })
     }
+
     if (delay > 0) {
       queue.emit('delayed', 'jobId', id, 'delay', String(timestamp + delay))
       return store.add(job, { state: 'delayed', score: timestamp + delay })
     }
+
     queue.emit('waiting', 'jobId', id)
     return store.add(job, waitingPlace(priority, lifo && priority === 0))
   }
@@ -84,6 +97,7 @@ export class Additions {
       if (former !== undefined && former !== parent) return { code: ErrorCode.otherParent, id: '' }
       this.flows.attach(parent, this.store.update(job, { parentQueue, parentId, onFailure }))
     }
+
     this.store.open(job.queue).emit('duplicated', 'jobId', job.id)
     return { code: ErrorCode.none, id: job.id }
   }

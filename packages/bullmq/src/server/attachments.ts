@@ -84,15 +84,18 @@ export class Attachments {
   collect(): boolean {
     const { garbage, table, store } = this
     if (garbage.size === 0) return true
+
     for (const [from, to] of garbage) {
       for (const key of table.keys(from)) {
         if (key >= to) break
         if (!store.executor.consumeStep()) return false
         this.delete(key)
       }
+
       garbage.delete(from)
       if (!store.executor.consumeStep()) break
     }
+
     return garbage.size === 0
   }
 }

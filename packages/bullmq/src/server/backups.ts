@@ -25,16 +25,19 @@ const nothing: Restoration = {
 export function* recreate(state: State, time: number): Generator<Command<unknown>, void, undefined> {
   const { store } = state
   for (const queue of store.queues.keys()) yield new Pause({ queue, now: 0, isPaused: true })
+
   for (const queue of store.queues.keys()) {
     yield new SetMeta({ queue, now: 0, fields: store.meta.get(queue) ?? [] })
     for (const record of recordsOf(state, queue, time)) yield new Restore({ queue, now: 0, ...nothing, ...record })
   }
+
   for (const [queue, { isPaused }] of store.queues) yield new Pause({ queue, now: 0, isPaused })
 }
 
 function* recordsOf(state: State, queue: string, time: number): Generator<Partial<Restoration>, void, undefined> {
   const { store, attachments, flows, schedulers, deduplications } = state
   const prefix = keyOf(queue, '')
+
   for (const job of jobStates.flatMap((name) => [...store.inState(queue, name)])) {
     yield { job, successor: attachments.successors.get(job.serial) }
     for (const kind of [...childKinds, 'log'] as const) {
@@ -45,7 +48,9 @@ function* recordsOf(state: State, queue: string, time: number): Generator<Partia
         }
     }
   }
+
   for (const [, scheduler] of schedulers.table.entriesWithPrefix(prefix)) yield { scheduler }
+
   for (const [key, { jobId, end }] of deduplications.table.entriesWithPrefix(prefix)) {
     const ttl = end === 0 ? 0 : Math.min(Math.ceil(end - time), limits.number)
     if (end === 0 || ttl > 0) yield { deduplication: { id: key.slice(prefix.length), jobId, ttl } }
@@ -57,12 +62,15 @@ export function restore(state: State, queue: Queue, record: Restoration): void {
   const { job, successor, attachment, scheduler, deduplication } = record
   const { store, attachments, schedulers, deduplications } = state
   queue.exists = true
+
   if (job !== undefined) queue.record.restoredSerial = restoreJob(state, queue, job)
   if (successor !== undefined && queue.record.restoredSerial !== 0)
     attachments.successors.set(queue.record.restoredSerial, successor)
   if (attachment !== undefined && queue.record.restoredSerial !== 0)
     attachments.table.set(numberKey(queue.record.restoredSerial) + attachment.key, attachment.value)
+
   if (scheduler !== undefined && schedulers.get(queue.name, scheduler.id) === undefined) schedulers.set(queue.name, scheduler)
+
   if (deduplication === undefined) return
   const { id, jobId, ttl } = deduplication
   const key = keyOf(queue.name, id)
@@ -76,7 +84,9 @@ function restoreJob({ store }: State, queue: Queue, job: StoredJob): number {
   if (/^\d{1,16}$/.test(id) && (store.job(queue.name, id) ?? job).timestamp !== job.timestamp) id = `${id}-${job.timestamp}`
   if (store.job(queue.name, id) !== undefined) return 0
   reserveId(queue, id)
+
   const restored = Object.assign(copyOf(job), { queue: queue.name, id, serial: store.next(), token: '', lockEnd: 0 })
+
   // A job that was active in the backup has no worker any more, so put it at the front of the waiting list.
   store.add(restored, job.state === 'active' ? { state: 'waiting', isFirst: true } : { state: job.state, score: job.score })
   return restored.serial

@@ -65,10 +65,13 @@ export class Deduplications {
     const end = rule.ttl === 0 || rule.keepLastIfActive ? 0 : store.time + rule.ttl
     const present = this.get(key)
     const holder = present && store.job(queue, present.jobId)
+
     // The id is free if nobody holds it, or if it has no `ttl` and its job no longer exists.
     if (present === undefined || (present.end === 0 && holder === undefined)) return void this.set(key, { jobId: id, end })
+
     const emit = (kept: string, dropped: string): void =>
       store.open(queue).emit('deduplicated', 'jobId', kept, 'deduplicationId', deduplicationId, 'deduplicatedJobId', dropped)
+
     if (rule.replace && holder?.state === 'delayed') {
       store.delete(holder)
       this.attachments.discard(holder)
@@ -76,11 +79,13 @@ export class Deduplications {
       emit(id, holder.id)
       return void this.set(key, { jobId: id, end: rule.extend || end === 0 ? end : present.end })
     }
+
     if (rule.keepLastIfActive && holder?.state === 'active') {
       this.set(key, { jobId: holder.id, end: 0 })
       this.attachments.successors.set(holder.serial, job)
     } else if (rule.replace) return present.jobId
     else if (rule.extend && rule.ttl > 0) this.set(key, { ...present, end })
+
     emit(present.jobId, id)
     if (rule.reschedule && holder?.state === 'delayed') store.postpone(holder, timestamp, delay)
     return present.jobId

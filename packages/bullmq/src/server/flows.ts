@@ -65,6 +65,7 @@ export class Flows {
     const rule = child.state === 'completed' ? 'completed' : child.onFailure
     const { table } = this.attachments
     if (parent === undefined || rule === 'wait' || !table.delete(recordKey(parent, 'unprocessed', child))) return
+
     switch (rule) {
       case 'completed':
         table.set(recordKey(parent, 'processed', child), heldByChild)
@@ -94,8 +95,10 @@ export class Flows {
 
   removeDependency(child: StoredJob): number {
     if (this.parentOf(child) === undefined) return ErrorCode.parentNotFound
+
     const parent = this.detach(child)
     if (parent === undefined) return 0
+
     this.store.update(child, { parentQueue: '', parentId: '' })
     this.releaseIfDone(parent)
     return 1

@@ -22,14 +22,17 @@ export class JobMetrics {
     const { isOverQuota } = executor
     const before = this.get(queue, state)
     if (before === undefined && isOverQuota) return
+
     let metrics = before ?? { count: 0, previousDate: now, previousCount: 0, points: '' }
     const minutes = Math.min(Math.floor(now / minute) - Math.floor(metrics.previousDate / minute), maxDataPoints)
+
     // If the command's work budget is used up, the next finished job records the data points instead.
     if (minutes > 0 && !isOverQuota && executor.consumeStep()) {
       const points = `${minutes > 1 ? `-${minutes - 1},` : ''}${metrics.count - metrics.previousCount},${metrics.points}`
       for (let spent = charactersPerStep; spent < points.length; spent += charactersPerStep) executor.consumeStep()
       metrics = { ...metrics, previousDate: now, previousCount: metrics.count, points: firstPoints(points, maxDataPoints) }
     }
+
     this.table.set(keyOf(queue, state), { ...metrics, count: metrics.count + 1 })
   }
 
@@ -45,8 +48,10 @@ function firstPoints(points: string, count: number): string {
     const comma = points.indexOf(',', end)
     const minutes = points[end] === '-' ? Number(points.slice(end + 1, comma)) : 1
     if (minutes > left) return `${points.slice(0, end)}-${left},`
+
     left -= minutes
     end = comma + 1
   }
+
   return points.slice(0, end)
 }

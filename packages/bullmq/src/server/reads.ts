@@ -49,12 +49,14 @@ function jobs({ store }: State, queue: string, ids: readonly string[]): (StoredJ
     if (length > limits.pageLength && found.length > 0) break
     found.push(job)
   }
+
   return found
 }
 
 function status({ store, removals }: State, name: string, time: number): QueueStatus {
   const queue = store.read(name)
   const limiterTtl = queue.limiterTtl(time)
+
   return {
     meta: queue.meta,
     isPaused: queue.record.isPaused,
@@ -73,6 +75,7 @@ function stalled({ store }: State, queue: string, cursor: string, time: number):
     if (!store.isLocked(job, time)) ids.push(job.id)
     if (++visited === limits.page) return { ids, cursor: positionOf(job) }
   }
+
   return { ids, cursor: undefined }
 }
 
@@ -80,12 +83,15 @@ function listOf(state: State, queue: string, id: string, name: ListName): List |
   const { store, schedulers, clients, attachments, flows } = state
   if (name === 'schedulers') return tableList(schedulers.byDate, keyOf(queue, ''))
   if (name === 'clients') return tableList(clients.names, keyOf(queue, ''))
+
   if (name !== 'log' && !name.endsWith(' children')) {
     const jobs = store.jobs.list(queue, name as JobState)
     return jobs && jobList(jobs)
   }
+
   const job = store.job(queue, id)
   if (job === undefined) return undefined
+
   const prefix = attachmentPrefix(job, name.split(' ')[0] as ChildKind | 'log')
   if (name === 'processed children') return tableList(attachments.table, prefix, '', (key, value) => flows.resultOf(key, value))
   return tableList(attachments.table, prefix, name === 'log' ? numberKey(job.logStart) : '')
@@ -115,6 +121,7 @@ function tableList(
   resolve?: (key: string, value: string) => string,
 ): List {
   const from = prefix + start
+
   return {
     size: table.countBetween(from, endOf(prefix)),
     countBefore: (key) => table.countBetween(from, prefix + key),
@@ -134,18 +141,22 @@ function count(state: State, queue: string, id: string, { list: name, scores }: 
 
 function page(list: List | undefined, { start, end, isAscending, after }: Range): Page {
   if (list === undefined) return { entries: [], left: 0, total: 0 }
+
   const from = after !== undefined && isAscending ? list.countBefore(`${after}\0`) : 0
   const to = after !== undefined && !isAscending ? list.countBefore(after) : list.size
   const total = to - from
   const first = start < 0 ? Math.max(0, total + start) : start
   const wanted = Math.min(end < 0 ? total + end : end, total - 1) - first + 1
+
   const entries: Entry[] = []
   if (wanted <= 0) return { entries, left: 0, total }
+
   let length = 0
   for (const entry of list.entries(isAscending ? from + first : to - 1 - first, isAscending)) {
     entries.push(entry)
     length += entry.key.length + entry.value.length
     if (entries.length === Math.min(wanted, limits.page) || length >= limits.pageLength) break
   }
+
   return { entries, left: wanted - entries.length, total }
 }

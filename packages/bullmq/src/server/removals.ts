@@ -77,11 +77,13 @@ export class Removals {
     const { store } = this.owner
     const { state } = finished
     if (count === 0) return this.delete(finished)
+
     for (let removed = 0; age !== undefined && removed < limit; removed++) {
       const oldest = store.first(queue, state)
       if (oldest === undefined || oldest.score > store.now - age || !store.hasTime()) break
       this.delete(oldest)
     }
+
     while (queue.record[state] > (count ?? Infinity) && store.hasTime()) this.delete(store.first(queue, state)!)
   }
 
@@ -90,17 +92,21 @@ export class Removals {
     const { store, schedulers } = this.owner
     const { through, removed } = cursor ?? { through: store.lastPosition(queue, state), removed: 0 }
     const isFinished = state === 'completed' || state === 'failed'
+
     const ids: string[] = []
     let after = cursor?.after ?? ''
     for (const job of store.inState(queue.name, state, after)) {
       const isOld = (isFinished ? job.score : job.processedOn > 0 ? job.processedOn : job.timestamp) <= (olderThan ?? Infinity)
       if (positionOf(job) > through || ids.length >= limit || (isFinished && !isOld)) break
+
       if (!store.hasTime()) return { ids, cursor: { after, through, removed: Math.min(removed + ids.length, limits.number) } }
       after = positionOf(job)
       if (!isOld || store.isLocked(job) || (!isFinished && schedulers.dependsOn(job))) continue
+
       this.purge(job)
       ids.push(job.id)
     }
+
     if (olderThan !== undefined) queue.emit('cleaned', 'count', String(removed + ids.length))
     return { ids, cursor: undefined }
   }
@@ -111,20 +117,24 @@ export class Removals {
     if (!queue.exists) return 'done'
     if (!queue.record.isPaused) return 'notPaused'
     if (queue.record.active > 0 && !force) return 'hasActiveJobs'
+
     for (const state of jobStates) {
       for (const job of store.inState(queue.name, state)) {
         if (!store.hasTime()) return 'more'
         this.purge(job)
       }
     }
+
     for (const [, { id }] of schedulers.table.entriesWithPrefix(keyOf(queue.name, ''))) {
       if (!store.hasTime()) return 'more'
       schedulers.delete(queue.name, id)
     }
+
     for (const [key] of deduplications.table.entriesWithPrefix(keyOf(queue.name, ''))) {
       if (!store.hasTime()) return 'more'
       deduplications.delete(key)
     }
+
     store.streams.trim(queue, 0)
     return queue.record.eventCount > 0 ? 'more' : 'done'
   }
@@ -133,30 +143,37 @@ export class Removals {
   proceed(): boolean {
     const { store, flows } = this.owner
     if (!this.hasTasks) return true
+
     for (const [position, task] of this.tasks) {
       if (!store.hasTime()) return false
+
       const parent = task.scope === 'parent' ? store.jobAt(task.key) : undefined
       if (parent !== undefined && parent.serial <= task.maxSerial && flows.isDone(parent)) this.purge(parent)
       if (task.scope !== 'parent' && !this.proceedWithChildren(position, task)) return false
       this.tasks.delete(position)
     }
+
     return true
   }
 
   private proceedWithChildren(position: string, task: Task): boolean {
     const { store, attachments } = this.owner
     const scope = task.scope === 'children' ? 'children' : 'unprocessedChildren'
+
     for (const [key] of attachments.table.entriesWithPrefix(task.key, task.from)) {
       if (!store.hasTime()) {
         this.tasks.set(position, { ...task, from: key.slice(task.key.length) })
         return false
       }
+
       const child = store.jobAt(childKeyOf(key))
       if (child === undefined || child.serial > task.maxSerial || store.isLocked(child)) continue
       if (scope === 'unprocessedChildren' && child.state === 'failed') continue
+
       this.removeChildren(child, scope, task.maxSerial)
       this.removeWithEvent(child)
     }
+
     return true
   }
 
@@ -165,16 +182,19 @@ export class Removals {
     const { store, attachments } = this.owner
     const found = [root]
     let visited = 0
+
     for (const parent of found) {
       for (const [key] of attachments.table.entriesWithPrefix(attachmentPrefix(parent, 'unprocessed'))) {
         const child = store.jobAt(childKeyOf(key))
         if (child !== undefined && store.isLocked(child)) return true
+
         // Looking up a long key takes as long as looking up several short ones.
         visited += Math.ceil(key.length / 256)
         if (visited >= limits.flow) return false
         if (child !== undefined) found.push(child)
       }
     }
+
     return false
   }
 
@@ -195,8 +215,10 @@ export class Removals {
     store.delete(job)
     attachments.discard(job)
     flows.removed(job)
+
     const parent = flows.detach(job)
     if (parent === undefined || !flows.isDone(parent)) return
+
     if (withParent) this.addTask({ scope: 'parent', key: keyOf(parent.queue, parent.id), from: '', maxSerial: parent.serial })
     else flows.releaseIfDone(parent)
   }

@@ -73,21 +73,27 @@ export class Schedulers {
     const former = this.get(queue.name, id)
     const latest = former && store.job(queue.name, jobIdOf(id, former.next))
     const replaced = latest !== undefined && isReplaceable(latest, queue) ? latest : undefined
+
     let next = every === 0 ? upsert.date : firstDate(upsert, store.now)
     // An upsert at each start of the application must not shift the interval.
     if (every > 0 && former?.every === every) next = replaced ? former.next : dateAfter(former.next, upsert, store.now)
+
     const ownOffset = replaced ? former!.offset : every === 0 ? 0 : next % every
     const offset = upsert.offset > 0 ? upsert.offset : ownOffset
+
     for (let skipped = 0; ![undefined, replaced].includes(store.job(queue.name, jobIdOf(id, next))); skipped++) {
       if (every === 0 && replaced !== undefined) break
       if (every === 0) return { code: ErrorCode.schedulerCollision, id: '', delay: 0 }
       if (skipped === maxSkippedDates) return { code: ErrorCode.schedulerSlotsBusy, id: '', delay: 0 }
       next = Math.min(next + every, never)
     }
+
     if (replaced !== undefined) this.deleteJob(replaced)
+
     // A promoted job may have run before its due time, which is still ahead. Delete it, so that the new job can take its id.
     const early = store.job(queue.name, jobIdOf(id, next))
     if (early !== undefined) this.deleteJob(early)
+
     const scheduler = { id, name, data, template, repeat, every, next, offset, iterationCount: former?.iterationCount ?? 1 }
     return this.addJob(queue, scheduler, upsert)
   }
@@ -97,13 +103,16 @@ export class Schedulers {
     const { id, producerId, padding } = advance
     const scheduler = this.get(queue.name, id)
     if (scheduler === undefined || producerId !== jobIdOf(id, scheduler.next)) return notAdvanced
+
     const neededPadding = Math.ceil((scheduler.name.length + scheduler.data.length - unpaddedLength) / lengthPerPadding)
     if (padding.length < neededPadding) return { id: '', neededPadding }
+
     const next = scheduler.every === 0 ? advance.date : dateAfter(scheduler.next, scheduler, this.store.now)
     if (this.store.job(queue.name, jobIdOf(id, next)) === undefined) {
       const iterationCount = Math.min(scheduler.iterationCount + 1, limits.number)
       return { id: this.addJob(queue, { ...scheduler, next, iterationCount }, advance).id, neededPadding: 0 }
     }
+
     queue.emit('duplicated', 'jobId', jobIdOf(id, next))
     return notAdvanced
   }
@@ -111,11 +120,13 @@ export class Schedulers {
   remove(queue: Queue, id: string): boolean {
     const scheduler = this.get(queue.name, id)
     if (scheduler === undefined) return false
+
     const coming = this.store.job(queue.name, jobIdOf(id, scheduler.next))
     if (coming?.state === 'delayed') {
       this.deleteJob(coming)
       queue.emit('removed', 'jobId', coming.id, 'prev', 'delayed')
     }
+
     this.delete(queue.name, id)
     return true
   }
@@ -131,6 +142,7 @@ export class Schedulers {
     const id = jobIdOf(scheduler.id, scheduler.next)
     const delay = Math.max(0, scheduler.next - now)
     this.set(queue.name, scheduler)
+
     const definition = {
       ...blankJob,
       queue: queue.name,

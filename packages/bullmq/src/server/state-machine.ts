@@ -58,10 +58,12 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
     store.executor = executor
     store.subscribers.configure(executor)
     this.loop.configure(executor)
+
     executor.register(commands.Tick, ({ time }) => {
       this.isTicking = false
       this.proceedByTimer(time)
     })
+
     this.registerWork()
     this.registerJobChanges()
     this.registerRemovals()
@@ -86,6 +88,7 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
   override summarize(): StateSummary {
     const { store, clients } = this.state
     const counts: Record<string, number> = { queues: store.queues.size }
+
     let visited = 0
     for (const [, record] of store.queues) {
       if (++visited > maxSummarizedQueues) break
@@ -94,6 +97,7 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
         counts[name] = (counts[name] ?? 0) + record[state]
       }
     }
+
     return { counts, users: usersOf('worker', clients.bySession.sessions()) }
   }
 
@@ -115,19 +119,23 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
 
   private registerWork(): void {
     const { store, additions, transitions, schedulers, clients } = this.state
+
     this.on(commands.Add, (_, { jobs }) => additions.addAll(jobs))
     this.on(MoveToActive, (queue, fetch, { id }) => transitions.activateSeveral(queue, fetch, id))
     for (const type of [MoveFromActive, MoveFromActiveWithOutput])
       this.on(type, (queue, report, { id }) => transitions.report(queue, report, id), this.checkCompletion)
+
     this.on(commands.ExtendLocks, ({ name }, { locks, duration }) =>
       locks.filter(({ id, token }) => !transitions.extendLock(store.job(name, id), token, duration)).map(({ id }) => id),
     )
     this.on(commands.MoveStalled, ({ name }, { ids, maxStalledCount }) =>
       ids.filter((id) => transitions.recover(store.job(name, id), maxStalledCount)),
     )
+
     this.on(commands.UpsertScheduler, (queue, upsert) => schedulers.upsert(queue, upsert))
     this.on(commands.AdvanceScheduler, (queue, input) => schedulers.advance(queue, input))
     this.on(commands.RemoveScheduler, (queue, { id }) => schedulers.remove(queue, id))
+
     this.on(commands.Connect, (_, { queue, now, request, name }, { id, isOpen }) => {
       if (isOpen) clients.add({ session: id, request, queue }, name, now)
     })
@@ -136,36 +144,43 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
 
   private registerJobChanges(): void {
     const { store, attachments, transitions } = this.state
+
     this.onJob(commands.MoveToWait, (job, { from, lifo, resetAttemptsMade, resetAttemptsStarted }) => {
       if (job.state !== from) return ErrorCode.wrongState
       const attemptsMade = resetAttemptsMade ? 0 : job.attemptsMade
       return transitions.requeue(job, lifo, { attemptsMade, attemptsStarted: resetAttemptsStarted ? 0 : job.attemptsStarted })
     })
     this.on(commands.MoveAllToWait, (queue, { from, through, count }) => transitions.requeueAll(queue, from, through, count))
+
     this.onJob(commands.ChangeDelay, (job, { now, delay }) =>
       job.state === 'delayed' ? store.postpone(job, now, delay) : ErrorCode.wrongState,
     )
     this.onJob(commands.ChangePriority, (job, { priority, lifo }) => transitions.changePriority(job, priority, lifo))
+
     this.onJob(commands.UpdateData, (job, { data }) => void store.update(job, { data }))
     this.onJob(commands.UpdateProgress, (job, { progress }) => {
       store.update(job, { progress })
       store.open(job.queue).emit('progress', 'jobId', job.id, 'data', progress)
     })
+
     this.onJob(commands.AddLog, (job, { row, keep }) => attachments.addLog(job, row, keep))
     this.onJob(commands.ClearLogs, (job, { keep }) => attachments.trimLog(job, keep))
   }
 
   private registerRemovals(): void {
     const { store, removals, flows, deduplications } = this.state
+
     this.onJob(commands.Remove, (job, { withChildren }) => removals.remove(job, withChildren))
     this.onJob(commands.RemoveUnprocessedChildren, (job) => removals.removeChildren(job, 'unprocessedChildren'))
     this.onJob(commands.RemoveChildDependency, (job) => flows.removeDependency(job))
+
     this.on(commands.RemoveDeduplication, ({ name }, { id, jobId }) => {
       const holder = deduplications.get(keyOf(name, id))?.jobId
       if (holder === undefined || (jobId !== '' && jobId !== holder)) return false
       deduplications.delete(keyOf(name, id))
       return true
     })
+
     for (const type of [commands.Clean, commands.CleanMore]) this.on(type, (queue, cleaning) => removals.clean(queue, cleaning))
     for (const type of [commands.Obliterate, commands.ObliterateMore])
       this.on(type, (queue, { force }) => this.obliterate(queue, force))
@@ -174,22 +189,27 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
 
   private registerQueueChanges(): void {
     const { store } = this.state
+
     this.on(commands.Pause, (queue, { isPaused }) => {
       store.createUnlessOverQuota(queue)
       queue.record.isPaused = isPaused
       queue.emit(isPaused ? 'paused' : 'resumed')
     })
+
     this.on(commands.SetMeta, (queue, { fields }) => {
       const before = queue.meta.length
       const meta = [...new Map([...queue.meta, ...fields].map((field) => [field.name, field])).values()]
       if (meta.length > limits.metaFields) throw new ApplicationError(`a queue can have at most ${limits.metaFields} settings`)
+
       queue.exists = true
       return this.setMeta(queue, meta) - before
     })
+
     this.on(commands.RemoveMeta, (queue, { names }) => {
       const kept = queue.meta.filter(({ name }) => !names.includes(name))
       return queue.meta.length - this.setMeta(queue, kept)
     })
+
     this.on(commands.SetRateLimit, (queue, { duration }) => {
       if (duration > 0) store.createUnlessOverQuota(queue)
       const wasOpen = queue.limiterTtl(store.time) > 0
@@ -197,6 +217,7 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
       queue.record.limiterEnd = duration === 0 ? 0 : store.time + duration
       return wasOpen
     })
+
     this.on(commands.PublishEvent, (queue, { event, maxLength }) => {
       queue.exists = true
       queue.emit(...event)
@@ -204,6 +225,7 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
       store.streams.trim(queue, maxLength)
       return store.latest
     })
+
     this.on(commands.Restore, (queue, record) => restore(this.state, queue, record))
   }
 
@@ -214,6 +236,7 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
     check?: (this: this, commit: Commit<Call<Input, Result>>) => string,
   ): void {
     const { store } = this.state
+
     const run = ({ operation: { input }, session, time }: Commit<Call<Input, Result>>): Result => {
       store.now = input.now
       store.time = time
@@ -223,6 +246,7 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
         this.proceed()
       }
     }
+
     store.executor.register(type, run as never, check && { check })
   }
 
@@ -248,16 +272,19 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
     const { queue, id, to, token, fetch } = input
     if (to !== 'completed' || token === noToken || fetch !== undefined)
       throw new ApplicationError('a transaction can only complete a job, using its lock token')
+
     const code = transitions.objection(store.job(queue, id), input, time)
     if (code === ErrorCode.pendingChildren || code === ErrorCode.failedChildren)
       throw new ApplicationError(`job ${id} in ${queue} cannot complete: it has unprocessed or failed children`)
     if (code !== ErrorCode.none) throw new LockLostError(`this worker no longer holds the lock on job ${id} in ${queue}`)
+
     return keyOf(queue, id)
   }
 
   private obliterate(queue: Queue, force: boolean): commands.Obliteration {
     const outcome = this.state.removals.obliterate(queue, force)
     if (outcome !== 'done') return outcome
+
     this.state.metrics.delete(queue.name)
     this.setMeta(queue, [])
     queue.exists = false
@@ -288,15 +315,18 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
   /** Runs at the end of each command or timer: continues removals, commits the changed queues, and sets timers. */
   private proceed(): void {
     const { store, removals, attachments, deduplications } = this.state
+
     // Delete discarded attachments only when no removal is pending, because removals still read the child records.
     const isDone = removals.proceed() && attachments.collect()
     deduplications.collect()
     store.commit()
     if (!isDone && !this.isResuming) this.isResuming = this.loop.shouldYield()
+
     // An idle cluster logs its time only while a timer is pending. Without one, a new leader would resume logged time at the last
     // write, and a running `ttl` or rate limit window would be extended.
     const isTimeRunning = deduplications.haveEnds || store.limitersEnd > store.time
     if (this.isTicking || !(isTimeRunning || store.streams.needsTimer(store.executor.isOverQuota))) return
+
     store.executor.schedule(tickInterval, new commands.Tick())
     this.isTicking = true
   }

@@ -34,20 +34,25 @@ export class Transitions {
     const { store, clients } = this.owner
     this.promoteDue(queue)
     if (fetch.worker !== 0 && queue.hasWaitingJobs) clients.setIdle({ queue: queue.name, session, request: fetch.worker }, false)
+
     // Under a rate limit, a job that is fetched ahead would take a start from workers that could use it now.
     const isLimited = (queue.setting('max') ?? fetch.max) > 0
     const share = count === 1 || isLimited ? 1 : this.shareOf(queue, running)
+
     const answers: Fetched[] = []
     let length = 0
     for (let token: string | undefined = fetch.token; token !== undefined; token = tokenAfter(token)) {
       const answer = this.activate(queue, { ...fetch, token }, session)
       answers.push(answer)
+
       // BullMQ adds the next job of a scheduler before it asks again, and jobs must not be held back for that long.
       if (answer.job === undefined || answer.job.schedulerId !== '' || answers.length === count) break
+
       length += lengthOfJob(answer.job)
       // If nothing is left, the next answer says so, which saves the worker a round trip before it starts its jobs.
       if (queue.hasWaitingJobs && (answers.length >= share || length >= limits.pageLength || !store.hasTime())) break
     }
+
     return answers
   }
 
@@ -57,6 +62,7 @@ export class Transitions {
     if (job === undefined) return ErrorCode.jobNotFound
     if (to === 'completed' && attachments.has(job, 'unprocessed')) return ErrorCode.pendingChildren
     if ((to === 'completed' || to === 'waiting-children') && attachments.has(job, 'failed')) return ErrorCode.failedChildren
+
     if (token === noToken) return job.state === 'active' ? ErrorCode.none : ErrorCode.wrongState
     if (!store.isLocked(job, time)) return ErrorCode.lockNotFound
     return job.token === token ? ErrorCode.none : ErrorCode.lockMismatch
@@ -67,18 +73,23 @@ export class Transitions {
     const { store, attachments, flows } = this.owner
     const { to, child } = report
     const job = store.job(queue.name, report.id)
+
     if (to === 'waiting-children' && job !== undefined && !attachments.has(job, 'failed')) {
       const hasToWait = child === undefined ? attachments.has(job, 'unprocessed') : flows.isUnprocessed(job, child)
       if (!hasToWait) return { code: 1, next: undefined }
     }
+
     const objection = this.objection(job, report, store.time)
     if (objection !== ErrorCode.none) return { code: objection, next: undefined }
+
     this.leaveActive(queue, job!, report)
     if (report.fetch !== undefined) this.promoteDue(queue)
     const next = report.fetch && this.activate(queue, report.fetch, session)
+
     const isIdle = !queue.hasWaitingJobs && queue.record.active === 0
     const hasNews = next !== undefined && (next.limitedFor > 0 || queue.record.delayed > 0 || queue.record.isPaused)
     if ((to === 'completed' || to === 'failed') && isIdle && !hasNews) queue.emit('drained')
+
     return { code: to === 'waiting' ? queue.limiterTtl(store.time) : ErrorCode.none, next }
   }
 
@@ -94,10 +105,12 @@ export class Transitions {
   recover(job: StoredJob | undefined, maxStalledCount: number): boolean {
     const { store, schedulers } = this.owner
     if (job?.state !== 'active' || store.isLocked(job)) return false
+
     const stalledCounter = increased(job.stalledCounter)
     const mustFail = stalledCounter > maxStalledCount && schedulers.get(job.queue, job.schedulerId) === undefined
     const deferredFailure = mustFail ? 'job stalled more than allowable limit' : job.deferredFailure
     store.move(job, { state: 'waiting', isFirst: true }, { stalledCounter, deferredFailure })
+
     const queue = store.open(job.queue)
     queue.emit('waiting', 'jobId', job.id, 'prev', 'active')
     queue.emit('stalled', 'jobId', job.id)
@@ -147,20 +160,24 @@ export class Transitions {
     const { token, workerName, lockDuration, worker } = fetch
     const { store, clients } = this.owner
     const { record } = queue
+
     const max = queue.setting('max') ?? fetch.max
     const ttl = queue.limiterTtl(store.time)
     const limitedFor = max > 0 && record.limiterCount >= max ? ttl : 0
     const isBlocked = limitedFor > 0 || record.isPaused || queue.isMaxed
+
     const next = isBlocked ? undefined : (store.first(queue, 'waiting') ?? store.first(queue, 'prioritized'))
     if (next === undefined) {
       if (worker !== 0 && !store.executor.isOverQuota) clients.setIdle({ queue: queue.name, session, request: worker }, true)
       return { job: undefined, limitedFor, readyAt: store.readyAt(queue) }
     }
+
     // A job that is fetched only to be failed (`deferredFailure`) is not processed, so it does not count for the rate limit.
     if (max > 0 && next.deferredFailure === '') {
       if (ttl === 0) record.limiterEnd = store.time + (queue.setting('duration') ?? fetch.duration)
       record.limiterCount = ttl === 0 ? 1 : record.limiterCount + 1
     }
+
     const job = store.move(
       next,
       { state: 'active' },
@@ -172,6 +189,7 @@ export class Transitions {
         attemptsStarted: increased(next.attemptsStarted),
       },
     )
+
     queue.emit('active', 'jobId', job.id, 'prev', 'waiting')
     return { job, limitedFor: 0, readyAt: 0 }
   }
@@ -189,6 +207,7 @@ export class Transitions {
       stacktrace,
       attemptsMade: report.skipAttempt ? job.attemptsMade : increased(job.attemptsMade),
     }
+
     switch (to) {
       case 'completed':
       case 'failed':
@@ -216,19 +235,23 @@ export class Transitions {
     const { now, executor } = store
     const { returnValue, retention, maxDataPoints } = report
     const state = report.to === 'completed' ? 'completed' : 'failed'
+
     const job = store.move(
       active,
       { state, score: now },
       Object.assign(changes, { returnValue, finishedOn: now, deferredFailure: '' }),
     )
+
     flows.finished(job, report.isResultLost)
     const next = deduplications.finished(job)
     if (next !== undefined) additions.add({ ...next, definition: { ...next.definition, timestamp: now } })
     if (retention !== undefined) removals.retain(queue, job, retention)
+
     if (state === 'completed') queue.emit(state, 'jobId', job.id, 'returnvalue', jsonOf(returnValue), 'prev', 'active')
     else queue.emit(state, 'jobId', job.id, 'failedReason', job.failedReason, 'prev', 'active')
     if (state === 'failed' && job.attemptsMade >= report.attempts)
       queue.emit('retries-exhausted', 'jobId', job.id, 'attemptsMade', String(job.attemptsMade))
+
     if (maxDataPoints > 0) metrics.count(queue.name, state, now, maxDataPoints, executor)
   }
 }

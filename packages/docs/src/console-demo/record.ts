@@ -99,12 +99,15 @@ const root = path.resolve(import.meta.dirname, '../../../..')
 async function recordAnswer(address: string): Promise<void> {
   const response = await fetch(`${served.url}${address}`, { headers })
   if (!response.ok) return
+
   const answer = (await response.json()) as { jobs?: { id: number; state: string }[] } | null
   answer?.jobs?.splice(maxJobs)
   const json = JSON.stringify(answer).replaceAll(root, '/app')
   if (answers.get(address) === json) return
+
   answers.set(address, json)
   record(address, json)
+
   for (const { id, state } of answer?.jobs ?? []) {
     const page = `job?path=/mails&id=${id}`
     if (!answers.has(page) || state === 'failed') void recordAnswer(page)
@@ -120,10 +123,12 @@ async function recordEvents(): Promise<void> {
     'schedules?path=/mails',
     ...states.map((state) => `jobs?path=/mails&state=${state}`),
   ]
+
   let name = ''
   for await (const line of createInterface({ input: Readable.fromWeb(body!) })) {
     if (line.startsWith('event: ')) name = line.slice('event: '.length)
     if (!line.startsWith('data: ')) continue
+
     record(name, line.slice('data: '.length))
     if (name === 'cluster') for (const address of addresses) void recordAnswer(address)
   }

@@ -31,13 +31,16 @@ function linksOf(markdown: string): string[] {
 function headingIds(markdown: string): Set<string> {
   // Rows of tables in the API reference have ids too.
   const ids = new Set([...markdown.matchAll(/<a id="([^"]+)">/g)].map((match) => match[1]!))
+
   for (const [, heading] of withoutCode(markdown).matchAll(/^#{1,6} +(.+)$/gm)) {
     const id =
       /\{#(.+)\}$/.exec(heading!)?.[1] ?? headingId(heading!.replaceAll(/\]\([^)]*\)/g, '').replaceAll(/\\(?=[^\w\s])/g, ''))
+
     let unique = id
     for (let count = 1; ids.has(unique); count++) unique = `${id}-${count}`
     ids.add(unique)
   }
+
   return ids
 }
 

@@ -22,8 +22,10 @@ export interface LinkTarget {
 /** Resolves a link of the file `from`. @returns nothing for links to other sites and to files that do not exist. */
 export function resolveLink(root: string, from: string, href: string): LinkTarget | undefined {
   if (/^([a-z]+:|\/)/.test(href)) return undefined
+
   const [pathname = '', hash = ''] = href.split('#', 2)
   const file = pathname === '' ? from : path.posix.join(path.posix.dirname(from), decodeURI(pathname))
+
   const candidates = file.endsWith('.md') ? [file] : [`${file}/index.md`, `${file}/README.md`, file]
   const found = candidates.map((one) => path.posix.normalize(one)).find((one) => existsSync(path.join(root, one)))
   return found === undefined ? undefined : { file: found, hash }
@@ -44,6 +46,7 @@ export function siteLinks(markdown: MarkdownRenderer, root: string): void {
     const { path: shown, realPath = shown } = state.env as Environment
     // Titles are rendered alone, without a page.
     if (realPath === undefined) return
+
     const from = path.relative(root, realPath).split(path.sep).join('/')
     for (const { children } of state.tokens) {
       let isText = false
@@ -67,9 +70,11 @@ function leadToPage(link: LinkToken, root: string, from: string): boolean {
   const href = link.attrGet('href') ?? ''
   // Links within the page stay as they are. The search finds the sections of a page by them.
   if (href.startsWith('#')) return true
+
   // Some pages include parts of the README of the root, with links from there.
   const target = resolveLink(root, from, href) ?? resolveLink(root, 'README.md', href)
   if (target === undefined) return true
+
   const page = sitePath(target.file)
   if (page === undefined) link.attrs = []
   else link.attrSet('href', `/${page}${target.hash === '' ? '' : `#${target.hash}`}`)

@@ -54,6 +54,7 @@ export function readPages(root: string): Page[] {
   const docs = ['packages/docs/manual', 'packages/docs/reference', 'tooling/docs'].flatMap((folder) =>
     markdownFiles(root, folder),
   )
+
   return [
     'CHANGELOG.md',
     'CONTRIBUTING.md',

@@ -57,6 +57,7 @@ export function publicModules(root: string): PublicModule[] {
       readonly name: string
       readonly exports: Readonly<Record<string, unknown>>
     }
+
     return entryPoints(exports)
       .filter(({ subpath }) => subpath !== './internal' && subpath !== './testing')
       .map(({ subpath, source }) => ({ name: path.posix.join(name, subpath), source: path.join(directory, source) }))
@@ -93,6 +94,7 @@ export async function writeReference(
   return entries.map((entry, at) => {
     const { name } = modules[at]!
     const exported = exportsOf(entry)
+
     const file = path.join(directory, `${name.replace('@copycat/', '')}.md`)
     const page = readFileSync(file, 'utf8')
       // typedoc takes the tag behind an example for a part of the example.
@@ -100,6 +102,7 @@ export async function writeReference(
       // The title `@copycat/replica` would have the id of the class `CopycatReplica`.
       .replace(/^# .*$/m, '$& {#module}')
     writeFileSync(file, page)
+
     return { name, exported, missing: withoutHeading(page, exported) }
   })
 }

@@ -9,6 +9,7 @@ export function sideBar(pages: readonly Page[], chapters: readonly string[]): De
   return chapters.flatMap((chapter) => {
     const inChapter = pages.filter((page) => chapterOf(page, chapters) === chapter).sort(byOrder)
     if (inChapter.length === 0) return []
+
     const first = inChapter.find(({ sitePath }) => sitePath === `${chapter}/index.md`)
     const items = inChapter.filter((page) => page !== first).map((page) => ({ text: page.title, link: linkTo(page) }))
     const group = first === undefined ? { text: 'Packages' } : { text: first.title, link: linkTo(first) }

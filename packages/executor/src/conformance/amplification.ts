@@ -32,6 +32,7 @@ export function checkAmplification(setup: StateMachineSetup, random: SeededRando
   const replica = new ModelReplica(setup, determinismGuard)
   const large = new LargeOperations(setup.serializer)
   const length = lengthFactor * setup.entries
+
   const operation: StateMachineSetup['operation'] = (_, index) => {
     const small = setup.operation(random, index)
     const enlarged = random.chance(0.3) ? large.withLargeValues(small, random) : small
@@ -39,6 +40,7 @@ export function checkAmplification(setup: StateMachineSetup, random: SeededRando
     return index > 0.6 * length && random.chance(0.5) ? large.withLongList(enlarged, random) : enlarged
   }
   const { entries, queries } = randomLog({ ...setup, operation, entries: length }, random)
+
   for (const entry of entries) {
     if (entry.kind === 'command') {
       replica.apply({ kind: 'tick', index: entry.index, time: entry.time })
@@ -51,6 +53,7 @@ export function checkAmplification(setup: StateMachineSetup, random: SeededRando
           + 'times the size of a command, so a command must not copy large stored values',
       )
     } else replica.apply(entry)
+
     for (const query of queries.get(entry.index) ?? [])
       checkWork(query, entry.index, () => ({ result: replica.query(query), events: [] }))
   }
@@ -59,15 +62,18 @@ export function checkAmplification(setup: StateMachineSetup, random: SeededRando
 function checkWork(operation: Uint8Array, index: number, run: () => Output): void {
   const { result: output, characters } = countCharacters(run)
   const subject = describe(operation, index)
+
   assert.ok(
     characters <= maxFactor * operation.length + maxResponseBytes,
     `${subject} processed ${characters} characters. Do not scan or copy a stored value for each mention of its key, and make `
       + 'any loop over large values call executor.consumeStep() in proportion to their size',
   )
+
   assert.ok(
     output.result.length <= maxResponseBytes,
     `${subject} built a result of ${output.result.length} bytes, which no server can send. Return it in pages`,
   )
+
   for (const { length } of output.events)
     assert.ok(length <= maxEventBytes, `${subject} published an event of ${length} bytes, which no server can deliver. Split it`)
 }

@@ -38,6 +38,7 @@ export const stateMachineCases: readonly StateMachineCase[] = [
         reference.compareState(again, 'a second run')
         unasked.apply(entry)
       }
+
       reference.compareState(unasked, 'a run without queries')
       assert.equal(again.releasedTwice, 0, 'a commit was cleaned or released a second time')
     },
@@ -48,6 +49,7 @@ export const stateMachineCases: readonly StateMachineCase[] = [
       const original = new ModelReplica(setup, determinismGuard)
       const { entries } = reference.log
       for (const entry of entries.slice(0, random.integer(reference.lastIndex))) original.apply(entry)
+
       const snapshot = original.snapshot()
       const chunks: Uint8Array[] = []
       for (const chunk of snapshot.chunks) {
@@ -55,6 +57,7 @@ export const stateMachineCases: readonly StateMachineCase[] = [
         const next = entries[original.applied]
         if (next !== undefined) reference.compareOutput(original, original.apply(next), 'a replica that is being captured')
       }
+
       const restored = new ModelReplica(setup, determinismGuard, { ...snapshot, chunks })
       const subject = 'a replica that started from a snapshot'
       reference.compareState(restored, subject)
@@ -69,10 +72,12 @@ export const stateMachineCases: readonly StateMachineCase[] = [
     run: ({ setup, reference, random, determinismGuard }) => {
       const [ahead, behind] = [new ModelReplica(setup, determinismGuard), new ModelReplica(setup, determinismGuard)]
       const { entries } = reference.log
+
       const last = random.integer(reference.lastIndex)
       for (const entry of entries.slice(0, last)) ahead.apply(entry)
       for (const entry of entries.slice(0, random.integer(last))) behind.apply(entry)
       behind.install(ahead.snapshot())
+
       const subject = "a replica that installed another replica's snapshot"
       reference.compareState(behind, subject)
       for (const entry of entries.slice(behind.applied)) {
@@ -86,17 +91,21 @@ export const stateMachineCases: readonly StateMachineCase[] = [
     run: ({ setup, reference, random, determinismGuard }) => {
       const [original, replica] = [new ModelReplica(setup, determinismGuard), new ModelReplica(setup, determinismGuard)]
       const { entries } = reference.log
+
       const snapshotAfter = (count: number): ModelSnapshot => {
         for (const entry of entries.slice(original.applied, count)) original.apply(entry)
         const snapshot = original.snapshot()
         return { ...snapshot, chunks: [...snapshot.chunks] }
       }
+
       const last = random.integer(reference.lastIndex)
       const [older, newer] = [snapshotAfter(random.integer(last + 1)), snapshotAfter(last)]
+
       const subject = 'a replica that aborted an installation'
       const pauses = [...replica.installInSlices(older)].length
       const givenUp = replica.installInSlices(older)
       for (let pause = random.integer(pauses + 1); pause > 0; pause--) givenUp.next()
+
       replica.install(newer)
       reference.compareState(replica, subject)
       for (const entry of entries.slice(replica.applied)) {
@@ -133,10 +142,12 @@ export const stateMachineCases: readonly StateMachineCase[] = [
       for (const entry of reference.log.entries) {
         // Timers that are due may change the state, or end what the session owns.
         replica.apply({ kind: 'tick', index: entry.index, time: entry.time })
+
         const ownsNothing = entry.kind === 'end' && replica.ownsNothing(entry.session)
         const before = replica.state()
         const { events } = replica.apply(entry)
         if (!ownsNothing) continue
+
         const subject = `after the end of session ${entry.session} at entry ${entry.index}, which owned nothing,`
         assert.deepEqual(events, [], `${subject} there are events`)
         const after = replica.state()
@@ -178,6 +189,7 @@ export const stateMachineCases: readonly StateMachineCase[] = [
 /** Applies those of the commands that a server would accept in one transaction. */
 function tryTransaction(replica: ModelReplica, commands: readonly Uint8Array[], session: SessionId): void {
   const before = replica.state()
+
   const subjects = new Set<string | undefined>()
   const accepted = commands.filter((command) => {
     const verdict = replica.check(command, session)
@@ -185,6 +197,7 @@ function tryTransaction(replica: ModelReplica, commands: readonly Uint8Array[], 
     if (verdict.subject !== undefined) subjects.add(verdict.subject)
     return true
   })
+
   assert.deepEqual(replica.state(), before, `a check changed the state at entry ${replica.applied}`)
   for (const command of accepted) {
     const name = readOperationName(command, 0, command.length)

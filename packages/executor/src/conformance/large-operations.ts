@@ -32,11 +32,13 @@ export class LargeOperations {
     let enlarged = operation
     for (const [path, part] of partsOf(operation, [])) {
       if (Array.isArray(part)) continue
+
       const length = this.maxLengthOf(operation, path, part)
       // Names and ids tend to have the tighter limits. Most of them stay short, so that later operations find the large values.
       if (length > 0 && random.chance(length >= valueLengths[1]! ? 0.5 : 0.15))
         enlarged = this.accepted(replaced(enlarged, path, extended(part, length))) ?? enlarged
     }
+
     return enlarged
   }
 
@@ -44,6 +46,7 @@ export class LargeOperations {
   withLongList(operation: Operation<unknown>, random: SeededRandom): Operation<unknown> {
     const lists = [...partsOf(operation, [])].filter(([, part]) => Array.isArray(part) && part.length > 0)
     if (lists.length === 0) return operation
+
     const [path, items] = random.pick(lists) as [Path, unknown[]]
     const bytesPerItem = operationBytes(operation, this.serializer).length / items.length
     for (const length of listLengths.filter((each) => each * bytesPerItem <= maxOperationBytes)) {
@@ -51,6 +54,7 @@ export class LargeOperations {
       const enlarged = this.accepted(replaced(operation, path, list))
       if (enlarged !== undefined) return enlarged
     }
+
     return operation
   }
 

@@ -28,19 +28,23 @@ export function randomLog(setup: StateMachineSetup, random: SeededRandom): Model
   const entries: LogEntry[] = []
   const queries = new Map<LogIndex, Uint8Array[]>()
   let time = 1_000_000
+
   const content = (index: LogIndex): LogContent => {
     if (open.length === 0 || random.chance(0.04)) {
       open.push(index)
       return { kind: 'register' }
     }
+
     const session = random.pick(open)
     if (random.chance(0.04)) {
       open.splice(open.indexOf(session), 1)
       return { kind: 'end', session, end: random.chance(0.5) ? 'closed' : 'expired' }
     }
+
     if (random.chance(0.05)) return { kind: 'tick', step: [0, 3_000, -2_000][index % 3]! }
     return { kind: 'command', session, operation: operationBytes(commandOf(index), setup.serializer) }
   }
+
   const commandOf = (index: LogIndex): Operation<unknown> => {
     for (let tries = 0; tries < 1000; tries++) {
       const operation = setup.operation(random, index)
@@ -49,9 +53,11 @@ export function randomLog(setup: StateMachineSetup, random: SeededRandom): Model
     }
     throw new RangeError('operation() returned a thousand queries in a row, but no command')
   }
+
   for (let index = 1; index <= setup.entries; index++) {
     time += random.chance(0.1) ? random.integer(2000) : random.integer(20)
     entries.push({ ...content(index), index, time })
   }
+
   return { entries, queries }
 }

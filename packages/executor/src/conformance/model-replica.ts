@@ -52,6 +52,7 @@ export class ModelReplica {
       },
       onTimerError: (error) => this.failures.push(errorText(error)),
     })
+
     if (snapshot !== undefined) this.install(snapshot)
   }
 
@@ -99,6 +100,7 @@ export class ModelReplica {
     this.time = entry.time
     this.events = []
     this.failures = []
+
     this.executor.advance(entry.time, entry.index)
     const result = this.run(entry)
     return { result: [result, ...this.failures].join('; '), events: this.events }
@@ -140,6 +142,7 @@ export class ModelReplica {
         `the answer to ${JSON.stringify(probe)} (${probe.constructor.name})`,
         this.query(operationBytes(probe, serializer)),
       )
+
     const timers = this.executor
       .scheduled()
       .map(({ due, interval, operation }) => `${due}+${interval}:${textOf(operationBytes(operation, serializer))}`)

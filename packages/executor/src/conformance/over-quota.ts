@@ -28,13 +28,16 @@ export function checkOverQuota(setup: StateMachineSetup, random: SeededRandom, d
   const length = lengthFactor * setup.entries
   const replica = new ModelReplica(setup, determinismGuard)
   for (const entry of randomLog({ ...setup, entries: length }, random).entries) replica.apply(entry)
+
   const apply = (content: LogContent, time: number = replica.time): unknown =>
     replica.apply({ ...content, index: replica.applied + 1, time })
   apply({ kind: 'register' })
   const newcomer = replica.applied
   const mustOwnNothing = replica.ownsNothing(newcomer)
+
   const filledBytes = replica.memoryBytes()
   const maxBytes = filledBytes + Math.max(filledBytes, minFilledBytes) / 20
+
   replica.isOverQuota = true
   for (let step = 1; step <= length; step++) {
     const session: SessionId = random.pick(replica.sessions)
@@ -43,10 +46,12 @@ export function checkOverQuota(setup: StateMachineSetup, random: SeededRandom, d
     else if (operation !== undefined && random.chance(0.6)) apply({ kind: 'command', session, operation })
     // Time leaps to the next timer, so that also the rare ones fire many times.
     else apply({ kind: 'tick' }, replica.nextDue === Infinity ? replica.time : Math.max(replica.time, replica.nextDue))
+
     assert.ok(
       !mustOwnNothing || replica.ownsNothing(newcomer),
       `a command that is always allowed over quota gave its session something to own, at entry ${replica.applied}`,
     )
+
     if (step % countInterval !== 0) continue
     const bytes = replica.memoryBytes()
     assert.ok(

@@ -16,6 +16,7 @@ export class Reference {
     this.log = log
     const replica = new ModelReplica(setup, determinismGuard)
     this.states.push(replica.state())
+
     for (const entry of log.entries) {
       this.outputs.push(replica.apply(entry))
       this.answers.set(entry.index, this.answersOf(replica, entry.index))
@@ -35,6 +36,7 @@ export class Reference {
   compareOutput(replica: ModelReplica, output: Output, subject: string): void {
     const index = replica.applied
     const expected = this.outputs[index - 1]!
+
     assert.equal(output.result, expected.result, `${subject}: the result of entry ${index} differs from that of the whole log`)
     assert.deepEqual(
       output.events,

@@ -38,6 +38,7 @@ const metered: readonly (readonly [object: object, name: string, cost: Cost])[] 
 export function countCharacters<Result>(run: () => Result): { readonly result: Result; readonly characters: number } {
   let characters = 0
   const originals = metered.map(([object, name]) => Reflect.get(object, name) as Method)
+
   for (const [at, [object, name, cost]] of metered.entries()) {
     const original = originals[at]!
     Reflect.set(object, name, function (this: unknown, ...values: unknown[]) {
@@ -46,6 +47,7 @@ export function countCharacters<Result>(run: () => Result): { readonly result: R
       return result
     })
   }
+
   try {
     return { result: run(), characters }
   } finally {

@@ -35,6 +35,7 @@ export function sharesState(one: StateMachine, other: StateMachine): boolean {
     const fields = owners.flatMap((owner) => Object.values(owner) as unknown[])
     return [...owners, ...fields.filter(isObject).filter(isSnapshottable)]
   }
+
   const targets = new Set(targetsOf(one))
   return targetsOf(other).some((target) => targets.has(target))
 }
@@ -46,8 +47,10 @@ export function sharesState(one: StateMachine, other: StateMachine): boolean {
 export function checkInitialState(create: () => StateMachine): void {
   const [one, other] = [create(), withShiftedClock(create)]
   if (isSnapshottable(one) || !Object.hasOwn(one, 'state')) return
+
   const path = stateFieldOf(one).initialDifference(stateFieldOf(other))
   if (path === undefined) return
+
   const [option, rule] = [`${one.constructor.name}.${path}`, 'must have the same initial value on every server']
   const advice = 'Set a time or a random value in a command instead, from commit.timeOfDay or from the input'
   throw new ConfigurationError(option, undefined, rule, `${option} ${rule}. ${advice}`)
@@ -64,12 +67,15 @@ function stateFieldOf(machine: StateMachine): StateField {
           + `is saved in snapshots (or give ${name} a snapshot() and an install(), or use defineResource)`
     throw new ConfigurationError(`${name}.state`, undefined, rule)
   }
+
   for (const [field, value] of Object.entries(machine) as [string, unknown][]) {
     // Skip a field that holds the executor (recognised by `stateHash`): it has `snapshot()` and `install()` too, but is no state.
     if (field === 'state' || !isObject(value) || !isSnapshottable(value) || 'stateHash' in value) continue
+
     const rule = `must be a property of ${name}.state, because no other field is saved in snapshots`
     throw new ConfigurationError(`${name}.${field}`, 'a field of its own', rule)
   }
+
   try {
     return new StateField(machine as StateMachine & { state: unknown })
   } catch (error) {

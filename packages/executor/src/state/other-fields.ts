@@ -27,12 +27,15 @@ export class OtherFields {
   private outline(): Outline {
     const outline = new Map<string, readonly unknown[]>()
     const { state } = this.machine
+
     for (const [name, value] of Object.entries(this.machine)) {
       if (name === 'state') continue
+
       // An install updates a plain `state` object in place, so a second reference to it stays valid.
       const mayChange = value === this.sessions || (value === state && isObject(state) && containerKind(state) === 'object')
       outline.set(name, mayChange ? [value] : outlineOf(value))
     }
+
     return outline
   }
 
@@ -42,6 +45,7 @@ export class OtherFields {
     return () => {
       const field = this.changedSince(before)
       if (field === undefined) return undefined
+
       const { name } = this.machine.constructor
       return `${description} changed ${name}.${field}, but snapshots hold only the field \`state\`. ${remedy(name)}`
     }

@@ -11,26 +11,32 @@ const maxBytes = 256
 export function sampleHash(root: unknown, maxValues: number): number {
   const queue = [root]
   let hash = 0
+
   const enter = (size: number, values: Iterable<unknown>): number => {
     for (const value of values) if (queue.push(value) > maxValues) break
     return size
   }
+
   const hashOf = (value: unknown): number => {
     if (typeof value === 'number') return hashNumber(value)
     if (typeof value === 'string') return hashText(value)
     if (typeof value === 'bigint') return hashNumber(Number(BigInt.asIntN(48, value)))
     if (typeof value !== 'object' || value === null) return value === true ? 1 : hashText(typeof value)
+
     if (ArrayBuffer.isView(value))
       return value.byteLength + hashBytes(new Uint8Array(value.buffer, value.byteOffset, Math.min(value.byteLength, maxBytes)))
     if (Array.isArray(value)) return enter(value.length, value)
     if (Symbol.iterator in value && 'size' in value) return enter(Number(value.size), value as Iterable<unknown>)
+
     const tag = Object.prototype.toString.call(value)
     if (tag === '[object Date]') return hashNumber((value as Date).getTime())
     // An error's fields depend on the version of Node.js, and a snapshot does not keep which of them are enumerable.
     if (tag === '[object Error]') return hashText(tag)
+
     const entries = Object.entries(value)
     return enter(entries.length, entries.slice(0, maxValues).flat())
   }
+
   for (let at = 0; at < queue.length && at < maxValues; at++) hash = mixHash(hash, hashOf(queue[at]))
   return hash
 }

@@ -12,6 +12,7 @@ export function withShiftedClock<T>(create: () => T): T {
     construct: (target, values, newTarget) =>
       Reflect.construct(target, values.length === 0 ? [now()] : values, newTarget) as object,
   })
+
   Reflect.set(globalThis, 'Date', shifted)
   try {
     return create()

@@ -64,11 +64,13 @@ export class StateField {
     this.machine = machine
     const { state } = machine
     this.isObject = isObject(state) && containerKind(state) === 'object' && !isSnapshottable(state)
+
     for (const [name, value] of Object.entries(this.properties)) {
       const isPart = isObject(value) && isSnapshottable(value)
       const chunks = isPart ? Array.from(value.snapshot(), (chunk) => new Uint8Array(chunk)) : [this.encode({ [name]: value })]
       this.declared.set(name, { isPart, chunks, hash: hashOf(value, isPart) })
     }
+
     this.encodePlainData()
   }
 
@@ -83,19 +85,23 @@ export class StateField {
     const { properties, machine } = this
     if (!isObject(properties) || containerKind(properties) !== 'object')
       throw new CaptureError(machine.constructor.name, 'state', 'it is no longer a plain object', 'Change its properties instead')
+
     const descriptors = Object.getOwnPropertyDescriptors(properties)
     const parts = new Set<unknown>()
     for (const name of this.declared.keys()) {
       if (!this.isPart(name)) continue
+
       const part: unknown = descriptors[name]?.value
       if (!isObject(part) || !isSnapshottable(part) || parts.has(part)) {
         const remedy = 'Keep the object that it had at first, and change the contents of that'
         throw new CaptureError(machine.constructor.name, this.pathOf(name), 'it no longer has a snapshot() of its own', remedy)
       }
+
       parts.add(part)
       // The placeholder keeps the order of the properties.
       descriptors[name]!.value = null
     }
+
     const plain = Object.defineProperties({}, descriptors)
     return this.encode(Object.isExtensible(properties) ? plain : Object.preventExtensions(plain))
   }
@@ -107,6 +113,7 @@ export class StateField {
     const parts = declared.filter((name) => this.isPart(name))
     const bytes = this.encodePlainData()
     const changed = declared.filter((name) => this.changeOf(name) !== 0)
+
     const snapshot = function* (): Generator<Uint8Array, void, undefined> {
       yield encodeExactly({ parts, declared, changed } satisfies Header, 'header')
       for (let at = 0; at < bytes.length; at += chunkBytes) yield bytes.subarray(at, at + chunkBytes)
@@ -123,8 +130,10 @@ export class StateField {
       unchanged = header.declared.filter((name) => this.declared.has(name) && !header.changed.includes(name))
       installables.push(...this.installPlainData(header, decodeExactly(joinBytes(rest))))
     }
+
     const installables: Installable[] = [{ install }]
     yield* installParts(installables, chunks)
+
     this.inherited.clear()
     for (const name of unchanged) this.inherited.set(name, hashOf(this.properties[name], this.isPart(name)))
   }
@@ -162,12 +171,14 @@ export class StateField {
   private installPlainData({ parts, declared, changed }: Header, plain: Properties): Installable[] {
     const { machine, properties } = this
     const descriptors = new Map<string, PropertyDescriptor>(Object.entries(Object.getOwnPropertyDescriptors(plain)))
+
     for (const name of declared) {
       if (this.declared.has(name) && this.isPart(name) === parts.includes(name)) continue
       if (this.declared.has(name) || changed.includes(name))
         throw new OutdatedCodeError(`'${name}' in the state of ${machine.constructor.name}`, 'a snapshot')
       descriptors.delete(name)
     }
+
     for (const [name, { isPart, chunks }] of this.declared) {
       if (!declared.includes(name)) {
         if (isPart) (properties[name] as Snapshottable).install(chunks)
@@ -176,10 +187,12 @@ export class StateField {
       }
       if (isPart) descriptors.get(name)!.value = properties[name]
     }
+
     const state: unknown = this.isObject
       ? refilled(properties, descriptors, Object.isExtensible(plain))
       : descriptors.get('state')?.value
     if (!Object.is(state, machine.state)) machine.state = state
+
     return parts.map((name) =>
       this.isPart(name) ? (this.properties[name] as Snapshottable) : { install: (own) => void [...own] },
     )

@@ -78,10 +78,12 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
 
   constructor(machine: M, options: StateMachineTesterOptions = {}) {
     checkOptions(options, optionRules, 'new StateMachineTester(options)')
+
     this.machine = machine
     this.serializer = options.serializer ?? new Serializer()
     const released: LogIndex[] = []
     this.released = released
+
     this.executor = new StateMachineExecutor(machine, {
       serializer: this.serializer,
       host: {
@@ -97,6 +99,7 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
         throw new Error(`the commit of entry ${index} was cleaned or released a second time`)
       },
     })
+
     this.upgrade(options.revision ?? this.executor.revision)
     if (options.snapshot !== undefined) this.install(options.snapshot)
   }
@@ -155,6 +158,7 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
     const isStepBack = timeOfDay - this.time < this.clockOffset.millis
     this.clockOffset = { millis: timeOfDay - this.time, since: this.time }
     this.executor.setClockOffset(this.clockOffset)
+
     this.entry(() => {
       if (isStepBack) this.executor.clockSteppedBack({ index: this.index, time: this.time })
       this.executor.advance(this.time, this.index)
@@ -182,11 +186,13 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
     this.clockOffset = clockOffset
     this.executor.setClockOffset(clockOffset)
     this.time = time
+
     for (const id of sessions) {
       const session = new TesterSession(id, this.serializer, this.run)
       this.sessions.set(id, session)
     }
     this.executor.restoreSessions(sessions)
+
     this.index = index
     this.executor.install(chunks)
   }
@@ -200,12 +206,14 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
 
   private readonly run: RunOperation = (operation, session) => {
     if (!session.isOpen) throw new RangeError(`session ${session.id} has ended`)
+
     const type = operationTypeOf(operation)
     const bytes = operationBytes(operation, this.serializer)
     const apply = (): EncodedResult =>
       operation instanceof Query
         ? this.executor.query(bytes, 0, bytes.length, this, session.id)
         : this.entry(() => this.executor.command(bytes, 0, bytes.length, this, session.id))
+
     try {
       const result = apply()
       return decodeResult(type, typeof result === 'string' ? latin1Bytes(result) : result, this.serializer)
@@ -219,6 +227,7 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
   private entry<T>(apply: () => T): T {
     this.index += 1
     const result = apply()
+
     const [error] = this.errors.splice(0)
     if (error instanceof Error) throw error
     if (error !== undefined) throw new Error('a timer or a session hook threw a value that is not an Error', { cause: error })

@@ -18,8 +18,10 @@ export class ChunkedSet<T> implements Iterable<T> {
   /** Adds an item that is not in the set. @returns its chunk, for {@link delete}. */
   add(item: T): number {
     if (this.chunks.get(this.last)?.size === maxChunkSize) this.last += 1
+
     let items = this.chunks.get(this.last)
     if (items === undefined) this.chunks.set(this.last, (items = new Set()))
+
     items.add(item)
     this.count += 1
     return this.last

@@ -104,6 +104,7 @@ export class MachineTimers {
     const due = dueAfter(typeof delay === 'number' ? delay : delay.delay, now)
     const interval = typeof delay === 'number' ? 0 : Math.ceil(delay.interval)
     if (!Number.isSafeInteger(interval) || interval < 0) throw new TypeError(invalidDelay)
+
     const timer = this.handle(operation)
     this.enqueue(timer, (fire) => this.queue.add(due, interval, fire, this.lane(false)))
     return timer
@@ -128,6 +129,7 @@ export class MachineTimers {
     const date = Math.ceil(timeOfDay)
     if (!Number.isSafeInteger(date)) throw new TypeError('the time of day must be a finite number of milliseconds since 1970')
     if (date <= now + this.clockOffset.millis) return this.add(1, operation, now)
+
     const timer = this.handle(operation)
     this.enqueue(timer, (fire) => this.queue.add(date, 0, fire, this.lane(true)))
     return timer
@@ -201,6 +203,7 @@ export class MachineTimers {
       if (same === undefined) handles.set(key(timer), [timer])
       else same.push(timer)
     }
+
     this.clear()
     this.queue = this.shared
     for (const timer of [...captured].sort((a, b) => a.order - b.order)) this.restore(timer, handles.get(key(timer))?.shift())
@@ -233,6 +236,7 @@ export class MachineTimers {
       else this.hash = (this.hash - timer.hashAt(due) + timer.hashAt(queued.due)) | 0
       this.fire(timer.operation, due, index)
     })
+
     timer.queued = queued
     timer.chunk = this.own.add(timer)
     this.bytes += timerBytes + memoryOf(timer.operation)

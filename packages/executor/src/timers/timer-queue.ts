@@ -124,9 +124,11 @@ export class TimerQueue {
     lane: TimerLane = new TimerLane(false),
   ): QueuedTimer {
     assert(Number.isSafeInteger(due) && Number.isSafeInteger(interval) && interval >= 0, 'a timer is due at an integer time')
+
     const timer: QueuedTimer = { due, isByDate: lane.isByDate, order, interval, fire, lane, place: -1 }
     this.nextOrder = Math.max(this.nextOrder, order + 1)
     this.count += 1
+
     lane.timers.put(timer)
     this.sort(lane)
     return timer
@@ -153,14 +155,17 @@ export class TimerQueue {
   fireDue(time: number, index: LogIndex, failed: (error: unknown) => void, withLate: boolean = true): void {
     const fired = new Set<TimerLane>()
     let total = withLate ? 0 : entryWork
+
     for (let lane = this.first(withLate); lane !== undefined && this.dueOf(lane) <= time; lane = this.first(total < entryWork)) {
       const work = this.fireFirst(lane, time, index, failed)
       if (lane.rules.mayBeLate !== true) continue
+
       fired.add(lane)
       total += work
       lane.work += work
       this.sort(lane)
     }
+
     for (const lane of fired) {
       lane.work = 0
       this.sort(lane)
@@ -182,6 +187,7 @@ export class TimerQueue {
     lane.rules.before?.()
     const timer = lane.timers.first!
     const due = this.dueOf(lane)
+
     if (timer.interval === 0) this.cancel(timer)
     else {
       // Reschedule a repeating timer before it fires, so that its own handler can cancel it.
@@ -189,6 +195,7 @@ export class TimerQueue {
       lane.timers.put(timer)
       this.sort(lane)
     }
+
     const { steps } = this.work
     this.work.begin()
     this.lateness = time - due
@@ -201,6 +208,7 @@ export class TimerQueue {
       this.lateness = 0
       this.firing = undefined
     }
+
     const work = timerWork + this.work.used
     this.timerUnits += work - (this.work.steps - steps)
     return work
@@ -212,6 +220,7 @@ export class TimerQueue {
     const heap = lane.isByDate ? lanes.byDate : lanes.byDelay
     const { first } = lane.timers
     if (first === undefined || lane.work >= sliceWork) return void heap.remove(lane)
+
     lane.due = first.due
     lane.order = first.order
     heap.put(lane)

@@ -64,28 +64,34 @@ export function isValidCalendar({ every, seconds, minutes, hours, days, months, 
 export function firstOccurrence(calendar: Calendar, from: number): number {
   const { every, hours } = calendar
   if (every !== 0) return Math.min(never, Math.ceil(from / every) * every)
+
   const offsets = calendar.offsets.length > 0 ? calendar.offsets : [{ at: 0, seconds: 0 }]
   let earliest = from
   for (const [n, { at, seconds }] of offsets.entries()) {
     const end = offsets[n + 1]?.at ?? never
     if (end <= earliest) continue
+
     const offset = seconds * 1000
     const start = n === 0 ? 0 : at
     const before = n === 0 || hours.length === 24 ? offset : offsets[n - 1]!.seconds * 1000
     const lowest = from <= start ? start + before : Math.max(from + offset, start + before)
     const local = firstLocal(calendar, lowest)
     if (local === undefined) return never
+
     const date = Math.max(start, local - offset)
     if (date < end) return date
+
     // UTC offsets differ by less than two days, so offset periods that end over two days before `date` can be skipped.
     earliest = date - 2 * day
   }
+
   return never
 }
 
 /** The last occurrence at or before `until`, by binary search. @param first a known occurrence at or before `until`. */
 export function lastOccurrence(calendar: Calendar, first: number, until: number): number {
   if (firstOccurrence(calendar, first + 1) > until) return first
+
   let [found, above] = [first, until + 1]
   while (found + 1 < above) {
     const middle = found + Math.ceil((above - found) / 2)
@@ -104,10 +110,12 @@ function firstLocal(calendar: Calendar, from: number): number | undefined {
       midnight = Date.UTC(date.getUTCFullYear(), date.getUTCMonth() + 1)
       continue
     }
+
     const second = hasDay(calendar, date) ? firstSecond(calendar, Math.ceil((from - midnight) / 1000)) : undefined
     if (second !== undefined) return midnight + second * 1000
     midnight += day
   }
+
   return undefined
 }
 
@@ -130,5 +138,6 @@ function firstSecond({ hours, minutes, seconds }: Calendar, from: number): numbe
       if (second !== undefined) return start + second
     }
   }
+
   return undefined
 }

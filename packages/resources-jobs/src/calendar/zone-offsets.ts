@@ -19,6 +19,7 @@ const cache = new Map<string, readonly ZoneOffset[]>()
  */
 export function zoneOffsets(timeZone: string, now: number): readonly ZoneOffset[] {
   if (timeZone === 'UTC') return []
+
   const year = new Date(now).getUTCFullYear()
   const key = `${year} ${timeZone}`
   if (cache.size === maxCachedZones) cache.clear()
@@ -30,17 +31,21 @@ function findOffsets(timeZone: string, year: number): ZoneOffset[] {
   const offsetAt = offsetsOf(timeZone)
   const [start, end] = [Date.UTC(year, 0), Date.UTC(year + 11, 0)]
   const offsets = [{ at: 0, seconds: offsetAt(start) }]
+
   for (let probe = start + probeInterval; probe < end; probe += probeInterval) {
     const { seconds } = offsets.at(-1)!
     if (offsetAt(probe) === seconds) continue
+
     let [before, after] = [probe - probeInterval, probe]
     while (after - before > minute) {
       const middle = before + Math.floor((after - before) / minute / 2) * minute
       if (offsetAt(middle) === seconds) before = middle
       else after = middle
     }
+
     offsets.push({ at: after, seconds: offsetAt(after) })
   }
+
   return offsets
 }
 
@@ -52,6 +57,7 @@ function offsetsOf(timeZone: string): (date: number) => number {
   } catch {
     throw new ConfigurationError('timeZone', timeZone, "must be the name of a time zone, such as 'Europe/Lisbon'")
   }
+
   return (date) => {
     const [, sign = '+', hours = '0', minutes = '0'] = /GMT([+-])(\d\d):(\d\d)/.exec(format.format(date)) ?? []
     const seconds = Number(hours) * 3600 + Number(minutes) * 60

@@ -324,6 +324,7 @@ export class Attempt implements JobControls, StepOwner {
     const { queue } = this.host
     if (this.steps !== undefined) await this.steps.saving
     if (report.result === '') return queue.submitWithRetry(new Finish(report))
+
     try {
       return await queue.submitWithRetry(new FinishWithResult(report), true)
     } catch (error) {
@@ -337,6 +338,7 @@ export class Attempt implements JobControls, StepOwner {
     if (this.pause !== undefined) return this.reportOf('snoozed')
     // The handler has read its signal, and the signal has fired. It may have returned early, so do not count it as completed.
     if (this.controller?.signal.aborted === true) return this.reportOf(this.interruptedAs)
+
     try {
       return this.completedWith(result)
     } catch (error) {
@@ -405,6 +407,7 @@ export class Attempt implements JobControls, StepOwner {
   private sendProgressSoon(): void {
     const { queue } = this.host
     if (this.isOver || this.isReleased) return
+
     this.progressTimer ??= queue.context.after(progressInterval, () => {
       const { id, token, progress } = this
       // Send the next progress update only after this response, so that updates do not pile up during an outage.

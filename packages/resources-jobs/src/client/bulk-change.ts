@@ -23,6 +23,7 @@ export async function changeAll(
     && (age === 0 || since <= timeOfDay - age)
     && spec.name === (name ?? spec.name)
     && spec.group === (group ?? spec.group)
+
   let count = 0
   for (let after = 0; after < last;) {
     const page = await list({ state, after, limit: pageLength, reverse: false, isBrief: true })
@@ -31,5 +32,6 @@ export async function changeAll(
     count += changed.filter(Boolean).length
     after = page.hasMore ? jobs.at(-1)!.position : last
   }
+
   return count
 }

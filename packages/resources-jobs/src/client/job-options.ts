@@ -75,6 +75,7 @@ function nested(rules: Readonly<Record<string, OptionRule>>): OptionRule {
     const names = Object.keys(rules)
     if (Object.prototype.toString.call(value) !== '[object Object]')
       throw new ConfigurationError(option, value, `must be an object with any of: ${names.join(', ')}`)
+
     for (const [name, field] of Object.entries(value as object)) {
       if (field === undefined) continue
       if (names.includes(name)) rules[name]!(`${option}.${name}`, field)
@@ -204,6 +205,7 @@ export function specOf(data: string, options: JobOptions): JobSpec {
   const delay = backoff?.delay ?? 1_000
   if (key === '' && keyTtl > 0) throw new ConfigurationError('keyTtl', keyTtl, 'requires the key option')
   if (atMostOnce && attempts !== 1) throw new ConfigurationError('attempts', attempts, 'must be 1 or omitted with atMostOnce')
+
   return {
     data,
     name,
@@ -230,6 +232,7 @@ export function inputOf(data: string, options: JobOptions): JobInput {
   if (delay !== undefined && runAt !== undefined) throw new ConfigurationError('runAt', runAt, 'cannot be combined with delay')
   if (key === undefined && onDuplicate === 'replace')
     throw new ConfigurationError('onDuplicate', onDuplicate, 'requires the key option')
+
   return {
     spec: specOf(data, options),
     delay: Math.max(0, Math.ceil(delay ?? 0)),
@@ -242,6 +245,7 @@ export function inputOf(data: string, options: JobOptions): JobInput {
 /** @throws {ConfigurationError} */
 export function settingsChangeOf(change: JobQueueSettingsChange): SettingsChange {
   checkOptions(change ?? null, settingsRules, 'configure(settings)')
+
   const { globalConcurrency, groupConcurrency, orderedGroups, rateLimit, groupRateLimit, retention } = change
   const stored = (limit: number | undefined): number | undefined => (limit === Infinity ? unlimited : limit)
   return {

@@ -59,6 +59,7 @@ export function infoOf<T, R>(context: ResourceContext, { job, steps, session }: 
     readableValue<V>(context, encoded, (cause) => {
       decodeFailure ??= { path: context.path, key: id, bytes: opaqueBytes(encoded), error: cause }
     })
+
   const info = {
     id,
     name: optionalText(spec.name),
@@ -83,5 +84,6 @@ export function infoOf<T, R>(context: ResourceContext, { job, steps, session }: 
     error: error === '' ? undefined : decodeError(error),
     result: state === 'completed' ? decoded<R>(output) : undefined,
   }
+
   return decodeFailure === undefined ? info : { ...info, decodeFailure }
 }

@@ -53,19 +53,23 @@ function calendarOf(cron: string): Calendar {
       .trim()
       .split(/\s+/)
       .map((field) => field.split(','))
+
     // Handle `L` (last day of the month) here, not in the cron parser. If `L` was the only day, pass a dummy that is ignored
     // below.
     const dayItems = fields.at(-3) ?? []
     const numbered = dayItems.filter((item) => item.toUpperCase() !== 'L')
     const hasLastDay = numbered.length < dayItems.length
     if (hasLastDay) fields[fields.length - 3] = numbered.length === 0 ? ['1'] : numbered
+
     const unknown = fields.flat().find((item) => !knownItem.test(item))
     if (unknown !== undefined) throw new RangeError(`'${unknown}' is not supported`)
+
     // The parser refuses `0/15`, which means `0-59/15`.
     const texts = fields.map((items, at) =>
       items.map((item) => item.replace(/^(\w+)\//, `$1-${lastValues.at(at - fields.length)}/`)),
     )
     const pattern = new CronPattern(texts.join(' '), undefined, { mode: '5-or-6-parts' })
+
     const days = hasLastDay && numbered.length === 0 ? [] : chosen(pattern.day).map((day) => day + 1)
     calendar = {
       ...emptyCalendar,
@@ -79,6 +83,7 @@ function calendarOf(cron: string): Calendar {
   } catch (error) {
     throw new ConfigurationError('cron', cron, `must be a cron expression (${(error as Error).message})`)
   }
+
   if (firstOccurrence(calendar, 0) === never) throw new ConfigurationError('cron', cron, 'must match at least one date')
   return calendar
 }

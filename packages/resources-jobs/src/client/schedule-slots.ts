@@ -27,8 +27,10 @@ export async function withSlot(
 ): Promise<void> {
   const slots = slotsByClient.get(context.client) ?? { active: 0, waiting: new Set() }
   slotsByClient.set(context.client, slots)
+
   if (slots.active < maxConcurrency) slots.active += 1
   else await waitForSlot(slots, context, signal)
+
   try {
     await run()
   } finally {
@@ -50,6 +52,7 @@ function waitForSlot({ waiting }: Slots, context: ResourceContext, signal: Abort
       waiting.delete(start)
       reject(new AbortedError('the call was aborted', { outcome: 'not-applied', cause: signal?.reason }))
     }
+
     if (signal?.aborted === true) return abort()
     const aborting = signal && context.onAbort(signal, abort)
     waiting.add(start)

@@ -28,10 +28,13 @@ export async function setSchedule(
   const { spec: old, timeOfDay } = await calls.read()
   const spec = { name, ...parsed, calendar: { ...parsed.calendar, offsets: zoneOffsets(parsed.timeZone, timeOfDay) }, job }
   if (old !== undefined && bytesOf(old) === bytesOf(spec)) return
+
   await calls.write(spec)
+
   // Warn only about a real change. The stored time zone offsets change every year, although the schedule is the same.
   if (old === undefined || bytesOf({ ...old, calendar: { ...old.calendar, offsets: spec.calendar.offsets } }) === bytesOf(spec))
     return
+
   const [before, after] = [old, spec].map((one) => JSON.stringify(scheduleOf(one)))
   const isSameJob = bytesOf({ ...spec, job: old.job }) === bytesOf(spec)
   logger.warn(

@@ -25,14 +25,17 @@ export async function startWorker<T, R>(
 ): Promise<JobWorker> {
   checkCallback('work(handler)', handler)
   checkOptions(options, workRules, 'work(options)')
+
   const queue = new QueueConnection(resource)
   const { context, client } = queue
   if (client.closing.aborted || client.stopping.aborted)
     throw new ClosedError('the client is closing or closed', { outcome: 'not-applied' })
+
   const { sessionTimeout } = client
   const { concurrency = 1, lockDuration = Math.max(defaultLockDuration, sessionTimeout), onCompleted, onFailed } = options
   if (lockDuration < sessionTimeout)
     throw new ConfigurationError('lockDuration', lockDuration, `must be at least the session timeout, ${sessionTimeout} ms`)
+
   const worker = withoutAsyncContext(() => new Worker(queue, handler, { concurrency, lockDuration, onCompleted, onFailed }))
   try {
     if (!context.isCreationPending) await submit(worker.registration())
@@ -40,11 +43,13 @@ export async function startWorker<T, R>(
     void worker.close()
     throw error
   }
+
   if (worker.isOpen && noteWorker(queue, worker))
     context.logger.warn(
       `this client already has a worker for '${context.path}', and both will receive jobs. After a hot reload the old one `
         + 'still runs the old code, so close it first. To run more jobs at once, use the concurrency option',
     )
+
   return worker
 }
 
@@ -53,9 +58,11 @@ function noteWorker<T, R>({ client, context: { path } }: QueueConnection, worker
   const byPath = ((client as ClientWithWorkers)[workersKey] ??= new Map())
   const workers = byPath.get(path) ?? new Set()
   byPath.set(path, workers.add(worker))
+
   worker.onClose = () => {
     workers.delete(worker)
     if (workers.size === 0) byPath.delete(path)
   }
+
   return workers.size > 1
 }

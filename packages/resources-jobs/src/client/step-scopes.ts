@@ -21,6 +21,7 @@ export class StepScopes {
     const { storage, running } = this
     const scope: Scope = { attempt }
     running.add(scope)
+
     try {
       const value = await (storage === undefined ? fn() : storage.run(scope, fn))
       if (scope.refusal !== undefined) throw scope.refusal.error

@@ -33,6 +33,7 @@ function plainErrorOf(thrown: unknown, length: number, depth: number): JobError 
   const { name, message, code, stack, cause, errors } = Object(thrown) as Record<string, unknown>
   if (typeof message !== 'string')
     return { name: 'Error', message: typeof thrown === 'string' ? cut(thrown, length) : cut(formatValue(thrown, length), length) }
+
   // An `AggregateError`, as from a refused connection, often has an empty message. Use its first error as the cause.
   const inner: unknown = cause ?? (Array.isArray(errors) ? errors[0] : undefined)
   return {

@@ -34,6 +34,7 @@ export class Tracing {
       onEnd: (callback) => void callbacks.push(callback),
     }
     this.channel.publish(event)
+
     const traceContext = isText(event.traceContext, limits.traceContextBytes) ? event.traceContext : ''
     return {
       inputs: inputs.map((input) =>
@@ -53,6 +54,7 @@ export class Tracing {
   ): { readonly run: () => unknown; readonly end: (end: JobProcessEnd) => void } {
     const callbacks: ((end: JobProcessEnd) => void)[] = []
     let run = handler
+
     this.channel.publish({
       type: 'process',
       queue: this.context.path,
@@ -63,6 +65,7 @@ export class Tracing {
       },
       onEnd: (callback) => void callbacks.push(callback),
     } satisfies JobProcessEvent)
+
     return { run, end: (end) => this.notify(callbacks, end) }
   }
 

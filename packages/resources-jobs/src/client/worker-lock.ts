@@ -44,6 +44,7 @@ export class WorkerLock {
     this.lease = this.context.lease
     this.leaseEnd = this.context.onLeaseEnd(() => this.leaseEnded())
     if (!this.isHeld) return
+
     this.timer?.cancel()
     this.isLost = false
   }
@@ -58,10 +59,12 @@ export class WorkerLock {
     const { context } = this
     this.timer?.cancel()
     if (context.client.isClosed) return
+
     this.timer = context.after(Math.max(0, trustedPart * this.duration - context.millisSinceLastAck), () => {
       this.isLost = true
       this.events.lost()
     })
+
     this.events.suspended()
   }
 }

@@ -88,6 +88,7 @@ export class Worker<T, R> implements JobWorker {
     this.handler = handler
     this.settings = settings
     this.name = { origin: client.sessionId, number: context.nextRequest() }
+
     this.host = {
       queue,
       log: new WorkerLog(context),
@@ -96,12 +97,14 @@ export class Worker<T, R> implements JobWorker {
       completed: (attempt) => this.completed(attempt),
     }
     this.lock = new WorkerLock(context, settings.lockDuration, { suspended: () => this.sync(), lost: () => this.lockLost() })
+
     this.listeners = [
       context.onAnswer(this.name.number, (event) => this.handleEvent(event)),
       context.onGap(() => this.sync()),
       context.onAbort(client.closing, () => void this.close()),
       context.onAbort(client.stopping, () => this.clientStopping()),
     ]
+
     // `startWorker` is about to register the worker in this session. Confirm now, because jobs may arrive before the response.
     if (!context.isCreationPending) this.lock.confirm()
   }
@@ -122,10 +125,12 @@ export class Worker<T, R> implements JobWorker {
       { timeout: (option, value) => checkDuration(option, value, { allowInfinity: true, allowZero: true }) },
       'close(options)',
     )
+
     const { timeout = Infinity } = options
     const { context } = this.queue
     const closing = (this.closing ??= withoutAsyncContext(() => this.drain()))
     if (timeout === Infinity) return closing
+
     const interrupt = (): void => this.interruptAll(new ClosedError('the worker is closing, and its timeout is about to expire'))
     return new Promise((resolve) => {
       const timers = [context.after(timeout - Math.min(stopNotice, timeout / 2), interrupt), context.after(timeout, resolve)]
@@ -148,12 +153,14 @@ export class Worker<T, R> implements JobWorker {
   private handleEvent(event: unknown): void {
     const job = given.match(event)?.value
     if (job !== undefined) return this.accept(job, job.assignment && decodeField(assignmentField, job.assignment))
+
     const { path } = this.queue.context
     const [stop, release] = [stopped.match(event)?.value, released.match(event)?.value]
     if (stop !== undefined) this.attempts.get(stop.token)?.stop(stop.stop)
     else if (release !== undefined) this.released(this.attempts.get(release.token), release.state)
     else if (deletion.match(event) !== undefined) this.failed(new ResourceDeletedError(path))
     else if (redacted.match(event) !== undefined) this.failed(new ForbiddenError(`this client is not allowed to read '${path}'`))
+
     this.startWaiting()
   }
 
@@ -206,6 +213,7 @@ export class Worker<T, R> implements JobWorker {
       this.abandoned -= 1
       this.sync()
     }
+
     this.startWaiting()
     this.checkClosing?.()
   }
@@ -225,6 +233,7 @@ export class Worker<T, R> implements JobWorker {
       this.unreported.add(attempt.token)
       this.failed(error)
     }
+
     this.attempts.delete(attempt.token)
     this.checkClosing?.()
   }
@@ -235,6 +244,7 @@ export class Worker<T, R> implements JobWorker {
     const { failure, interruption, result } = attempt
     const job = attempt.job as Job<T> | undefined
     if (job === undefined) return
+
     const willRetry = failure !== undefined && (state === 'waiting' || state === 'retrying')
     if (state === 'completed' && onCompleted !== undefined) void this.call('onCompleted', () => onCompleted(job, result as R))
     else if ((state === 'failed' || willRetry) && onFailed !== undefined)
@@ -277,14 +287,17 @@ export class Worker<T, R> implements JobWorker {
   private abandon(attempt: Attempt): void {
     attempt.interrupt(new LockLostError(`this worker no longer holds ${attempt.description}`), 'stalled')
     if (attempt.job === undefined || !this.leavePlace(attempt)) return
+
     attempt.abandon()
     this.attempts.delete(attempt.token)
     this.abandoned += 1
+
     const consequence =
       this.abandoned > maxAbandoned
         ? `with more than ${maxAbandoned} abandoned handlers, it still counts toward concurrency`
         : 'it no longer counts toward concurrency'
     this.host.log.warn(`the handler of ${attempt.description} was abandoned because it did not finish in time; ${consequence}`)
+
     this.sync()
     this.startWaiting()
     this.checkClosing?.()
@@ -307,6 +320,7 @@ export class Worker<T, R> implements JobWorker {
 
   private async syncUntilDone(): Promise<void> {
     this.isSyncing = true
+
     while (this.needsSync && this.stage !== 'closed') {
       this.needsSync = false
       try {
@@ -317,6 +331,7 @@ export class Worker<T, R> implements JobWorker {
       }
       if (this.needsSync) await this.client.backoff()
     }
+
     this.isSyncing = false
   }
 
@@ -325,21 +340,26 @@ export class Worker<T, R> implements JobWorker {
     const known = [...this.attempts.values()]
     let held = await queue.submit(new ReadAttempts(name))
     const { sessionId } = client
+
     if (held === undefined || this.abandoned !== this.registeredAbandoned) {
       // A closing worker without jobs does not need to register again.
       if (this.stage !== undefined && this.attempts.size === 0) return
+
       if (held === undefined) cover('worker.claimed')
       const registration = this.registration()
       await queue.submit(registration)
       this.registeredAbandoned = registration.input.abandoned
       if (this.stage !== undefined) await queue.submit(new StopWorker({ ...name, stage: this.stage }))
+
       // Give back jobs that were assigned before the cluster learned that abandoned handlers have reduced the capacity.
       if (this.running.size >= this.places && this.abandoned > maxAbandoned)
         for (const attempt of this.waiting) this.giveBack(attempt)
       held = await queue.submit(new ReadAttempts(name))
     }
+
     // If the session has changed meanwhile, stop here: `onGap` fires for the new session and triggers another sync.
     if (client.sessionId !== sessionId || this.stage === 'closed') return
+
     this.catchUp(known, held ?? [])
     // If another sync is due, as after the lease has ended, unchecked attempts may have arrived. Do not confirm the lock yet.
     if (!this.needsSync) this.lock.confirm()
@@ -357,6 +377,7 @@ export class Worker<T, R> implements JobWorker {
       }
       this.attempts.get(one.token)?.stop(one.stop)
     }
+
     for (const attempt of known) {
       if (!tokens.has(attempt.token) || attempt.isOver) continue
       if (attempt.isCompleting) this.abandonLater(attempt)
@@ -368,25 +389,31 @@ export class Worker<T, R> implements JobWorker {
   private async drain(): Promise<void> {
     const { queue, name, lock } = this
     const workDone = this.client.beginWork(true)
+
     this.stage = 'draining'
     this.onClose?.()
     void queue.release(new StopWorker({ ...name, stage: 'draining' }))
+
     await new Promise<void>((resolve) => {
       this.checkClosing = () => {
         // With the lock lost, the cluster may be unreachable for long. Let `close` resolve; reporting continues in the
         // background.
         if (lock.isLost && this.running.size === 0) resolve()
         if (this.attempts.size > 0 || this.stage === 'closed') return
+
         this.stage = 'closed'
         lock.close()
         for (const listener of this.listeners) listener.close()
+
         // `closed` would tell the queue that the worker's remaining jobs never started, and an `atMostOnce` job would run again.
         const stage = this.unreported.size === 0 ? 'closed' : 'interrupted'
         void queue.release(new StopWorker({ ...name, stage })).then(resolve)
       }
+
       this.startWaiting()
       this.checkClosing()
     })
+
     workDone()
   }
 

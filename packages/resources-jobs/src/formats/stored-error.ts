@@ -24,6 +24,7 @@ export function withNameOnly(stored: string): string {
 export function decodeError(stored: string): JobError {
   const end = stored.indexOf('\n')
   if (end < 0) return { name: stored, message: '' }
+
   const name = stored.slice(0, end)
   try {
     return { ...checked(JSON.parse(stored.slice(end + 1)), 0), name }

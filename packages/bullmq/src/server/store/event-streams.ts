@@ -72,14 +72,17 @@ export class EventStreams {
   append(queue: Queue, isOverQuota: boolean): void {
     const { events } = queue
     const { subscribers } = this.owner
+
     for (let at = 0; at < events.length;) {
       const first = at
       let text = events[at++]!
       while (at < events.length && text.length + events[at]!.length <= limits.pageLength) text += events[at++]!
+
       const batch = { id: this.owner.next(), count: at - first, text }
       subscribers.publish(emitted.of(batch), emittedTopic(queue.name))
       if (!isOverQuota && queue.exists) this.store(queue, batch)
     }
+
     events.length = 0
   }
 
@@ -106,19 +109,23 @@ export class EventStreams {
       batches.push(batch)
       length += batch.text.length
     }
+
     return { batches, hasMore: false }
   }
 
   /** Stores a batch and makes room for it. It is kept even if it exceeds the limits alone, so that listeners can read it. */
   private store(queue: Queue, batch: EventBatch): void {
     const { name, record } = queue
+
     if (record.stream === 0) this.byAge.set((record.stream = batch.id), name)
     this.batches.set(record.stream, batch, batch.id)
     const bytes = this.count(queue, batch, 1)
+
     const maxLength = queue.setting('opts.maxLenEvents') ?? defaultMaxLength
     if (record.eventCount > maxLength + slack) this.trim(queue, maxLength)
     if (record.eventBytes > maxQueueBytes) this.dropWhile(queue, () => record.eventBytes > Math.max(maxQueueBytes, bytes))
     while (this.totalBytes > Math.max(maxTotalBytes, bytes)) this.dropOldest()
+
     if (this.totalBytes > watchedBytes) this.watchEnd = this.owner.time + watchDuration
   }
 
@@ -132,11 +139,13 @@ export class EventStreams {
     const { name, record } = queue
     let oldest = this.oldestOf(queue)
     if (oldest === undefined) return
+
     this.byAge.delete(oldest.id)
     for (; oldest !== undefined && mayDrop(oldest); oldest = this.oldestOf(queue)) {
       this.batches.delete(record.stream, oldest.id)
       this.count(queue, oldest, -1)
     }
+
     if (oldest === undefined) record.stream = 0
     else this.byAge.set(oldest.id, name)
   }

@@ -81,6 +81,7 @@ export class JobTable implements Snapshottable, MemoryUser {
     let index = this.queues.get(job.queue)
     if (index === undefined) this.queues.set(job.queue, (index = { byId: new KeyTable(), lists: jobStates.map(() => undefined) }))
     index.byId.set(job.id, job)
+
     const at = jobStates.indexOf(job.state)
     if (index.lists[at] === undefined) this.listCount += 1
     index.lists[at] ??= new NumberMap(storedJobField, notMeasured)

@@ -90,18 +90,22 @@ export class Store {
   /** Ends a command: stores its queues and their events, and wakes workers. */
   commit(): void {
     const { isOverQuota } = this.executor
+
     // Events come first, because making room for them may change the record of any queue.
     for (const queue of this.opened.values()) this.streams.append(queue, isOverQuota)
     if (isOverQuota) this.streams.shed()
+
     for (const queue of this.opened.values()) {
       const { name, record } = queue
       const readyAt = this.readyAt(queue)
       if (readyAt !== record.readyAt) this.subscribers.publish(ready.of(readyAt), readyTopic(name))
       record.readyAt = readyAt
       this.limitersEnd = Math.max(this.limitersEnd, record.limiterEnd)
+
       if (queue.exists) this.queues.set(name, record)
       else this.queues.delete(name)
     }
+
     this.opened.clear()
   }
 
