@@ -52,8 +52,8 @@ export class ChunkPool {
     // A chunk larger than the largest size class was allocated with an exact size, and is not pooled.
     if (minChunkBytes * 2 ** classed !== size) return
 
-    const idle = (this.#idle[classed] ??= [])
-    idle.push(chunk)
+    this.#idle[classed] ??= []
+    this.#idle[classed].push(chunk)
     this.#idleBytes += size
   }
 }

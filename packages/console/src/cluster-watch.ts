@@ -60,7 +60,8 @@ export class ClusterWatch {
     viewer('history', this.history.view)
 
     if (this.admin === undefined) {
-      const admin = (this.admin = this.newClient())
+      const admin = this.newClient()
+      this.admin = admin
       // All viewers share the polling loop, so it must not inherit one request's async context.
       withoutAsyncContext(() => this.poll(admin, 0))
     }

@@ -171,7 +171,8 @@ class ConsoleServer {
     if (this.viewers === 0) return refuse(response, 503, 'the console is not connected to the cluster: reload the page')
 
     const text = (parameter: string): string => query.get(parameter) ?? ''
-    const [path, id] = [text('path'), Number(text('id'))]
+    const path = text('path')
+    const id = Number(text('id'))
 
     if (name === 'job') return sendJson(response, api.job(path, id))
     if (name === 'counts') return sendJson(response, api.counts(path))

@@ -82,7 +82,10 @@ export class JobsApi {
   }
 
   private async queue(path: string): Promise<DistributedJobQueue> {
-    const queue = await (await (this.client ??= withoutAsyncContext(() => this.open()))).get(path, DistributedJobQueue)
+    this.client ??= withoutAsyncContext(() => this.open())
+    const client = await this.client
+
+    const queue = await client.get(path, DistributedJobQueue)
     if (queue === undefined) throw new ConfigurationError('path', path, 'must be the path of a job queue')
     return queue
   }

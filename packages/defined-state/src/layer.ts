@@ -33,7 +33,8 @@ export class Layer implements StateView {
   nextKey(from: string): string | undefined {
     const other = this.nextKeyBelow(from)
     if (this.writes.size === 0) return other
-    const own = (this.sorted ??= sortedKeysOf(this.writes)).next(from, true)
+    this.sorted ??= sortedKeysOf(this.writes)
+    const own = this.sorted.next(from, true)
     return own === undefined || (other !== undefined && other < own) ? other : own
   }
 
@@ -54,7 +55,8 @@ export class Layer implements StateView {
     let key = this.below.nextKey(from)
     if (key === undefined || this.writes.get(key) !== null) return key
 
-    const runs = (this.deletedThrough ??= new Map<string, string>())
+    this.deletedThrough ??= new Map<string, string>()
+    const runs = this.deletedThrough
     const passed: string[] = []
     let last = key
     while (key !== undefined && this.writes.get(key) === null) {

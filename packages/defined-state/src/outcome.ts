@@ -47,11 +47,13 @@ export function encodeOutcome({ base, stamp, writes, events, result, hasFailed }
 /** Reads an outcome. The result does not refer to the bytes. @throws {RangeError} when it is malformed. */
 export function readOutcome(bytes: Uint8Array, start: number, end: number): HandlerOutcome {
   const input = new OpaqueReader(bytes, start, end)
-  const [base, stamp] = [input.varint(), input.varint()]
+  const base = input.varint()
+  const stamp = input.varint()
 
   const writes = new Map<string, string | null>()
   for (let left = input.varint(); left > 0; left--) {
-    const [key, size] = [input.text(), input.varint()]
+    const key = input.text()
+    const size = input.varint()
     const at = input.skip(Math.max(0, size - 1))
     writes.set(key, size === 0 ? null : latin1FromBytes(bytes, at, at + size - 1))
   }
@@ -67,7 +69,8 @@ export function readOutcome(bytes: Uint8Array, start: number, end: number): Hand
 export function bytesOfChanges({ writes, events }: Changes): number {
   let bytes = 0
   for (const [key, value] of writes) {
-    const [keyBytes, size] = [utf8Length(key), value?.length ?? 0]
+    const keyBytes = utf8Length(key)
+    const size = value?.length ?? 0
     bytes += varintLength(keyBytes) + keyBytes + varintLength(size + 1) + size
   }
 

@@ -30,12 +30,14 @@ export class Restore extends Command {
 
 /** Packs writes into commands, keeping their order. */
 export function* restoreCommands(writes: Iterable<readonly [string, string]>): Generator<Restore, void, undefined> {
-  let [batch, bytes] = [new Map<string, string>(), 0]
+  let batch = new Map<string, string>()
+  let bytes = 0
   for (const [key, value] of writes) {
     const size = bytesPerWrite + key.length + value.length
     if (batch.size > 0 && bytes + size > batchBytes) {
       yield new Restore(batch)
-      ;[batch, bytes] = [new Map<string, string>(), 0]
+      batch = new Map()
+      bytes = 0
     }
 
     batch.set(key, value)

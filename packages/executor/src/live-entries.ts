@@ -174,7 +174,11 @@ export class LiveEntries {
 
   private of(session: SessionId): EntriesOfSession {
     let own = this.sessions.get(session)
-    if (own === undefined) this.sessions.set(session, (own = { commands: 0, registration: undefined, end: undefined }))
+    if (own === undefined) {
+      own = { commands: 0, registration: undefined, end: undefined }
+      this.sessions.set(session, own)
+    }
+
     return own
   }
 
@@ -226,7 +230,9 @@ const kindNames = Object.keys(kinds) as (keyof typeof kinds)[]
 function readEntry(input: HeapBuffer): LiveEntry {
   const kind = kindNames[input.readUint8()]
   if (kind === undefined) throw new RangeError('the snapshot has an unknown kind of entry')
-  const [index, time, session] = [input.readVarint(), input.readVarint(), input.readVarint()]
+  const index = input.readVarint()
+  const time = input.readVarint()
+  const session = input.readVarint()
   if (kind === 'upgrade') return { kind, index, time, session, bytes: noBytes, firedThrough: input.readVarint() }
   return { kind, index, time, session, bytes: hasBytes(kind) ? input.readBytes(input.readVarint()) : noBytes }
 }

@@ -57,7 +57,11 @@ class NameIndex {
 
   with(name: string): NameIndex {
     let longer = this.longer.get(name)
-    if (longer === undefined) this.longer.set(name, (longer = new NameIndex([...this.names, name])))
+    if (longer === undefined) {
+      longer = new NameIndex([...this.names, name])
+      this.longer.set(name, longer)
+    }
+
     return longer
   }
 
@@ -69,9 +73,8 @@ class NameIndex {
     const nameEnd = start + 1 + (bytes[start] ?? 0)
     if (start >= end || nameEnd > end) return undefined
     if (this.latest === undefined || !isAt(this.latest.bytes, bytes, start, nameEnd)) {
-      this.latest = (this.byHash ??= this.entries())
-        .get(hashOf(bytes, start, nameEnd))
-        ?.find((entry) => isAt(entry.bytes, bytes, start, nameEnd))
+      this.byHash ??= this.entries()
+      this.latest = this.byHash.get(hashOf(bytes, start, nameEnd))?.find((entry) => isAt(entry.bytes, bytes, start, nameEnd))
     }
     return this.latest?.number
   }

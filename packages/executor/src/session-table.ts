@@ -26,7 +26,11 @@ export class SessionTable {
   register(id: SessionId): ClientSession {
     if (this.past !== undefined) return this.find(id)
     let session = this.sessions.get(id)
-    if (session === undefined) this.sessions.set(id, (session = new TableSession(id, true, this)))
+    if (session === undefined) {
+      session = new TableSession(id, true, this)
+      this.sessions.set(id, session)
+    }
+
     this.last = session
     return session
   }

@@ -28,8 +28,20 @@ interface Checked {
   stateHash(): number
 }
 
+/** What a command did on a copy, and the hash of the copy's state afterwards. */
+interface CopyOutcome {
+  readonly effects: Effects
+  readonly hash: number
+}
+
+/** How a command fared on a copy of the state machine, before it runs on the real one. */
+type Trial =
+  | { readonly kind: 'skipped' }
+  | { readonly kind: 'unrestorable'; readonly error: unknown }
+  | { readonly kind: 'ran'; readonly effects: string | undefined; readonly hash: number }
+
 /** Runs the command on a new state machine that starts from these chunks. @returns undefined if there can be no copy. */
-type RunOnCopy = (chunks: readonly Uint8Array[]) => { readonly effects: Effects; readonly hash: number } | undefined
+type RunOnCopy = (chunks: readonly Uint8Array[]) => CopyOutcome | undefined
 
 /**
  * The checks of `checkDeterminism` that find what a snapshot would lose. They only observe, so that servers with and without them
@@ -38,12 +50,12 @@ type RunOnCopy = (chunks: readonly Uint8Array[]) => { readonly effects: Effects;
 export class SnapshotChecks {
   private readonly executor: Checked
   private readonly state: MachineState
-  private commands = 0
+  private commandCount = 0
   /** The numbers of the commands at which each check is next due. */
   private nextCopy = 0
-  private nextValues = 0
+  private nextValueCheck = 0
   /** The last report about an unstorable value. Later commands are not to blame for it. */
-  private reported: string | undefined
+  private lastValueProblem: string | undefined
 
   constructor(executor: Checked, state: MachineState) {
     this.executor = executor
@@ -52,62 +64,84 @@ export class SnapshotChecks {
 
   /** Call it before a command. @returns a function to call afterwards, which describes a problem if there is one. */
   watch(description: string, runOnCopy: RunOnCopy | undefined): (effects: Effects) => string | undefined {
-    this.commands += 1
-    const compare = runOnCopy !== undefined && this.commands >= this.nextCopy ? this.tryCopy(description, runOnCopy) : undefined
-    const changedField = this.state.otherFields?.watch(description)
-    return (effects) => changedField?.() ?? this.unstorableValue() ?? compare?.(effects)
+    this.commandCount += 1
+    const trial = this.runTrial(runOnCopy)
+    const findChangedField = this.state.otherFields?.watch(description)
+
+    return (effects) => {
+      const fieldProblem = findChangedField?.()
+      if (fieldProblem !== undefined) return fieldProblem
+
+      const valueProblem = this.checkValues()
+      if (valueProblem !== undefined) return valueProblem
+
+      return this.compareWithTrial(description, trial, effects)
+    }
   }
 
-  private unstorableValue(): string | undefined {
-    const { state, reported } = this
-    if (!(state instanceof StateField) || this.executor.machine.compaction === 'entries' || this.commands < this.nextValues)
-      return undefined
+  /** Encodes the plain data if that is due, and describes a value that cannot be stored, unless it is already known. */
+  private checkValues(): string | undefined {
+    const { state } = this
+    if (!(state instanceof StateField) || this.executor.machine.compaction === 'entries') return undefined
+    if (this.commandCount < this.nextValueCheck) return undefined
+
+    let problem: string | undefined
     try {
       const { length } = state.encodePlainData()
-      this.nextValues = length > maxBytes ? Infinity : this.commands + length / bytesPerCommand
-      this.reported = undefined
+      this.nextValueCheck = length > maxBytes ? Infinity : this.commandCount + length / bytesPerCommand
     } catch (error) {
-      this.reported =
-        error instanceof CaptureError ? error.message : `the state cannot be written to a snapshot: ${String(error)}`
+      problem = error instanceof CaptureError ? error.message : `the state cannot be written to a snapshot: ${String(error)}`
     }
-    return this.reported === reported ? undefined : this.reported
+
+    const isNew = problem !== this.lastValueProblem
+    this.lastValueProblem = problem
+    return isNew ? problem : undefined
   }
 
-  private tryCopy(description: string, runOnCopy: RunOnCopy): ((effects: Effects) => string | undefined) | undefined {
-    const { name } = this.executor.machine.constructor
-    this.nextCopy = this.commands + (this.commands < firstCopies ? 1 : copyInterval)
-    const chunks = attempt(() => this.smallSnapshot())
-    if (chunks === undefined) return undefined
-    let copy: ReturnType<RunOnCopy>
+  /** Runs the command on a copy that was restored from a snapshot, if that is due. */
+  private runTrial(runOnCopy: RunOnCopy | undefined): Trial {
+    if (runOnCopy === undefined || this.commandCount < this.nextCopy) return { kind: 'skipped' }
+    this.nextCopy = this.commandCount + (this.commandCount < firstCopies ? 1 : copyInterval)
+
+    const chunks = attempt(() => this.takeSmallSnapshot())
+    if (chunks === 'too large') this.nextCopy = Infinity
+    if (chunks === 'too large' || chunks === undefined) return { kind: 'skipped' }
+
     try {
-      copy = runOnCopy(chunks)
+      const copy = runOnCopy(chunks)
+      if (copy === undefined) return { kind: 'skipped' }
+      return { kind: 'ran', effects: textOf(copy.effects), hash: copy.hash }
     } catch (error) {
-      return () => `${name} cannot be restored from its own snapshot: ${String(error)}`
-    }
-    if (copy === undefined) return undefined
-    const { hash } = copy
-    const expected = textOf(copy.effects)
-    return (effects) => {
-      const isSameState = attempt(() => this.executor.stateHash()) === hash
-      if (isSameState && textOf(effects) === expected) return undefined
-      return (
-        `${description} produced a different ${isSameState ? 'result or event' : 'state'} on a copy of ${name} that was restored `
-        + 'from a snapshot, so a restarted member would disagree with the others. Keep everything that handlers depend on in '
-        + 'the snapshot, and compare stored objects by their ids instead of with ==='
-      )
+      return { kind: 'unrestorable', error }
     }
   }
 
-  private smallSnapshot(): Uint8Array[] | undefined {
+  /** Describes how the real command differs from its trial, if it does. */
+  private compareWithTrial(description: string, trial: Trial, effects: Effects): string | undefined {
+    const { name } = this.executor.machine.constructor
+    if (trial.kind === 'skipped') return undefined
+    if (trial.kind === 'unrestorable') return `${name} cannot be restored from its own snapshot: ${String(trial.error)}`
+
+    const isSameState = attempt(() => this.executor.stateHash()) === trial.hash
+    if (isSameState && textOf(effects) === trial.effects) return undefined
+
+    return (
+      `${description} produced a different ${isSameState ? 'result or event' : 'state'} on a copy of ${name} that was restored `
+      + 'from a snapshot, so a restarted member would disagree with the others. Keep everything that handlers depend on in '
+      + 'the snapshot, and compare stored objects by their ids instead of with ==='
+    )
+  }
+
+  private takeSmallSnapshot(): Uint8Array[] | 'too large' {
     const chunks: Uint8Array[] = []
     let bytes = 0
+
     for (const chunk of this.executor.snapshot()) {
-      chunks.push(chunk)
       bytes += chunk.length
-      if (bytes <= maxBytes) continue
-      this.nextCopy = Infinity
-      return undefined
+      if (bytes > maxBytes) return 'too large'
+      chunks.push(chunk)
     }
+
     return chunks
   }
 }

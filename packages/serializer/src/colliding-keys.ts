@@ -47,7 +47,8 @@ function shortHash(key: number): number {
 
 /** V8's hash function for 64-bit integers, given as two 32-bit halves. Only the lower half of the result is needed. */
 function longHash(upperHalf: number, lowerHalf: number): number {
-  let [high, low] = [upperHalf, lowerHalf]
+  let high = upperHalf
+  let low = lowerHalf
   for (const [factor, less, shift] of longSteps) {
     // The product is below 2^53, so the floating-point multiplication is exact.
     const product = low * factor - less

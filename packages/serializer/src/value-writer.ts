@@ -132,7 +132,8 @@ export class ValueWriter {
         return this.#text(value)
       case 'number':
         // Normalize NaN, whose bit pattern depends on how it was calculated. -0 needs a `Mark`.
-        return value === 0 ? (Object.is(value, -0) ? this.#mark(0) : value) : value === value ? value : Number.NaN
+        if (Object.is(value, -0)) return this.#mark(0)
+        return Number.isNaN(value) ? Number.NaN : value
       case 'object':
         return value === null ? null : this.#object(value)
       case 'bigint':

@@ -80,7 +80,8 @@ export class MessagePublisher {
   }
 
   private takeBatch(): WaitingMessage[] {
-    let [count, total] = [0, 0]
+    let count = 0
+    let total = 0
     do total += this.waiting[count++]!.bytes.length + overheadBytes
     while (count < Math.min(this.waiting.length, maxBatch) && total + this.waiting[count]!.bytes.length <= batchBytes)
     this.waitingBytes -= total

@@ -129,7 +129,10 @@ class Inspection {
     const { value } = parent
     const keys = Reflect.ownKeys(value)
     // The serializer writes the fields of a plain object, and the items of an array, whose keys come before `length`.
-    const written = tag === 'Object' ? keys.length : tag === 'Array' ? keys.lastIndexOf('length') : 0
+    let written = 0
+    if (tag === 'Object') written = keys.length
+    if (tag === 'Array') written = keys.lastIndexOf('length')
+
     const indexes = ArrayBuffer.isView(value) && 'length' in value ? Number(value.length) : 0
     for (let at = indexes; at < keys.length; at++) {
       const key = keys[at]!
@@ -156,7 +159,8 @@ function reject(place: Place<unknown>, reason: string): never {
 }
 
 function pathOf(last: Place<unknown>): string {
-  let [place, path] = [last, '']
+  let place = last
+  let path = ''
   for (; place.parent !== undefined; place = place.parent) {
     const { key, step } = place
     const text = Object(key) === key ? '…' : String(key).slice(0, 100)

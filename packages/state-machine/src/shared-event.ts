@@ -21,6 +21,7 @@ export class SharedEvent {
 
   /** The bytes of the value. Only the first call uses `encode`. */
   bytes(encode: (value: unknown) => Uint8Array): Uint8Array {
-    return (this.#bytes ??= encode(this.#value))
+    this.#bytes ??= encode(this.#value)
+    return this.#bytes
   }
 }

@@ -250,7 +250,8 @@ export class TestCluster implements AsyncDisposable {
   /** Closes all clients and members, whatever state they are in. Closing twice does nothing. */
   async close(): Promise<void> {
     this.heal()
-    const [clients, lives] = [[...this.clients], [...this.lives.values()]]
+    const clients = [...this.clients]
+    const lives = [...this.lives.values()]
     this.clients.clear()
     this.lives.clear()
     for (const { process } of [...clients.map(([, life]) => life), ...lives]) process.resume()

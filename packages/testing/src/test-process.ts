@@ -66,7 +66,11 @@ export class TestProcess implements Context {
 
   random(stream: string): Random {
     let random = this.streams.get(stream)
-    if (random === undefined) this.streams.set(stream, (random = SeededRandom.of(this.seed, this.name, stream)))
+    if (random === undefined) {
+      random = SeededRandom.of(this.seed, this.name, stream)
+      this.streams.set(stream, random)
+    }
+
     return random
   }
 

@@ -58,7 +58,8 @@ export class LocalConnection extends BaseConnection {
 
   /** Whether a partition separates the two ends. @param isCut returns whether the partition separates two hosts. */
   crosses(isCut: (one: string, other: string) => boolean): boolean {
-    const [one, other] = [this.end.host, this.peer!.end.host]
+    const one = this.end.host
+    const other = this.peer!.end.host
     return one !== undefined && other !== undefined && isCut(one, other)
   }
 

@@ -42,7 +42,8 @@ export class LocalNetwork {
   /** @internal */
   readonly isCut = (one: string, other: string): boolean => {
     const group = (host: string): number => this.groups.findIndex((hosts) => hosts.includes(host))
-    const [mine, theirs] = [group(one), group(other)]
+    const mine = group(one)
+    const theirs = group(other)
     return mine !== -1 && theirs !== -1 && mine !== theirs
   }
 

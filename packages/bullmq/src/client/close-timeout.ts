@@ -37,7 +37,8 @@ export class CloseTimeout {
 
   /** The worker has paused or runs again, so it waits as long as it takes. */
   cancel(): void {
-    this.isStarted = this.hasExpired = false
+    this.isStarted = false
+    this.hasExpired = false
     this.updateTimer()
   }
 

@@ -114,12 +114,13 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
 
   /** Closes only this backend. Copycat's client stays open, like a shared Redis connection, so jobs can still be read. */
   close(force: boolean = false): Promise<void> {
-    return (this.closing ??= (async () => {
+    this.closing ??= (async () => {
       const disconnected = this.disconnect()
       if (!force) await this.processing.settled(Promise.all([disconnected, this.connection.idle()]))
       this.processing.attempts.clear()
       this.emit('close')
-    })())
+    })()
+    return this.closing
   }
 
   async disconnect(): Promise<void> {
@@ -469,7 +470,8 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
 
   async readEvents(id: string, timeout: number): Promise<StreamReadRaw> {
     if (this.connection.isClosed) throw this.connection.environment.closedError()
-    return (this.reader ??= new EventReader(this.connection, this.clientName(':qe'))).read(id, timeout)
+    this.reader ??= new EventReader(this.connection, this.clientName(':qe'))
+    return this.reader.read(id, timeout)
   }
 
   /** @throws always. Only `Job.addJob` calls this method, with a Redis pipeline, which Copycat cannot support. */
@@ -674,7 +676,8 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
     const now = this.connection.environment.now()
 
     const lines = entries.map(({ key, value }) => {
-      const [session, age] = [numberAt(key, 0), whole((now - numberAt(value, 0)) / 1_000)]
+      const session = numberAt(key, 0)
+      const age = whole((now - numberAt(value, 0)) / 1_000)
       return `id=${session} addr=session-${session} age=${age} name=${value.slice(numberKeyLength).replace(/\s/g, '_')}`
     })
     return [lines.join('\n')]

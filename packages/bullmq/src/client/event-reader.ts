@@ -35,10 +35,11 @@ export class EventReader {
 
   /** Subscribes to the queue's events. @returns the id of the latest batch; the reader will get all batches after it. */
   start(): Promise<number> {
-    return (this.starting ??= this.findStart().catch((error: unknown) => {
+    this.starting ??= this.findStart().catch((error: unknown) => {
       this.starting = undefined
       throw error
-    }))
+    })
+    return this.starting
   }
 
   /**

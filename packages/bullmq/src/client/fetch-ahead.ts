@@ -66,7 +66,10 @@ export class FetchAhead {
     this.release()
 
     let next = token
-    for (const answer of answers) this.answers.set((next = tokenAfter(next)!), answer)
+    for (const answer of answers) {
+      next = tokenAfter(next)!
+      this.answers.set(next, answer)
+    }
 
     const timer = this.context.timer(this.context.monotonic() + holdDuration, () => this.expire())
     this.hold = { timer, endWork: this.owner.beginWork() }

@@ -123,8 +123,11 @@ export function tokenOf(token: string | undefined): string {
 }
 
 export function retentionOf(keep: boolean | number | KeepJobs | undefined | null): Retention | undefined {
-  const rule: { count?: number; age?: number; limit?: number } =
-    typeof keep === 'object' ? (keep ?? {}) : typeof keep === 'number' ? { count: keep } : keep ? { count: 0 } : {}
+  let rule: { count?: number; age?: number; limit?: number } = {}
+  if (typeof keep === 'object') rule = keep ?? {}
+  else if (typeof keep === 'number') rule = { count: keep }
+  else if (keep) rule = { count: 0 }
+
   const count = typeof rule.count === 'number' && rule.count >= 0 ? whole(rule.count) : undefined
   const age = typeof rule.age === 'number' ? whole(rule.age * 1000) : undefined
   return count === undefined && age === undefined ? undefined : { count, age, limit: whole(rule.limit ?? defaultRemovalLimit) }
@@ -135,7 +138,10 @@ export function shortenedStacktrace(json: string): string {
   if (json.length <= limits.text) return json
   const traces = (JSON.parse(json) as string[]).map((trace) => String(trace).slice(0, limits.text / 8))
   let length = 0
-  const first = traces.findLastIndex((trace) => (length += JSON.stringify(trace).length + 1) >= limits.text)
+  const first = traces.findLastIndex((trace) => {
+    length += JSON.stringify(trace).length + 1
+    return length >= limits.text
+  })
   return JSON.stringify(traces.slice(first + 1))
 }
 

@@ -172,11 +172,13 @@ export class JobProcessing {
     keep: boolean | number | KeepJobs | undefined,
   ): Omit<PartialReport, 'token'> {
     const { removeOnComplete, removeOnFail, metrics } = this.options
+    const workerRule = to === 'completed' ? removeOnComplete : removeOnFail
+
     return {
       id: textOf(job.id),
       to,
       now: whole(this.connection.environment.now()),
-      retention: retentionOf(keep === undefined ? (to === 'completed' ? removeOnComplete : removeOnFail) : keep),
+      retention: retentionOf(keep === undefined ? workerRule : keep),
       attempts: whole(job.opts.attempts),
       maxDataPoints: Math.min(whole(metrics?.maxDataPoints), limits.dataPoints),
     }

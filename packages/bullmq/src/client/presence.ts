@@ -31,10 +31,11 @@ export class Presence<T> {
 
   /** Resolves when the cluster has the subscription. After a failure, the next call tries again. */
   begin(): Promise<void> {
-    return (this.beginning ??= withoutAsyncContext(() => this.subscribe()).catch((error: unknown) => {
+    this.beginning ??= withoutAsyncContext(() => this.subscribe()).catch((error: unknown) => {
       this.beginning = undefined
       throw error
-    }))
+    })
+    return this.beginning
   }
 
   /** Ends the subscription and removes the client list entry. Never rejects: the end of the session cleans up anyway. */

@@ -37,7 +37,13 @@ export function decodeEvents(text: string): string[][] {
     const end = text.indexOf(';', at)
     const lengths = text.slice(at, end).split(',')
     at = end + 1
-    events.push(lengths.map((length) => text.slice(at, (at += Number(length)))))
+
+    const parts: string[] = []
+    for (const length of lengths) {
+      parts.push(text.slice(at, at + Number(length)))
+      at += Number(length)
+    }
+    events.push(parts)
   }
 
   return events

@@ -145,7 +145,8 @@ function reportField(
   reason: FieldCodec<string>,
   trace: FieldCodec<string>,
 ): FieldCodec<Report & Address> {
-  const [failedReason, stacktrace] = [optionalField(reason), optionalField(trace)]
+  const failedReason = optionalField(reason)
+  const stacktrace = optionalField(trace)
 
   return {
     write(out, report) {

@@ -96,7 +96,8 @@ export class Removals {
     const ids: string[] = []
     let after = cursor?.after ?? ''
     for (const job of store.inState(queue.name, state, after)) {
-      const isOld = (isFinished ? job.score : job.processedOn > 0 ? job.processedOn : job.timestamp) <= (olderThan ?? Infinity)
+      const touchedAt = job.processedOn > 0 ? job.processedOn : job.timestamp
+      const isOld = (isFinished ? job.score : touchedAt) <= (olderThan ?? Infinity)
       if (positionOf(job) > through || ids.length >= limit || (isFinished && !isOld)) break
 
       if (!store.hasTime()) return { ids, cursor: { after, through, removed: Math.min(removed + ids.length, limits.number) } }

@@ -78,7 +78,8 @@ export class Schedulers {
     // An upsert at each start of the application must not shift the interval.
     if (every > 0 && former?.every === every) next = replaced ? former.next : dateAfter(former.next, upsert, store.now)
 
-    const ownOffset = replaced ? former!.offset : every === 0 ? 0 : next % every
+    const newOffset = every === 0 ? 0 : next % every
+    const ownOffset = replaced ? former!.offset : newOffset
     const offset = upsert.offset > 0 ? upsert.offset : ownOffset
 
     for (let skipped = 0; ![undefined, replaced].includes(store.job(queue.name, jobIdOf(id, next))); skipped++) {

@@ -32,7 +32,8 @@ export const stateMachineCases: readonly StateMachineCase[] = [
   {
     name: 'has the same results, events and states in every run, also when no queries are asked',
     run: ({ setup, reference, determinismGuard }) => {
-      const [again, unasked] = [new ModelReplica(setup, determinismGuard), new ModelReplica(setup, determinismGuard)]
+      const again = new ModelReplica(setup, determinismGuard)
+      const unasked = new ModelReplica(setup, determinismGuard)
       for (const entry of reference.log.entries) {
         reference.compareOutput(again, again.apply(entry), 'a second run')
         reference.compareState(again, 'a second run')
@@ -70,7 +71,8 @@ export const stateMachineCases: readonly StateMachineCase[] = [
   {
     name: "has the same results, events and state when a replica that is behind installs another replica's snapshot",
     run: ({ setup, reference, random, determinismGuard }) => {
-      const [ahead, behind] = [new ModelReplica(setup, determinismGuard), new ModelReplica(setup, determinismGuard)]
+      const ahead = new ModelReplica(setup, determinismGuard)
+      const behind = new ModelReplica(setup, determinismGuard)
       const { entries } = reference.log
 
       const last = random.integer(reference.lastIndex)
@@ -89,7 +91,8 @@ export const stateMachineCases: readonly StateMachineCase[] = [
   {
     name: 'has the same results, events and state from a snapshot that is installed over an unfinished installation',
     run: ({ setup, reference, random, determinismGuard }) => {
-      const [original, replica] = [new ModelReplica(setup, determinismGuard), new ModelReplica(setup, determinismGuard)]
+      const original = new ModelReplica(setup, determinismGuard)
+      const replica = new ModelReplica(setup, determinismGuard)
       const { entries } = reference.log
 
       const snapshotAfter = (count: number): ModelSnapshot => {
@@ -99,7 +102,8 @@ export const stateMachineCases: readonly StateMachineCase[] = [
       }
 
       const last = random.integer(reference.lastIndex)
-      const [older, newer] = [snapshotAfter(random.integer(last + 1)), snapshotAfter(last)]
+      const older = snapshotAfter(random.integer(last + 1))
+      const newer = snapshotAfter(last)
 
       const subject = 'a replica that aborted an installation'
       const pauses = [...replica.installInSlices(older)].length

@@ -46,7 +46,9 @@ export class ModelReplica {
       determinismGuard,
       ...(runsCopies && { createCopy: () => setup.create() }),
       host: {
-        checkFailed: (error) => void (this.failedCheck ??= error),
+        checkFailed: (error) => {
+          this.failedCheck ??= error
+        },
         publish: (session, event) => this.events.push(`to ${session}: ${textOf(event)}`),
         isOverQuota: () => this.isOverQuota || this.applied % 40 >= 30,
       },

@@ -15,7 +15,8 @@ const regExpCost: Cost = (self, [text], result) => {
   const match = result as RegExpExecArray | null
   // A global or sticky search is one step of a loop, which goes through the text only once in all.
   if (global || sticky) return match?.[0].length ?? 1
-  return match === null ? (source === wideCharacter ? 0 : lengthOf(text)) : match.index + match[0].length
+  if (match !== null) return match.index + match[0].length
+  return source === wideCharacter ? 0 : lengthOf(text)
 }
 
 const scanningMethods = ['includes', 'split', 'replace', 'replaceAll', 'normalize', 'toLowerCase', 'toUpperCase', 'toWellFormed']

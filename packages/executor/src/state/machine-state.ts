@@ -45,13 +45,15 @@ export function sharesState(one: StateMachine, other: StateMachine): boolean {
  * @throws {ConfigurationError} naming the property that differs.
  */
 export function checkInitialState(create: () => StateMachine): void {
-  const [one, other] = [create(), withShiftedClock(create)]
+  const one = create()
+  const other = withShiftedClock(create)
   if (isSnapshottable(one) || !Object.hasOwn(one, 'state')) return
 
   const path = stateFieldOf(one).initialDifference(stateFieldOf(other))
   if (path === undefined) return
 
-  const [option, rule] = [`${one.constructor.name}.${path}`, 'must have the same initial value on every server']
+  const option = `${one.constructor.name}.${path}`
+  const rule = 'must have the same initial value on every server'
   const advice = 'Set a time or a random value in a command instead, from commit.timeOfDay or from the input'
   throw new ConfigurationError(option, undefined, rule, `${option} ${rule}. ${advice}`)
 }

@@ -62,7 +62,8 @@ export class OtherFields {
   private changedSince(before: Outline): string | undefined {
     const now = this.outline()
     return [...now.keys(), ...before.keys()].find((name) => {
-      const [one, other] = [before.get(name), now.get(name)]
+      const one = before.get(name)
+      const other = now.get(name)
       return one === undefined || one.length !== other?.length || one.some((value, at) => !Object.is(value, other[at]))
     })
   }

@@ -20,7 +20,10 @@ export class ChunkedSet<T> implements Iterable<T> {
     if (this.chunks.get(this.last)?.size === maxChunkSize) this.last += 1
 
     let items = this.chunks.get(this.last)
-    if (items === undefined) this.chunks.set(this.last, (items = new Set()))
+    if (items === undefined) {
+      items = new Set()
+      this.chunks.set(this.last, items)
+    }
 
     items.add(item)
     this.count += 1

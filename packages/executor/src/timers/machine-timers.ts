@@ -160,9 +160,10 @@ export class MachineTimers {
    * offset.
    */
   list(): MachineTimer[] {
-    return this.own
-      .toArray()
-      .sort(({ queued: a }, { queued: b }) => ((a.isByDate === b.isByDate ? isBefore(a, b) : b.isByDate) ? -1 : 1))
+    return this.own.toArray().sort(({ queued: a }, { queued: b }) => {
+      const isFirst = a.isByDate === b.isByDate ? isBefore(a, b) : b.isByDate
+      return isFirst ? -1 : 1
+    })
   }
 
   /** The timers in the order in which they were set. A snapshot keeps this order. */
@@ -213,12 +214,17 @@ export class MachineTimers {
   clear(): void {
     for (const lane of this.lanes) this.queue.cancelAll(lane)
     this.own.clear()
-    this.hash = this.bytes = 0
+    this.hash = 0
+    this.bytes = 0
   }
 
   private lane(isByDate: boolean): TimerLane {
     let lane = this.lanes.find((each) => each.isByDate === isByDate)
-    if (lane === undefined) this.lanes.push((lane = new TimerLane(isByDate, this.rules)))
+    if (lane === undefined) {
+      lane = new TimerLane(isByDate, this.rules)
+      this.lanes.push(lane)
+    }
+
     return lane
   }
 

@@ -37,7 +37,8 @@ export class WorkMeter {
   enter(index: LogIndex): void {
     if (index === this.index) return
     this.index = index
-    this.events = this.eventBytes = 0
+    this.events = 0
+    this.eventBytes = 0
   }
 
   /** Starts a new slice for a handler. */

@@ -92,7 +92,8 @@ export function firstOccurrence(calendar: Calendar, from: number): number {
 export function lastOccurrence(calendar: Calendar, first: number, until: number): number {
   if (firstOccurrence(calendar, first + 1) > until) return first
 
-  let [found, above] = [first, until + 1]
+  let found = first
+  let above = until + 1
   while (found + 1 < above) {
     const middle = found + Math.ceil((above - found) / 2)
     const date = firstOccurrence(calendar, middle)

@@ -29,14 +29,16 @@ export function zoneOffsets(timeZone: string, now: number): readonly ZoneOffset[
 
 function findOffsets(timeZone: string, year: number): ZoneOffset[] {
   const offsetAt = offsetsOf(timeZone)
-  const [start, end] = [Date.UTC(year, 0), Date.UTC(year + 11, 0)]
+  const start = Date.UTC(year, 0)
+  const end = Date.UTC(year + 11, 0)
   const offsets = [{ at: 0, seconds: offsetAt(start) }]
 
   for (let probe = start + probeInterval; probe < end; probe += probeInterval) {
     const { seconds } = offsets.at(-1)!
     if (offsetAt(probe) === seconds) continue
 
-    let [before, after] = [probe - probeInterval, probe]
+    let before = probe - probeInterval
+    let after = probe
     while (after - before > minute) {
       const middle = before + Math.floor((after - before) / minute / 2) * minute
       if (offsetAt(middle) === seconds) before = middle

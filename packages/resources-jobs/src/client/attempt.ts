@@ -278,7 +278,8 @@ export class Attempt implements JobControls, StepOwner {
   /** Runs the handler, and waits for the steps that it has left running. Never rejects. */
   async run<T, R>(handler: JobHandler<T, R>): Promise<Report> {
     const { queue, tracing } = this.host
-    const job = (this.job = new ActiveJob<T>(this, this.assignment!))
+    const job = new ActiveJob<T>(this, this.assignment!)
+    this.job = job
     this.endWork = queue.client.beginWork(true)
     this.startedAt = queue.client.monotonic()
     let report: Report

@@ -55,7 +55,10 @@ export async function startWorker<T, R>(
 
 /** Tracks a new worker on its client until it closes. @returns whether the client has another open worker for this queue. */
 function noteWorker<T, R>({ client, context: { path } }: QueueConnection, worker: Worker<T, R>): boolean {
-  const byPath = ((client as ClientWithWorkers)[workersKey] ??= new Map())
+  const owner = client as ClientWithWorkers
+  owner[workersKey] ??= new Map()
+
+  const byPath = owner[workersKey]
   const workers = byPath.get(path) ?? new Set()
   byPath.set(path, workers.add(worker))
 

@@ -128,7 +128,8 @@ export class Worker<T, R> implements JobWorker {
 
     const { timeout = Infinity } = options
     const { context } = this.queue
-    const closing = (this.closing ??= withoutAsyncContext(() => this.drain()))
+    this.closing ??= withoutAsyncContext(() => this.drain())
+    const closing = this.closing
     if (timeout === Infinity) return closing
 
     const interrupt = (): void => this.interruptAll(new ClosedError('the worker is closing, and its timeout is about to expire'))
@@ -155,7 +156,8 @@ export class Worker<T, R> implements JobWorker {
     if (job !== undefined) return this.accept(job, job.assignment && decodeField(assignmentField, job.assignment))
 
     const { path } = this.queue.context
-    const [stop, release] = [stopped.match(event)?.value, released.match(event)?.value]
+    const stop = stopped.match(event)?.value
+    const release = released.match(event)?.value
     if (stop !== undefined) this.attempts.get(stop.token)?.stop(stop.stop)
     else if (release !== undefined) this.released(this.attempts.get(release.token), release.state)
     else if (deletion.match(event) !== undefined) this.failed(new ResourceDeletedError(path))

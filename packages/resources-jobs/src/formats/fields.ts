@@ -67,7 +67,8 @@ let scratch: HeapBuffer | undefined
 
 /** Encodes a value of at most some kilobytes. The bytes are valid only until the next call. */
 export function encodeBorrowed<T>(field: FieldCodec<T>, value: T): Uint8Array {
-  const out = (scratch ??= HeapBuffer.allocate(4_096)).clear()
+  scratch ??= HeapBuffer.allocate(4_096)
+  const out = scratch.clear()
   field.write(out, value)
   return out.bytes.subarray(0, out.position)
 }

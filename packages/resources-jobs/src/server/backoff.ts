@@ -21,7 +21,10 @@ function jitterOf(id: number, salt: number, count: number): number {
 /** Exponentiation by squaring. Multiplication is deterministic, whereas the results of `**` differ between Node.js versions. */
 function power(base: number, exponent: number): number {
   let result = 1
-  for (let square = base, left = exponent; left > 0; square *= square, left = Math.floor(left / 2))
+  let square = base
+  for (let left = exponent; left > 0; left = Math.floor(left / 2)) {
     if (left % 2 === 1) result *= square
+    square *= square
+  }
   return result
 }

@@ -41,7 +41,8 @@ export class JobTransitions {
     if (old?.state === 'active') keys.free(key, owner)
     else if (old !== undefined && !hasEnded(old)) this.cancelQueued(old, at)
     // Ids never fall below the log index. A restore from backup raises that index, so ids keep growing after it.
-    const id = (counters.lastId = Math.max(counters.lastId + 1, at.index))
+    const id = Math.max(counters.lastId + 1, at.index)
+    counters.lastId = id
     this.begin(id, input, at)
     return { id, isNew: true }
   }

@@ -40,7 +40,8 @@ export function registerQueries(state: QueueState, attempts: Attempts): void {
 /** What the console and the metrics show of a queue. */
 export function summaryOf(state: QueueState): StateSummary {
   const { jobs, workers } = state
-  const [waiting, active] = [jobs.first('waiting'), jobs.first('active')]
+  const waiting = jobs.first('waiting')
+  const active = jobs.first('active')
   return {
     counts: { ...countsByState(state), workers: workers.size },
     dates: {

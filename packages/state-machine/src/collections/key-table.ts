@@ -61,7 +61,8 @@ export class KeyTable<V> {
 
   clear(): void {
     this.whole.clear()
-    this.parts = this.long = undefined
+    this.parts = undefined
+    this.long = undefined
     this.count = 0
   }
 
@@ -82,7 +83,11 @@ export class KeyTable<V> {
   }
 
   private partOf(key: string): Map<string, V> | LongKeys<V> {
-    if (key.length >= minLongKey) return (this.long ??= new LongKeys())
+    if (key.length >= minLongKey) {
+      this.long ??= new LongKeys()
+      return this.long
+    }
+
     return this.parts === undefined ? this.whole : this.parts[partNumber(key)]!
   }
 

@@ -95,7 +95,8 @@ export class MapCapture<V> {
 
   private *keys(from: string): Generator<string, void, undefined> {
     this.checkOpen()
-    for (const keys of (this.frozenKeys ??= this.store.keys.frozen())) {
+    this.frozenKeys ??= this.store.keys.frozen()
+    for (const keys of this.frozenKeys) {
       for (let at = firstNotBefore(keys, from); at < keys.length; at++) yield keys[at]!
     }
   }

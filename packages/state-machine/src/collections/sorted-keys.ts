@@ -90,7 +90,8 @@ export class SortedKeys {
 
   /** How many keys are at least `from` and less than `to`. */
   countBetween(from: string, to: string): number {
-    const [first, last] = [this.chunkOf(from), this.chunkOf(to)]
+    const first = this.chunkOf(from)
+    const last = this.chunkOf(to)
     let count = firstNotBefore(this.chunks[last]!, to) - firstNotBefore(this.chunks[first]!, from)
     for (let at = first; at < last; at++) count += this.chunks[at]!.length
     return from < to ? count : 0
@@ -108,7 +109,11 @@ export class SortedKeys {
 
   private changeable(at: number): string[] {
     const { chunks, own } = this
-    if (own !== undefined && !own.has(chunks[at]!)) own.add((chunks[at] = [...chunks[at]!]))
+    if (own !== undefined && !own.has(chunks[at]!)) {
+      const copy = [...chunks[at]!]
+      chunks[at] = copy
+      own.add(copy)
+    }
     return chunks[at]!
   }
 

@@ -113,7 +113,8 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
   }
 
   private lend(key: string, value: V): V {
-    const lent = (this.lent ??= new Map<string, V>())
+    this.lent ??= new Map<string, V>()
+    const lent = this.lent
     const takeBack = (): void => {
       const current = lent.get(key)
       if (lent.delete(key)) this.write(key, encoded(current, key) as V)

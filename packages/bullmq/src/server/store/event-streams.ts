@@ -117,7 +117,10 @@ export class EventStreams {
   private store(queue: Queue, batch: EventBatch): void {
     const { name, record } = queue
 
-    if (record.stream === 0) this.byAge.set((record.stream = batch.id), name)
+    if (record.stream === 0) {
+      record.stream = batch.id
+      this.byAge.set(batch.id, name)
+    }
     this.batches.set(record.stream, batch, batch.id)
     const bytes = this.count(queue, batch, 1)
 

@@ -79,7 +79,11 @@ export class JobTable implements Snapshottable, MemoryUser {
 
   private index(job: StoredJob): QueueIndex {
     let index = this.queues.get(job.queue)
-    if (index === undefined) this.queues.set(job.queue, (index = { byId: new KeyTable(), lists: jobStates.map(() => undefined) }))
+    if (index === undefined) {
+      index = { byId: new KeyTable(), lists: jobStates.map(() => undefined) }
+      this.queues.set(job.queue, index)
+    }
+
     index.byId.set(job.id, job)
 
     const at = jobStates.indexOf(job.state)

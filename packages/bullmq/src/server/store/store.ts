@@ -77,7 +77,11 @@ export class Store {
   /** Returns the running command's working copy of a queue. {@link commit} stores its changes. */
   open(name: string): Queue {
     let queue = this.opened.get(name)
-    if (queue === undefined) this.opened.set(name, (queue = this.read(name)))
+    if (queue === undefined) {
+      queue = this.read(name)
+      this.opened.set(name, queue)
+    }
+
     return queue
   }
 
