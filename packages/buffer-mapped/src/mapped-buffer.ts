@@ -21,7 +21,8 @@ export class MappedBuffer extends MemoryBuffer {
    * Opens or creates the file and maps it. The file keeps its contents.
    * @param initialCapacity smallest size of the file in bytes. A shorter file is extended with zeros. All blocks are reserved, so
    * that no write can
-   * fail because the disk is full. @default 4096
+   * fail because the disk is full.
+   * @default 4096
    * @param maxCapacity size in bytes up to which writes can extend the file. Each time, the file doubles and is mapped again.
    * @default 2^31 - 1
    * @throws {RangeError} unless 0 <= initialCapacity <= maxCapacity < 2^31, and if the file is longer than `maxCapacity`.
@@ -36,7 +37,8 @@ export class MappedBuffer extends MemoryBuffer {
 
   /**
    * Like {@link flush}, but without blocking the event loop. Resolves when all earlier writes are on the disk. The buffer may be
-   * read and written meanwhile, but not extended or closed. @throws {BufferFileError} (rejects)
+   * read and written meanwhile, but not extended or closed.
+   * @throws {BufferFileError} (rejects)
    */
   async sync(): Promise<void> {
     this.memory.requireOpen()

@@ -37,7 +37,10 @@ export class MappedFile {
     return trying(this.path, 'has no size', () => fstatSync(this.#descriptor).size)
   }
 
-  /** Maps the first `size` bytes instead of the previous ones, and extends the file if necessary. @returns the mapped bytes. */
+  /**
+   * Maps the first `size` bytes instead of the previous ones, and extends the file if necessary.
+   * @returns the mapped bytes.
+   */
   map(size: number): Uint8Array {
     // An empty range cannot be mapped.
     const mapping = size === 0 ? undefined : this.#reservedMapping(size)

@@ -23,7 +23,10 @@ export interface NativeMemory {
   sync(mapping: Mapping): void
   /** Like {@link sync}, but does not block. */
   syncLater(mapping: Mapping): Promise<void>
-  /** Locks the file: shared while it is mapped, exclusive to shorten it. @returns whether no other lock prevents this. */
+  /**
+   * Locks the file: shared while it is mapped, exclusive to shorten it.
+   * @returns whether no other lock prevents this.
+   */
   lock(descriptor: number, isExclusive: boolean): boolean
 }
 

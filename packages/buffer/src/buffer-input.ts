@@ -1,4 +1,7 @@
-/** Byte order of numbers. Copycat uses `'little'` by default everywhere. @inline */
+/**
+ * Byte order of numbers. Copycat uses `'little'` by default everywhere.
+ * @inline
+ */
 export type Endian = 'little' | 'big'
 
 /**
@@ -14,7 +17,10 @@ export interface BufferInput {
   readonly remaining: number
   /** Moves {@link position} forward by `length` bytes. */
   skip(length: number): this
-  /** One byte, 0 or 1. @throws {MalformedBytesError} for any other byte. */
+  /**
+   * One byte, 0 or 1.
+   * @throws {MalformedBytesError} for any other byte.
+   */
   readBoolean(at?: number): boolean
   readInt8(at?: number): number
   readUint8(at?: number): number
@@ -26,15 +32,27 @@ export interface BufferInput {
   readUint32(at?: number): number
   readInt64(at?: number): bigint
   readUint64(at?: number): bigint
-  /** An integer from 0 to 2^53 - 1 in 8 bytes. @throws {MalformedBytesError} for a larger one. */
+  /**
+   * An integer from 0 to 2^53 - 1 in 8 bytes.
+   * @throws {MalformedBytesError} for a larger one.
+   */
   readSafeInteger(at?: number): number
   readFloat(at?: number): number
   readDouble(at?: number): number
-  /** Unsigned LEB128 up to 2^53 - 1. @throws {MalformedBytesError} for a larger number, or one with unnecessary bytes. */
+  /**
+   * Unsigned LEB128 up to 2^53 - 1.
+   * @throws {MalformedBytesError} for a larger number, or one with unnecessary bytes.
+   */
   readVarint(at?: number): number
-  /** A text in UTF-8 after a varint with its length in bytes. @throws {MalformedBytesError} if it is not UTF-8. */
+  /**
+   * A text in UTF-8 after a varint with its length in bytes.
+   * @throws {MalformedBytesError} if it is not UTF-8.
+   */
   readString(at?: number): string
-  /** A text in UTF-8 of `length` bytes. @throws {MalformedBytesError} if it is not UTF-8. */
+  /**
+   * A text in UTF-8 of `length` bytes.
+   * @throws {MalformedBytesError} if it is not UTF-8.
+   */
   readUtf8(length: number, at?: number): string
   /** A text of `length` bytes, with one character for each byte. */
   readLatin1(length: number, at?: number): string

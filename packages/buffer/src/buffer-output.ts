@@ -29,11 +29,20 @@ export interface BufferOutput {
   writeDouble(value: number, at?: number): this
   /** Unsigned LEB128, 0 to 2^53 - 1, 1 to 8 bytes. */
   writeVarint(value: number, at?: number): this
-  /** A varint with the length in bytes, then the text in UTF-8. @throws {RangeError} if the text has a lone surrogate. */
+  /**
+   * A varint with the length in bytes, then the text in UTF-8.
+   * @throws {RangeError} if the text has a lone surrogate.
+   */
   writeString(text: string, at?: number): this
-  /** The text in UTF-8, without its length. @throws {RangeError} if the text has a lone surrogate. */
+  /**
+   * The text in UTF-8, without its length.
+   * @throws {RangeError} if the text has a lone surrogate.
+   */
   writeUtf8(text: string, at?: number): this
-  /** The text with one byte for each character. @throws {RangeError} if a character is above U+00FF. */
+  /**
+   * The text with one byte for each character.
+   * @throws {RangeError} if a character is above U+00FF.
+   */
   writeLatin1(text: string, at?: number): this
   /** Copies `bytes`. */
   writeBytes(bytes: Uint8Array, at?: number): this

@@ -10,7 +10,10 @@ import type { ReferenceCounted } from './reference-counted.ts'
  * So if one of them is released or closed, all of them are.
  */
 export interface Buffer extends BufferInput, BufferOutput, ReferenceCounted {
-  /** Index of the next byte to read or write. @throws {RangeError} if it is set above the limit. */
+  /**
+   * Index of the next byte to read or write.
+   * @throws {RangeError} if it is set above the limit.
+   */
   position: number
   /**
    * Index of the first byte that cannot be used; `maxCapacity` at first.
@@ -38,7 +41,10 @@ export interface Buffer extends BufferInput, BufferOutput, ReferenceCounted {
   rewind(): this
   /** Sets the position to 0 and the limit to `maxCapacity`, and removes the mark. The bytes do not change. */
   clear(): this
-  /** Moves the position forward. @throws {BufferOverflowError} if it would pass the limit. */
+  /**
+   * Moves the position forward.
+   * @throws {BufferOverflowError} if it would pass the limit.
+   */
   skip(length: number): this
   /**
    * Prepares the buffer for more writes after a partial read: copies the existing bytes between position and limit to the start,

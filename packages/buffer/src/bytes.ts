@@ -12,7 +12,10 @@ export interface Bytes extends ReferenceCounted {
   readonly endian: Endian
   /** Sets {@link endian}. */
   order(endian: Endian): this
-  /** Changes the size. New bytes are 0. @throws {RangeError} for an invalid size. */
+  /**
+   * Changes the size. New bytes are 0.
+   * @throws {RangeError} for an invalid size.
+   */
   resize(size: number): this
   /**
    * Writes everything to where the bytes are stored: to the disk for a file, nothing to do for memory. Blocks until it is done.

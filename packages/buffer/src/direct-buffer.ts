@@ -14,10 +14,10 @@ const maxDirectCapacity = 64 * 1024 * 1024
 export class DirectBuffer extends MemoryBuffer {
   /**
    * Creates a buffer of zeros.
-   * @param initialCapacity number of bytes that exist at first. @default 4096
-   * @param maxCapacity number of bytes up to which the buffer can grow in place, visible to all threads. @default 64 MiB, or
-   * `initialCapacity` if
-   * that is more
+   * @param initialCapacity number of bytes that exist at first.
+   * @default 4096
+   * @param maxCapacity number of bytes up to which the buffer can grow in place, visible to all threads.
+   * @default 64 MiB, or `initialCapacity` if that is more
    * @throws {RangeError} unless 0 <= initialCapacity <= maxCapacity < 2^31.
    * @throws {TypeError} if there is no SharedArrayBuffer: browsers have it only on pages with cross-origin isolation.
    */

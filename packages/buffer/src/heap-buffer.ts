@@ -6,8 +6,10 @@ import { largestCapacity, checkCapacities } from './memory.ts'
 export class HeapBuffer extends MemoryBuffer {
   /**
    * Creates a buffer of zeros.
-   * @param initialCapacity number of bytes that exist at first. @default 4096
-   * @param maxCapacity number of bytes up to which writes can extend the buffer. @default 2^31 - 1
+   * @param initialCapacity number of bytes that exist at first.
+   * @default 4096
+   * @param maxCapacity number of bytes up to which writes can extend the buffer.
+   * @default 2^31 - 1
    * @throws {RangeError} unless 0 <= initialCapacity <= maxCapacity < 2^31.
    */
   static allocate(initialCapacity = 4096, maxCapacity: number = largestCapacity): HeapBuffer {

@@ -5,7 +5,10 @@ import { largestCapacity, checkCapacities } from './memory.ts'
 
 /** Bytes in the memory of this thread. */
 export class HeapBytes extends MemoryBytes {
-  /** Allocates `size` zero-filled bytes. @throws {RangeError} unless `size` is from 0 to 2^31 - 1. */
+  /**
+   * Allocates `size` zero-filled bytes.
+   * @throws {RangeError} unless `size` is from 0 to 2^31 - 1.
+   */
   static allocate(size: number): HeapBytes {
     checkCapacities(size, largestCapacity)
     return HeapBytes.wrap(new Uint8Array(size))

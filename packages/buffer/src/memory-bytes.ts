@@ -10,7 +10,10 @@ export abstract class MemoryBytes implements Bytes {
   protected readonly buffer: MemoryBuffer
   readonly #memory: Memory
 
-  /** Wraps an existing `Memory`. Applications use `allocate`. @param buffer covers all of `memory`, and nothing else uses it. */
+  /**
+   * Wraps an existing `Memory`. Applications use `allocate`.
+   * @param buffer covers all of `memory`, and nothing else uses it.
+   */
   constructor(memory: Memory, buffer: MemoryBuffer) {
     this.#memory = memory
     this.buffer = buffer

@@ -126,7 +126,10 @@ export class Memory {
     this.references++
   }
 
-  /** Releases one reference. @returns whether it was the last one. */
+  /**
+   * Releases one reference.
+   * @returns whether it was the last one.
+   */
   release(): boolean {
     this.requireOpen()
 

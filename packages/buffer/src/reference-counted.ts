@@ -5,7 +5,10 @@
 export interface ReferenceCounted {
   /** Number of references: 1 at first, 0 after the resource was released. */
   readonly references: number
-  /** Adds a reference. @throws {ReleasedBufferError} if the resource was already released. */
+  /**
+   * Adds a reference.
+   * @throws {ReleasedBufferError} if the resource was already released.
+   */
   acquire(): this
   /**
    * Removes a reference. The last one releases the resource.

@@ -26,7 +26,10 @@ export function utf8FromBytes(bytes: Uint8Array, start = 0, end: number = bytes.
   return utf8InRange(bytes, start, end, start)
 }
 
-/** {@link utf8FromBytes} without checking the bounds. @param place index of the first byte for error messages. */
+/**
+ * {@link utf8FromBytes} without checking the bounds.
+ * @param place index of the first byte for error messages.
+ */
 export function utf8InRange(bytes: Uint8Array, start: number, end: number, place: number): string {
   if (end - start <= shortBytes) {
     const text = asciiFromBytes(bytes, start, end)

@@ -42,7 +42,8 @@ export function writeVarint(bytes: Uint8Array, at: number, value: number): numbe
  * Reads the unsigned LEB128 number at `at`. Its length is {@link varintLength}, because only the shortest form is accepted, so
  * that every number has exactly one form. Returns `undefined` if the bytes end too early.
  * @param end index of the first byte after the input.
- * @param place index of the number for error messages, if `bytes` are a part of something larger. @default at
+ * @param place index of the number for error messages, if `bytes` are a part of something larger.
+ * @default at
  * @throws {MalformedBytesError} for a number above 2^53 - 1, or one with unnecessary bytes.
  */
 export function readVarint(bytes: Uint8Array, at: number, end: number, place: number = at): number | undefined {

@@ -63,7 +63,10 @@ export class Cli {
     return this.useClients(async (clients) => use(await this.wait('a session', clients.copycat())))
   }
 
-  /** The reports of the members that respond, most up to date first. @param what shown in the message "waiting for …". */
+  /**
+   * The reports of the members that respond, most up to date first.
+   * @param what shown in the message "waiting for …".
+   */
   async reports(what: string): Promise<MemberReport[]> {
     const asked = await this.useAdmin((admin) => this.wait(what, admin.reports()))
     const reports = asked.flatMap(({ report }) => report ?? [])

@@ -8,7 +8,10 @@ export function columnsOf({ isTTY, columns }: { readonly isTTY?: boolean; readon
   return columns === undefined || columns === 0 ? 80 : columns
 }
 
-/** Prompts for a line of input. @param stop called to end the process if the user presses Ctrl+C instead. */
+/**
+ * Prompts for a line of input.
+ * @param stop called to end the process if the user presses Ctrl+C instead.
+ */
 export async function ask(question: string, stop: () => never): Promise<string> {
   const lines = createInterface({ input: process.stdin, output: process.stderr })
   try {

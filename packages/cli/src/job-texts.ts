@@ -87,7 +87,10 @@ export function jobText(job: ListedJob): string {
     .join('')
 }
 
-/** A table of schedules, and their number. @param now milliseconds since 1970. */
+/**
+ * A table of schedules, and their number.
+ * @param now milliseconds since 1970.
+ */
 export function schedulesText(schedules: readonly ScheduleInfo<unknown>[], now: number): string {
   const rows = schedules.map((each) => {
     const { name, schedule, next, last, skipped } = each

@@ -1,7 +1,10 @@
 import type { Copycat, Resource, ResourceType } from '@copycat/core'
 import { CommandFailure } from './failure.ts'
 
-/** The resource at a path, which must exist. @throws {CommandFailure} if there is none. */
+/**
+ * The resource at a path, which must exist.
+ * @throws {CommandFailure} if there is none.
+ */
 export async function openResource<R extends Resource>(copycat: Copycat, path: string, type: ResourceType<R>): Promise<R> {
   return (await copycat.get(path, type)) ?? missing(path)
 }

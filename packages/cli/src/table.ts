@@ -38,7 +38,10 @@ function cell(text: string, width: number, isNumeric: boolean): string {
   return isNumeric ? text.padStart(width) : text.padEnd(width)
 }
 
-/** Breaks a text into lines, the first of which begins with `first`. @param columns as for {@link table}. */
+/**
+ * Breaks a text into lines, the first of which begins with `first`.
+ * @param columns as for {@link table}.
+ */
 export function paragraph(text: string, first: string = '', columns: number = Infinity): string {
   const lines: string[] = []
   let line = first

@@ -1,6 +1,9 @@
 import { escapeControls } from '@copycat/utils/internal'
 
-/** The command's environment: its output, its prompts and its environment variables. @inline */
+/**
+ * The command's environment: its output, its prompts and its environment variables.
+ * @inline
+ */
 export interface Terminal {
   /** Environment variables. */
   readonly env: Readonly<Record<string, string | undefined>>

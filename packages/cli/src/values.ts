@@ -3,7 +3,10 @@ import { escapeControls, truncateValue } from '@copycat/utils/internal'
 import { ExitCode } from './exit-code.ts'
 import { CommandFailure } from './failure.ts'
 
-/** Parses a key or value from the command line: a string, or JSON with `--parse`. @throws {CommandFailure} for invalid JSON. */
+/**
+ * Parses a key or value from the command line: a string, or JSON with `--parse`.
+ * @throws {CommandFailure} for invalid JSON.
+ */
 export function parseValue(text: string, isJson: boolean | undefined): unknown {
   if (isJson !== true) return text
   try {

@@ -83,7 +83,10 @@ export class ClientService {
     return this.traffic.alarms
   }
 
-  /** Starts to serve from the state and the log of a member. @returns the object that the member must notify of its events. */
+  /**
+   * Starts to serve from the state and the log of a member.
+   * @returns the object that the member must notify of its events.
+   */
   attach(member: ServedMember): ClientRequests {
     return (this.attached = new ClientRequests(member, this.options))
   }
@@ -93,7 +96,10 @@ export class ClientService {
     this.attached = undefined
   }
 
-  /** Registers the handlers for the messages of clients on a connection. @param identity who has opened it. */
+  /**
+   * Registers the handlers for the messages of clients on a connection.
+   * @param identity who has opened it.
+   */
   accept(connection: Connection, identity: PeerIdentity): AcceptedClient {
     const caller = this.permissions.of(identity, connection.remoteAddress)
     const traffic = this.traffic.connect(caller.account, caller.isNamed)

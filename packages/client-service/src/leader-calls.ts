@@ -32,7 +32,10 @@ export class LeaderCalls {
     return found
   }
 
-  /** Ends a session. @returns whether it existed. */
+  /**
+   * Ends a session.
+   * @returns whether it existed.
+   */
   async endSession(session: SessionId): Promise<boolean> {
     const answer = await this.ask('endSession', encodeEndSession(session))
     return answer[0] === 1

@@ -46,11 +46,17 @@ export interface AdminClientOptions {
    * @default none
    */
   readonly clusterId?: string
-  /** What the audit log shows next to this client's calls. It is not authenticated. @default host and process id */
+  /**
+   * What the audit log shows next to this client's calls. It is not authenticated.
+   * @default host and process id
+   */
   readonly name?: string
   /** @default `new SystemContext()` */
   readonly context?: Context
-  /** Milliseconds in which a member must answer. Membership changes have their own `timeout`. @default 5000 */
+  /**
+   * Milliseconds in which a member must answer. Membership changes have their own `timeout`.
+   * @default 5000
+   */
   readonly timeout?: number
 }
 

@@ -12,7 +12,10 @@ export class SessionSuspendedError extends CopycatError {
   }
 }
 
-/** The error of a call on a closed client. @param failure what has closed it, unless the application has. */
+/**
+ * The error of a call on a closed client.
+ * @param failure what has closed it, unless the application has.
+ */
 export function closedError(failure: Error | undefined, outcome: Outcome): ClosedError {
   if (failure === undefined) return new ClosedError('the client was closed', { outcome })
   return new ClosedError(`the client was closed because of an error: ${failure.message}`, { outcome, cause: failure })

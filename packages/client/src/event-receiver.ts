@@ -181,7 +181,10 @@ export class EventReceiver {
     return this.binding
   }
 
-  /** Receives events over this connection. @param malformed called with the error when a message cannot be decoded. */
+  /**
+   * Receives events over this connection.
+   * @param malformed called with the error when a message cannot be decoded.
+   */
   listen(connection: Connection, malformed: (error: unknown) => void): void {
     const handle = (type: number, handler: (bytes: Uint8Array) => void): void =>
       connection.handle(type, (bytes) => {
@@ -257,7 +260,8 @@ export class EventReceiver {
   }
 
   /**
-   * Queues a batch for delivery. @returns false if earlier events are missing, so that the rest of the message must be dropped.
+   * Queues a batch for delivery.
+   * @returns false if earlier events are missing, so that the rest of the message must be dropped.
    */
   private take(batch: EventBatch): boolean {
     const { index, previousIndex, events } = batch
@@ -352,7 +356,10 @@ export class EventReceiver {
     })
   }
 
-  /** Settles the answers that waited only for events up to `index`. @returns whether there were any. */
+  /**
+   * Settles the answers that waited only for events up to `index`.
+   * @returns whether there were any.
+   */
   private release(index: LogIndex): boolean {
     const { held } = this
     if (held.length === 0) return false

@@ -18,7 +18,10 @@ export interface Renewal {
   readonly sentAt: ClockReading
 }
 
-/** Sends one keep-alive. @throws (rejects) the error of the server, or {TransportError}. */
+/**
+ * Sends one keep-alive.
+ * @throws (rejects) the error of the server, or {TransportError}.
+ */
 export async function renewSession(
   connection: Connection,
   request: KeepAliveRequest,

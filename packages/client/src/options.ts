@@ -41,7 +41,10 @@ export interface RaftClientOptions {
   readonly context?: Context
   /** @default warnings through `process.emitWarning` */
   readonly logger?: LoggerTarget
-  /** Encodes operations and results that have no codec of their own. @default `new Serializer()` */
+  /**
+   * Encodes operations and results that have no codec of their own.
+   * @default `new Serializer()`
+   */
   readonly serializer?: Serializer
   /**
    * Session timeout in milliseconds: the cluster may end the session when it has not heard from the client for this long. 0: the
@@ -49,7 +52,10 @@ export interface RaftClientOptions {
    * @default 0
    */
   readonly sessionTimeout?: number
-  /** Milliseconds after which `open` rejects with `TimeoutError`. @default 30_000 */
+  /**
+   * Milliseconds after which `open` rejects with `TimeoutError`.
+   * @default 30_000
+   */
   readonly openTimeout?: number
   /** Aborts the opening: `open` rejects with `AbortedError`. Has no effect after that. */
   readonly signal?: AbortSignal
@@ -60,11 +66,15 @@ export interface RaftClientOptions {
    * @default 30_000
    */
   readonly callTimeout?: number
-  /** Milliseconds that `close` may wait for unfinished writes, and the default `timeout` of `drain`. @default 10_000 */
+  /**
+   * Milliseconds that `close` may wait for unfinished writes, and the default `timeout` of `drain`.
+   * @default 10_000
+   */
   readonly drainTimeout?: number
   /**
    * What the client does when the cluster has ended its session: `close`, `recover`, or a function that decides. With `recover`
-   * it registers another session: the handles of lost locks fire their signals, and listeners continue. @default 'recover'
+   * it registers another session: the handles of lost locks fire their signals, and listeners continue.
+   * @default 'recover'
    */
   readonly recovery?: RecoveryStrategy
   /**
@@ -78,15 +88,27 @@ export interface RaftClientOptions {
    * @default 1000
    */
   readonly stallThreshold?: number
-  /** Which servers to try, and in which order. @default leaderFirst */
+  /**
+   * Which servers to try, and in which order.
+   * @default leaderFirst
+   */
   readonly strategy?: ConnectionStrategy
-  /** Largest command in bytes. Larger ones are rejected with `ConfigurationError`. @default 8 MiB */
+  /**
+   * Largest command in bytes. Larger ones are rejected with `ConfigurationError`.
+   * @default 8 MiB
+   */
   readonly maxEntrySize?: number
 }
 
-/** Options for `RaftClient.drain`. @inline */
+/**
+ * Options for `RaftClient.drain`.
+ * @inline
+ */
 export interface ClientDrainOptions {
-  /** Total milliseconds to wait for running handlers and then for calls in flight. @default `drainTimeout` */
+  /**
+   * Total milliseconds to wait for running handlers and then for calls in flight.
+   * @default `drainTimeout`
+   */
   readonly timeout?: number
 }
 

@@ -8,7 +8,10 @@ import type { RaftSession } from './raft-session.ts'
  */
 export type RecoveryAction = 'close' | 'recover'
 
-/** A session that the cluster has ended. @inline */
+/**
+ * A session that the cluster has ended.
+ * @inline
+ */
 export interface SessionLoss {
   readonly session: RaftSession
   /** Why the cluster ended it. */

@@ -88,7 +88,10 @@ export class SessionManager {
     return this.stalls.add(callback)
   }
 
-  /** Registers the first or the next session. @throws (rejects) the error of the server, or {TransportError}. */
+  /**
+   * Registers the first or the next session.
+   * @throws (rejects) the error of the server, or {TransportError}.
+   */
   async register(connection: Connection): Promise<void> {
     const { context, requestTimeout, sessionTimeout, stallThreshold, serializer } = this.options
     const previous = this.current
@@ -184,7 +187,10 @@ export class SessionManager {
     this.current?.renew(sentAt)
   }
 
-  /** Asks the cluster to end the session. @throws (rejects) as {@link register}. */
+  /**
+   * Asks the cluster to end the session.
+   * @throws (rejects) as {@link register}.
+   */
   async unregister(connection: Connection, timeout: number): Promise<void> {
     decodeResponse(await connection.request(MessageType.unregister, [encodeUnregisterRequest(this.current!.id)], { timeout }))
   }

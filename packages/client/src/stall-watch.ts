@@ -1,6 +1,9 @@
 import type { Context, SessionId, Timer } from '@copycat/utils'
 
-/** A period in which the event loop of a client's thread was blocked. @inline */
+/**
+ * A period in which the event loop of a client's thread was blocked.
+ * @inline
+ */
 export interface ClientStall {
   readonly type: 'stalled'
   readonly session: SessionId

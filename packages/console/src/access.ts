@@ -33,13 +33,19 @@ export class Access {
     return timingSafeEqual(hashOf(token, 'comparison'), this.tokenHash)
   }
 
-  /** Whether a request carries the login cookie. @param cookies the request's `Cookie` header. */
+  /**
+   * Whether a request carries the login cookie.
+   * @param cookies the request's `Cookie` header.
+   */
   hasCookie(cookies: string | undefined): boolean {
     const found = cookies?.match(this.pattern)?.[1]
     return found !== undefined && timingSafeEqual(Buffer.from(found), Buffer.from(this.cookie))
   }
 
-  /** The header that gives the cookie to a browser. @param isSecure whether the request came over TLS. */
+  /**
+   * The header that gives the cookie to a browser.
+   * @param isSecure whether the request came over TLS.
+   */
   setCookie(isSecure: boolean): string {
     return `${this.cookie}; HttpOnly; SameSite=Strict${isSecure ? '; Secure' : ''}`
   }

@@ -45,7 +45,11 @@ export class ClusterHistory {
     return { points: this.points, changes: this.changes }
   }
 
-  /** Takes a new view of the cluster. @param latency as in {@link LoadPoint}. @returns its point. */
+  /**
+   * Takes a new view of the cluster.
+   * @param latency as in {@link LoadPoint}.
+   * @returns its point.
+   */
   add(view: ClusterView, latency: number | undefined): LoadPoint {
     const { last } = this
     this.last = view

@@ -72,7 +72,10 @@ export class ClusterWatch {
     return { close, [Symbol.dispose]: close }
   }
 
-  /** Lists resources. @throws (rejects) {ClosedError} while no page is open, and as `resources` of {@link AdminClient} does. */
+  /**
+   * Lists resources.
+   * @throws (rejects) {ClosedError} while no page is open, and as `resources` of {@link AdminClient} does.
+   */
   async resources(options: ResourceListOptions): Promise<ResourceStatus[]> {
     if (this.admin === undefined)
       throw new ClosedError('the console is not connected to the cluster: reload the page', { outcome: 'not-applied' })

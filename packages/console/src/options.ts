@@ -1,6 +1,9 @@
 import type { AdminClientOptions } from '@copycat/client'
 
-/** Options of a {@link consoleHandler}. @inline */
+/**
+ * Options of a {@link consoleHandler}.
+ * @inline
+ */
 export interface ConsoleOptions extends Pick<AdminClientOptions, 'members' | 'transport' | 'context'> {
   /** The login token. Everybody who knows it can see the console. At least 16 characters. */
   readonly token: string
@@ -14,8 +17,14 @@ export interface ConsoleOptions extends Pick<AdminClientOptions, 'members' | 'tr
 
 /** Options of {@link serveConsole}. */
 export interface ServeConsoleOptions extends ConsoleOptions {
-  /** Where to listen. Other machines can reach the console only if you name another address. @default '127.0.0.1' */
+  /**
+   * Where to listen. Other machines can reach the console only if you name another address.
+   * @default '127.0.0.1'
+   */
   readonly host?: string
-  /** The port to listen on. 0: any free port. @default 0 */
+  /**
+   * The port to listen on. 0: any free port.
+   * @default 0
+   */
   readonly port?: number
 }

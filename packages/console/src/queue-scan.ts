@@ -19,7 +19,10 @@ export class QueueScan {
   private readonly pages: QueueView[][] = []
   private position = { page: 0, after: '' }
 
-  /** Reads the next page. @returns the queues, those with most failed and retrying jobs first. */
+  /**
+   * Reads the next page.
+   * @returns the queues, those with most failed and retrying jobs first.
+   */
   async step(list: (options: ResourceListOptions) => Promise<readonly ResourceStatus[]>): Promise<QueueView[]> {
     const { page, after } = this.position
     const resources = await list({ after, limit: scanLimit })

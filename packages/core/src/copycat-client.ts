@@ -46,7 +46,10 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
   private parts: Parts | undefined
   private closing: Promise<void> | undefined
 
-  /** Constructs a client that is not open yet, so that probes and a shutdown can be set up first. @throws {ConfigurationError} */
+  /**
+   * Constructs a client that is not open yet, so that probes and a shutdown can be set up first.
+   * @throws {ConfigurationError}
+   */
   constructor(options: RaftClientOptions) {
     super()
     this.options = resolveRaftClientOptions(options)

@@ -19,7 +19,10 @@ export interface Copycat extends AsyncDisposable {
   exists(path: string, options?: ReadOptions): Promise<boolean>
   /** The `type` of the resource at `path`, such as `map`, or undefined when there is none. */
   typeOf(path: string, options?: ReadOptions): Promise<string | undefined>
-  /** The resource at `path`, or undefined when there is none. @throws {ResourceTypeError} when it is of a different type. */
+  /**
+   * The resource at `path`, or undefined when there is none.
+   * @throws {ResourceTypeError} when it is of a different type.
+   */
   get<R extends Resource>(path: string, type: ResourceType<R>, options?: ReadOptions): Promise<R | undefined>
   /**
    * The resource at `path`. Creates it if there is none, so calling this again is safe.

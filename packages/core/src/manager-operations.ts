@@ -123,7 +123,10 @@ export function writeForce(out: BufferOutput, force: boolean | undefined): void 
   if (force === true) out.writeUint8(1)
 }
 
-/** Reads the optional `force` flag at the end of a delete command. @throws {RangeError} when it is malformed. */
+/**
+ * Reads the optional `force` flag at the end of a delete command.
+ * @throws {RangeError} when it is malformed.
+ */
 export function readForce(input: HeapBuffer): boolean {
   if (input.remaining === 0) return false
   if (input.readUint8() !== 1) throw new RangeError('the force flag of a deletion must be 1')

@@ -12,23 +12,30 @@ export interface CallOptions {
    */
   readonly signal?: AbortSignal
   /**
-   * Milliseconds after which the call rejects with `TimeoutError`; `Infinity`: never. @default the client's `callTimeout`
+   * Milliseconds after which the call rejects with `TimeoutError`; `Infinity`: never.
+   * @default the client's `callTimeout`
    */
   readonly timeout?: number
 }
 
-/** Options of deleting a resource. @inline */
+/**
+ * Options of deleting a resource.
+ * @inline
+ */
 export interface DeleteOptions extends CallOptions {
   /**
-   * Deletes the resource even if a client holds it. The client then loses it. @default false: the call rejects with
-   * `ResourceHeldError`
+   * Deletes the resource even if a client holds it. The client then loses it.
+   * @default false: the call rejects with `ResourceHeldError`
    */
   readonly force?: boolean
 }
 
 /** Options for calls that only read. */
 export interface ReadOptions extends CallOptions {
-  /** The weakest consistency that the caller accepts. @default LINEARIZABLE */
+  /**
+   * The weakest consistency that the caller accepts.
+   * @default LINEARIZABLE
+   */
   readonly consistency?: Consistency
 }
 
@@ -36,7 +43,8 @@ export interface ReadOptions extends CallOptions {
 export interface OperationOptions extends ReadOptions {
   /**
    * Whether the operation is still sent during a graceful shutdown (`drain`). For operations that release or finish
-   * something, or for which other clients wait. @default false
+   * something, or for which other clients wait.
+   * @default false
    */
   readonly whileDraining?: boolean
 }
@@ -110,7 +118,8 @@ export interface OperationClient {
   readonly isClosed: boolean
   /**
    * Registers work for which draining waits.
-   * @param outlivesSession if false, draining stops waiting for the work when the session ends. @default false
+   * @param outlivesSession if false, draining stops waiting for the work when the session ends.
+   * @default false
    * @returns a function to call when the work is done.
    */
   beginWork(outlivesSession?: boolean): () => void

@@ -43,7 +43,10 @@ export interface ResourceContextOptions {
   readonly serializer: Serializer
   readonly path: string
   readonly id: ResourceId | PendingCreation
-  /** Options for calls that do not set them. @default none */
+  /**
+   * Options for calls that do not set them.
+   * @default none
+   */
   readonly callDefaults?: CallDefaults
 }
 

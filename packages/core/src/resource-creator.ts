@@ -84,7 +84,10 @@ export class ResourceCreator {
     for (const key of this.pendingTypes.keys()) this.settle(key, path, new ResourceDeletedError(path))
   }
 
-  /** Sends the command once. @returns the id of the resource, or why the leader refuses its type. */
+  /**
+   * Sends the command once.
+   * @returns the id of the resource, or why the leader refuses its type.
+   */
   private async attempt(path: string, type: ResourceType, options: CallOptions): Promise<ResourceId | string> {
     let creation: Creation | undefined
     try {
@@ -196,7 +199,10 @@ export class ResourceCreator {
   }
 }
 
-/** The id of a resource that must have this type. @throws {ResourceTypeError} */
+/**
+ * The id of a resource that must have this type.
+ * @throws {ResourceTypeError}
+ */
 export function idOf(creation: Creation, path: string, type: ResourceType): ResourceId {
   const [requested, actual] = [type.type, creation.type]
   if (actual !== requested) throw new ResourceTypeError(path, requested, actual)

@@ -206,7 +206,8 @@ export abstract class Resource {
    * not apply, and the operation is sent again for as long as overloaded servers reject it. It fails only when the session, the
    * resource or the client has ended.
    * @param isWanted called before the operation is sent again. If it returns false, the call rejects with the refusal: a request
-   * that was withdrawn in the meantime must not arrive later. @default always true
+   * that was withdrawn in the meantime must not arrive later.
+   * @default always true
    */
   protected submitWithRetry<O extends Command<unknown> | Query<unknown>>(
     operation: O,

@@ -36,7 +36,10 @@ const namePattern = /^[A-Za-z_]\w{0,47}$/
 /** Operation names that are taken, besides the members of `Resource`: by a defined resource itself, and by `Subscribers`. */
 const reservedNames: readonly string[] = ['on', 'then', 'supportsRetention', 'unsubscribe', 'endSubscriptions']
 
-/** Validates a definition. @throws {ConfigurationError} */
+/**
+ * Validates a definition.
+ * @throws {ConfigurationError}
+ */
 export function checkDefinition(definition: AnyDefinition): CheckedDefinition {
   const any = true as const
   checkOptions(definition, {

@@ -3,7 +3,10 @@ import type { SessionId } from '@copycat/utils'
 /** A stored value as a query sees it. It is a copy, so changing it would have no effect. */
 export type Frozen<T> = T extends Date | Uint8Array ? T : T extends object ? { readonly [K in keyof T]: Frozen<T[K]> } : T
 
-/** Which rows of a table to visit. @inline */
+/**
+ * Which rows of a table to visit.
+ * @inline
+ */
 export interface TableRange {
   /** Only keys that begin with this. */
   readonly prefix?: string | undefined
@@ -31,19 +34,31 @@ export interface Table<V> extends Omit<ReadonlyTable<V>, 'get' | 'entries'> {
   get(key: string): V | undefined
   /** See {@link ReadonlyTable.entries}. */
   entries(range?: TableRange): Iterable<[key: string, value: V]>
-  /** Stores the value as it is when the handler returns. @throws {TypeError} when it is `undefined`, or not plain data. */
+  /**
+   * Stores the value as it is when the handler returns.
+   * @throws {TypeError} when it is `undefined`, or not plain data.
+   */
   set(key: string, value: V): void
   /** @returns whether the key existed. */
   delete(key: string): boolean
 }
 
-/** When a timer fires: `after` this many milliseconds, or `at` a date in milliseconds since 1970. @inline */
+/**
+ * When a timer fires: `after` this many milliseconds, or `at` a date in milliseconds since 1970.
+ * @inline
+ */
 export type TimerOptions = ({ readonly after: number; readonly at?: never } | { readonly at: number; readonly after?: never }) & {
-  /** Whether it fires earlier if the caller's session ends. Only commands may set this. @default false */
+  /**
+   * Whether it fires earlier if the caller's session ends. Only commands may set this.
+   * @default false
+   */
   readonly orSessionEnd?: boolean
 }
 
-/** The timers of one name. There is at most one for each key (up to 2,048 characters), and its handler gets the key. @inline */
+/**
+ * The timers of one name. There is at most one for each key (up to 2,048 characters), and its handler gets the key.
+ * @inline
+ */
 export interface NamedTimers {
   /** Sets the timer of this key, replacing any earlier timer of the key. */
   set(key: string, options: TimerOptions): void

@@ -39,9 +39,15 @@ export interface Draft {
   readonly steps: number
   /** Whether a handler could not run because a migration is unfinished. The changes are then those of the migration alone. */
   readonly awaitsMigration: boolean
-  /** Runs the missing migrations and a command. @returns the encoded result, or the error. A failed handler changes nothing. */
+  /**
+   * Runs the missing migrations and a command.
+   * @returns the encoded result, or the error. A failed handler changes nothing.
+   */
   command(call: Call): string | CopycatError | undefined
-  /** @returns the encoded answer. @throws {CopycatError} */
+  /**
+   * @returns the encoded answer.
+   * @throws {CopycatError}
+   */
   query(call: Call): string | undefined
   /**
    * Runs a timer that is due, or sets it again if its handler fails. If it must wait for a migration, it stays due.
@@ -58,7 +64,10 @@ export interface DefinitionCode {
   /** Whether the definition has a command or query with this name on the wire. */
   has(operation: string): boolean
   isAllowedOverQuota(operation: string): boolean
-  /** Validates the decoded fields of an operation. @throws {CopycatError} */
+  /**
+   * Validates the decoded fields of an operation.
+   * @throws {CopycatError}
+   */
   callOf(operation: string, fields: unknown, isQuery: boolean): Call
   draft(origin: DraftOrigin): Draft
 }

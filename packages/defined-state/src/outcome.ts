@@ -44,7 +44,10 @@ export function encodeOutcome({ base, stamp, writes, events, result, hasFailed }
   out.writeUint8(Number(hasFailed)).writeLatin1(result ?? '')
 }
 
-/** Reads an outcome. The result does not refer to the bytes. @throws {RangeError} when it is malformed. */
+/**
+ * Reads an outcome. The result does not refer to the bytes.
+ * @throws {RangeError} when it is malformed.
+ */
 export function readOutcome(bytes: Uint8Array, start: number, end: number): HandlerOutcome {
   const input = new OpaqueReader(bytes, start, end)
   const base = input.varint()

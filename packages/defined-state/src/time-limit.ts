@@ -6,11 +6,17 @@ export interface TimeLimit {
    * @throws {HandlerTimeoutError} if it was not run or took too long, whatever it has returned or thrown.
    */
   run<T>(name: string, code: () => T, isMigration?: boolean): T
-  /** Interrupts the code that is running. @throws if its time is up. */
+  /**
+   * Interrupts the code that is running.
+   * @throws if its time is up.
+   */
   check(): void
   /** Whether work that can be continued later should stop now, long before its time is up. */
   isSliceOver(): boolean
-  /** Says that the handler has returned. If that was in time, storing its changes can no longer fail it. @throws as `check`. */
+  /**
+   * Says that the handler has returned. If that was in time, storing its changes can no longer fail it.
+   * @throws as `check`.
+   */
   returned(): void
 }
 

@@ -92,7 +92,10 @@ export class DeterminismGuard {
     this.warn = warn
   }
 
-  /** A handler begins: forbidden functions throw from now on. @param running describes it, as in `the handler of 'put'`. */
+  /**
+   * A handler begins: forbidden functions throw from now on.
+   * @param running describes it, as in `the handler of 'put'`.
+   */
   enter(running: string): void {
     if (!this.isInstalled) {
       // The application may have replaced a function since the last handler, for example with a fake timer.
@@ -103,7 +106,10 @@ export class DeterminismGuard {
     this.running = running
   }
 
-  /** The handler has ended: the functions are the originals again. @throws {HaltError} when it has used a forbidden function. */
+  /**
+   * The handler has ended: the functions are the originals again.
+   * @throws {HaltError} when it has used a forbidden function.
+   */
   leave(): void {
     this.running = undefined
     if (this.isInstalled) for (const { object, property, original } of this.replacements!) object[property] = original

@@ -9,7 +9,10 @@ import type { TypeRevisions } from './type-revisions.ts'
 
 /** Options of `StateMachineExecutor`. */
 export interface StateMachineExecutorOptions {
-  /** For operations, results and events without a codec of their own. @default `new Serializer()` */
+  /**
+   * For operations, results and events without a codec of their own.
+   * @default `new Serializer()`
+   */
   readonly serializer?: Serializer
   /**
    * A queue that several state machines share. Their timers then fire in one order, and in slices if too many are due at once.
@@ -18,30 +21,47 @@ export interface StateMachineExecutorOptions {
   readonly timers?: TimerQueue
   /**
    * The sessions, if several state machines share them. The caller then registers and ends each session in this table before it
-   * notifies the executors. @default a table of its own, which `sessionRegistered` and `sessionEnded` update
+   * notifies the executors.
+   * @default a table of its own, which `sessionRegistered` and `sessionEnded` update
    */
   readonly sessions?: SessionTable
-  /** The code revisions of the machine's type, if several state machines share them. @default those that its class declares */
+  /**
+   * The code revisions of the machine's type, if several state machines share them.
+   * @default those that its class declares
+   */
   readonly revisions?: TypeRevisions
   /** Called when the state machine is upgraded to a newer code revision. */
   readonly onUpgraded?: (revision: number) => void
-  /** Takes the events, as if by `StateMachineRuntime.attach`. @default the events are dropped */
+  /**
+   * Takes the events, as if by `StateMachineRuntime.attach`.
+   * @default the events are dropped
+   */
   readonly host?: StateMachineHost
   /**
    * Turns the bytes of an event into those that the host gets. The result may go to many sessions.
    * @default the host gets the bytes as they are
    */
   readonly wrapEvent?: (event: Uint8Array) => Uint8Array
-  /** Fails handlers that use clocks, random numbers and the like. For development and tests. @default none */
+  /**
+   * Fails handlers that use clocks, random numbers and the like. For development and tests.
+   * @default none
+   */
   readonly determinismGuard?: DeterminismGuard
   /**
    * Makes another instance of the state machine. With a `determinismGuard`, some commands then also run on a copy that was
-   * restored from a snapshot, and a difference is reported to the host. @default commands run only once
+   * restored from a snapshot, and a difference is reported to the host.
+   * @default commands run only once
    */
   readonly createCopy?: () => StateMachine
-  /** Called before each timer fires, while state and timers are still those of the entry before. @default nothing is called */
+  /**
+   * Called before each timer fires, while state and timers are still those of the entry before.
+   * @default nothing is called
+   */
   readonly beforeTimer?: () => void
-  /** Takes the errors of timers and session hooks, which have no caller. @default they are dropped */
+  /**
+   * Takes the errors of timers and session hooks, which have no caller.
+   * @default they are dropped
+   */
   readonly onTimerError?: (error: unknown) => void
   /** Called with the index of each entry that a handler has cleaned, once the handler has ended. For tests. */
   readonly onReleased?: (index: LogIndex) => void

@@ -120,7 +120,10 @@ function timerFields(
   }
 }
 
-/** The bytes that an operation has in the log. @param out an empty buffer to work in. */
+/**
+ * The bytes that an operation has in the log.
+ * @param out an empty buffer to work in.
+ */
 export function operationBytes(
   operation: Operation<unknown>,
   serializer: Serializer,

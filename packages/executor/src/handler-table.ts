@@ -105,7 +105,10 @@ export class HandlerTable {
     if (check !== undefined) this.checks.set(type, check.bind(this.machine))
   }
 
-  /** Finds the handler of each class. @throws {ConfigurationError} when two classes have one name, or a class has no handler. */
+  /**
+   * Finds the handler of each class.
+   * @throws {ConfigurationError} when two classes have one name, or a class has no handler.
+   */
   seal(): void {
     this.sealed = true
 
@@ -152,7 +155,10 @@ export class HandlerTable {
     return undefined
   }
 
-  /** Returns the operation of a new timer. @throws {TypeError} unless it is a registered `ScheduledCommand`. */
+  /**
+   * Returns the operation of a new timer.
+   * @throws {TypeError} unless it is a registered `ScheduledCommand`.
+   */
   schedulable(operation: Operation<unknown>): Operation<unknown> {
     const registration = this.ofInstance(operation)
     const { operation: name } = operation.constructor as { readonly operation?: unknown }
@@ -167,7 +173,10 @@ export class HandlerTable {
     return operation
   }
 
-  /** Finds the class and handler of the operation at `start`. @throws {UnknownOperationError} when there is none. */
+  /**
+   * Finds the class and handler of the operation at `start`.
+   * @throws {UnknownOperationError} when there is none.
+   */
   find(bytes: Uint8Array, start: number, end: number, isQuery: boolean): Registration {
     const registration = this.named.find(bytes, start, end)
     if (registration === undefined) return this.unmatched(bytes, start, end, isQuery)
@@ -217,7 +226,10 @@ export class HandlerTable {
     return this.unmatched(bytes, start, end, isQuery)
   }
 
-  /** As {@link find}, for a command in a snapshot. @throws {OutdatedCodeError} when it is unknown here. */
+  /**
+   * As {@link find}, for a command in a snapshot.
+   * @throws {OutdatedCodeError} when it is unknown here.
+   */
   findKept(type: string, bytes: Uint8Array): Registration {
     if (this.fallback === undefined && this.named.find(bytes, 0, bytes.length) === undefined)
       throw new OutdatedCodeError(`operation '${operationNameAt(bytes, 0, bytes.length)}' of ${type}`, 'a snapshot')
@@ -265,7 +277,10 @@ function descriptionOf(operation: string): string {
   return `the handler of '${operation}'`
 }
 
-/** Reads the operation's fields. @throws {UnknownOperationError} when they cannot be read. */
+/**
+ * Reads the operation's fields.
+ * @throws {UnknownOperationError} when they cannot be read.
+ */
 export function fieldsOf(
   { type }: Registration,
   bytes: Uint8Array,

@@ -71,7 +71,10 @@ export class LiveEntries {
     this.noteOffset(index)
   }
 
-  /** Keeps a command as a live entry. @param bytes the encoded operation; they are copied. */
+  /**
+   * Keeps a command as a live entry.
+   * @param bytes the encoded operation; they are copied.
+   */
   command({ index, time }: Position, session: SessionId, bytes: Uint8Array): void {
     this.of(session).commands += 1
     this.add({ kind: 'command', index, time, session, bytes: bytes.slice() })

@@ -9,7 +9,10 @@ const handlerBytes = 650
 export class MachineMemory {
   private bytes: number | undefined;
 
-  /** Estimates the bytes of memory of `parts`. @param foreign objects that the parts may refer to, but that are not state. */
+  /**
+   * Estimates the bytes of memory of `parts`.
+   * @param foreign objects that the parts may refer to, but that are not state.
+   */
   *count(parts: readonly unknown[], foreign: readonly object[], handlers: number): MemoryCount {
     this.bytes ??= yield* countMemory(parts, foreign)
     return executorBytes + handlers * handlerBytes + this.bytes

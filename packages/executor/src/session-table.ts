@@ -3,7 +3,10 @@ import type { SessionId } from '@copycat/utils'
 
 /** Collects the events that a running handler publishes. */
 export interface Publisher {
-  /** @returns whether the session is open. @throws {TypeError} when the running handler may not publish. */
+  /**
+   * @returns whether the session is open.
+   * @throws {TypeError} when the running handler may not publish.
+   */
   publish(session: ClientSession, event: unknown): boolean
 }
 
@@ -22,7 +25,10 @@ export class SessionTable {
     this.open = this.sessions
   }
 
-  /** Registers a session, if it is not registered yet. @returns the session. */
+  /**
+   * Registers a session, if it is not registered yet.
+   * @returns the session.
+   */
   register(id: SessionId): ClientSession {
     if (this.past !== undefined) return this.find(id)
     let session = this.sessions.get(id)
@@ -35,7 +41,10 @@ export class SessionTable {
     return session
   }
 
-  /** Ends a session. @returns the session. */
+  /**
+   * Ends a session.
+   * @returns the session.
+   */
   end(id: SessionId): ClientSession {
     const session = this.sessions.get(id) ?? this.ended(id)
     session.isOpen = false

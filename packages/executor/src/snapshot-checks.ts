@@ -40,7 +40,10 @@ type Trial =
   | { readonly kind: 'unrestorable'; readonly error: unknown }
   | { readonly kind: 'ran'; readonly effects: string | undefined; readonly hash: number }
 
-/** Runs the command on a new state machine that starts from these chunks. @returns undefined if there can be no copy. */
+/**
+ * Runs the command on a new state machine that starts from these chunks.
+ * @returns undefined if there can be no copy.
+ */
 type RunOnCopy = (chunks: readonly Uint8Array[]) => CopyOutcome | undefined
 
 /**
@@ -62,7 +65,10 @@ export class SnapshotChecks {
     this.state = state
   }
 
-  /** Call it before a command. @returns a function to call afterwards, which describes a problem if there is one. */
+  /**
+   * Call it before a command.
+   * @returns a function to call afterwards, which describes a problem if there is one.
+   */
   watch(description: string, runOnCopy: RunOnCopy | undefined): (effects: Effects) => string | undefined {
     this.commandCount += 1
     const trial = this.runTrial(runOnCopy)

@@ -5,7 +5,10 @@ import { type SessionData, Store } from 'express-session'
 
 /** Options of a {@link CopycatStore}. */
 export interface CopycatStoreOptions {
-  /** How long an unused session lasts if its cookie has no `maxAge`, in milliseconds. @default 86_400_000, a day */
+  /**
+   * How long an unused session lasts if its cookie has no `maxAge`, in milliseconds.
+   * @default 86_400_000, a day
+   */
   readonly ttl?: number
 }
 

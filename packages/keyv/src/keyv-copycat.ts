@@ -5,7 +5,10 @@ import { checkBoolean, checkOptions, ConfigurationError, SystemContext } from '@
 export interface KeyvCopycatEntry {
   readonly key: string
   readonly value: unknown
-  /** Milliseconds. @default the value does not expire */
+  /**
+   * Milliseconds.
+   * @default the value does not expire
+   */
   readonly ttl?: number | undefined
 }
 

@@ -33,7 +33,10 @@ export interface StoredChange {
   readonly previous: string | undefined
 }
 
-/** The change that a write makes. @param previous the value before, if there was one. */
+/**
+ * The change that a write makes.
+ * @param previous the value before, if there was one.
+ */
 export function writtenChange(version: LogIndex, key: string, value: string, previous: string | undefined): StoredChange {
   return { type: previous === undefined ? 'set' : 'update', version, key, value, previous }
 }

@@ -41,9 +41,15 @@ import {
 
 /** Options for making a local copy. `timeout` and `signal` limit only the wait for its first state. */
 export interface LocalOptions extends CallOptions, DecodeErrorOptions {
-  /** Reads throw `StaleCopyError` while the copy's `age` is above this many milliseconds; at least 10. @default `Infinity` */
+  /**
+   * Reads throw `StaleCopyError` while the copy's `age` is above this many milliseconds; at least 10.
+   * @default `Infinity`
+   */
   readonly maxAge?: number | undefined
-  /** Called when the resource was deleted. The copy is then closed. @default nothing */
+  /**
+   * Called when the resource was deleted. The copy is then closed.
+   * @default nothing
+   */
   readonly onDelete?: (() => void) | undefined
 }
 

@@ -41,7 +41,10 @@ export class ExpiryIndex {
     this.executor = executor as DeadlineExecutor
   }
 
-  /** A new expiry in `ttl` milliseconds, for {@link add}. @throws {TypeError} when `ttl` is not finite. */
+  /**
+   * A new expiry in `ttl` milliseconds, for {@link add}.
+   * @throws {TypeError} when `ttl` is not finite.
+   */
   after(ttl: number): Expiry {
     return { due: this.executor!.addDeadline(ttl), sequence: ++this.lastSequence }
   }

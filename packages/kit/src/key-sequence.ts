@@ -35,7 +35,10 @@ export class KeySequence {
     return chunk.ordinals[place] === ordinal ? chunk.keys[place] : undefined
   }
 
-  /** Adds a key at the end. @param ordinal must be higher than every ordinal in the sequence. */
+  /**
+   * Adds a key at the end.
+   * @param ordinal must be higher than every ordinal in the sequence.
+   */
   append(ordinal: number, key: string): void {
     let last = this.chunks.at(-1)
     if (last === undefined || last.keys.length === maxChunkKeys) this.chunks.push((last = { ordinals: [], keys: [] }))

@@ -30,9 +30,15 @@ const entryBytes = 48
  * @inline
  */
 export interface NumberMapOptions<V> {
-  /** A 32-bit hash of a value. Values with equal bytes must have equal hashes. @default a hash of its bytes */
+  /**
+   * A 32-bit hash of a value. Values with equal bytes must have equal hashes.
+   * @default a hash of its bytes
+   */
   readonly hash?: (value: V) => number
-  /** Bytes of memory that a value takes. @default `memoryOf` */
+  /**
+   * Bytes of memory that a value takes.
+   * @default `memoryOf`
+   */
   readonly bytes?: (value: V) => number
 }
 
@@ -105,7 +111,10 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
     return isAt(leaf, at, key, subkey) ? leaf.values[at] : undefined
   }
 
-  /** @returns the previous value, or undefined. @throws {RangeError} for `NaN`; nothing changes then. */
+  /**
+   * @returns the previous value, or undefined.
+   * @throws {RangeError} for `NaN`; nothing changes then.
+   */
   set(key: number, value: V, subkey: number = 0): V | undefined {
     if (Number.isNaN(key) || Number.isNaN(subkey)) throw new RangeError('a key of a NumberMap must not be NaN')
     this.account(key, subkey, value, 1)
@@ -225,7 +234,10 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
     return Object.assign(chunksOf(this.leaves.slice(), this.field), { stateHash: this.hash })
   }
 
-  /** Replaces all entries by those of a snapshot. @throws {RangeError} when a chunk ends too early. */
+  /**
+   * Replaces all entries by those of a snapshot.
+   * @throws {RangeError} when a chunk ends too early.
+   */
   install(chunks: Iterable<Uint8Array>): void {
     runToEnd(this.installInSlices(chunks))
   }
@@ -259,7 +271,10 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
     return low
   }
 
-  /** The entry at position `at` of leaf `index`. @param at may be the leaf's length, which means the start of the next leaf. */
+  /**
+   * The entry at position `at` of leaf `index`.
+   * @param at may be the leaf's length, which means the start of the next leaf.
+   */
   private entryAt(index: number, at: number): NumberEntry<V> | undefined {
     const leaf = this.leaves[index]
     if (leaf === undefined) return undefined
@@ -279,7 +294,10 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
     this.leaves.splice(index + 1, 0, { keys: keys.splice(at), subkeys: subkeys.splice(at), values: values.splice(at), epoch })
   }
 
-  /** Appends the next leaf to this one, if both are small. @returns whether it did. */
+  /**
+   * Appends the next leaf to this one, if both are small.
+   * @returns whether it did.
+   */
   private merge(index: number): boolean {
     if (index < 0 || index + 1 >= this.leaves.length) return false
     const next = this.leaves[index + 1]!

@@ -39,7 +39,10 @@ export function updateRetentionOf(defaults: WriteOptions, options: WriteOptions 
   }
 }
 
-/** As {@link retentionOf}, for a write in a transaction. @throws {ConfigurationError} */
+/**
+ * As {@link retentionOf}, for a write in a transaction.
+ * @throws {ConfigurationError}
+ */
 export function checkedRetention(defaults: RetentionOptions, options: RetentionOptions | undefined): Retention {
   checkOptions(options, retentionRules)
   return retentionOf(defaults, options)

@@ -139,7 +139,10 @@ export class StoredValues implements Snapshottable {
     return this.get(key) !== undefined
   }
 
-  /** Stores a value and replaces an existing one. @returns the replaced value, if any. */
+  /**
+   * Stores a value and replaces an existing one.
+   * @returns the replaced value, if any.
+   */
   set(key: string, value: string, retention: Retention, commit: Commit<unknown>): StoredValue | undefined {
     const { index, session } = commit
     let previous = this.values.get(key)
@@ -161,7 +164,10 @@ export class StoredValues implements Snapshottable {
     return previous
   }
 
-  /** Removes a value. @returns the removed value, if any. */
+  /**
+   * Removes a value.
+   * @returns the removed value, if any.
+   */
   delete(key: string): StoredValue | undefined {
     const stored = this.get(key)
     if (stored !== undefined) this.remove(key, stored)

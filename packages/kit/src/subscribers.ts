@@ -55,7 +55,8 @@ export class Subscribers implements Snapshottable {
   private executor: Executor | undefined
 
   /**
-   * Registers the operations that add and remove subscriptions. @param added called with the index of each entry that adds one.
+   * Registers the operations that add and remove subscriptions.
+   * @param added called with the index of each entry that adds one.
    */
   configure(executor: Executor, added: (index: LogIndex) => void = () => undefined): void {
     this.executor = executor

@@ -43,7 +43,10 @@ export class ValueDecoder {
     }
   }
 
-  /** Calls `listener` with the value, if it is readable. @returns what the listener returns. */
+  /**
+   * Calls `listener` with the value, if it is readable.
+   * @returns what the listener returns.
+   */
   notify<T>(bytes: Uint8Array, listener: (value: T) => void): void {
     const value = this.decode<T>(bytes)
     return value === undecodable ? undefined : listener(value)

@@ -14,9 +14,15 @@ import {
   type Tracer,
 } from '@opentelemetry/api'
 
-/** Options of {@link collectTraces}. @inline */
+/**
+ * Options of {@link collectTraces}.
+ * @inline
+ */
 export interface CollectTracesOptions {
-  /** Creates the spans. @default the tracer `@copycat/metrics` of the global provider */
+  /**
+   * Creates the spans.
+   * @default the tracer `@copycat/metrics` of the global provider
+   */
   readonly tracer?: Tracer
 }
 

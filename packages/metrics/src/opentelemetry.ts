@@ -17,7 +17,10 @@ export { collectTraces } from './job-spans.ts'
 
 /** Options of {@link collectMetrics}. */
 export interface CollectMetricsOptions {
-  /** Creates the metrics. @default the meter `@copycat/metrics` of the global provider */
+  /**
+   * Creates the metrics.
+   * @default the meter `@copycat/metrics` of the global provider
+   */
   readonly meter?: Meter
 }
 

@@ -13,7 +13,10 @@ import { type Attributes, ServerMetrics } from './server-metrics.ts'
 
 /** Options of {@link collectMetrics}. */
 export interface CollectMetricsOptions {
-  /** The registry to which the metrics are added. @default the global register of prom-client */
+  /**
+   * The registry to which the metrics are added.
+   * @default the global register of prom-client
+   */
   readonly register?: Registry
 }
 

@@ -30,21 +30,42 @@ export interface SessionStatus extends SessionOrigin {
   readonly connectedFrom: string | undefined
 }
 
-/** Which sessions to list. @inline */
+/**
+ * Which sessions to list.
+ * @inline
+ */
 export interface SessionListOptions {
-  /** Lists only sessions whose id is higher than this. Used for paging. @default 0 */
+  /**
+   * Lists only sessions whose id is higher than this. Used for paging.
+   * @default 0
+   */
   readonly after?: SessionId
-  /** The most sessions to list, 1 to 10 000. They are sorted by ascending id. @default 1000 */
+  /**
+   * The most sessions to list, 1 to 10 000. They are sorted by ascending id.
+   * @default 1000
+   */
   readonly limit?: number
 }
 
-/** Which resources to list. @inline */
+/**
+ * Which resources to list.
+ * @inline
+ */
 export interface ResourceListOptions {
-  /** Lists only resources whose path starts with this prefix. @default '' */
+  /**
+   * Lists only resources whose path starts with this prefix.
+   * @default ''
+   */
   readonly prefix?: string
-  /** Lists only resources whose path sorts after this one. Used for paging. @default '' */
+  /**
+   * Lists only resources whose path sorts after this one. Used for paging.
+   * @default ''
+   */
   readonly after?: string
-  /** The most resources to list, 1 to 1000. They are sorted by ascending path. @default 100 */
+  /**
+   * The most resources to list, 1 to 1000. They are sorted by ascending path.
+   * @default 100
+   */
   readonly limit?: number
 }
 
@@ -76,7 +97,10 @@ export interface ResourceUser {
   readonly since?: number
 }
 
-/** A session that uses a resource, with the name and address of its client. @inline */
+/**
+ * A session that uses a resource, with the name and address of its client.
+ * @inline
+ */
 export interface ResourceUserStatus extends ResourceUser {
   /** The session's client. Absent if the session has just ended, and the resource is still cleaning up after it. */
   readonly origin?: SessionOrigin
@@ -97,7 +121,10 @@ export interface ResourceStatus extends StateSummary {
   readonly isOverQuota?: true
 }
 
-/** Commands that took longer to apply than one turn of the event loop allows. The server was blocked meanwhile. @inline */
+/**
+ * Commands that took longer to apply than one turn of the event loop allows. The server was blocked meanwhile.
+ * @inline
+ */
 export interface SlowCommand {
   /** The cluster's time of day, in milliseconds since 1970. */
   readonly at: number
@@ -115,28 +142,46 @@ export interface SlowCommand {
   readonly millis: number
 }
 
-/** Options of each change of the members. @inline */
+/**
+ * Options of each change of the members.
+ * @inline
+ */
 export interface MembershipOptions {
-  /** Milliseconds after which the call rejects. The membership change may still complete afterwards. @default 30_000 */
+  /**
+   * Milliseconds after which the call rejects. The membership change may still complete afterwards.
+   * @default 30_000
+   */
   readonly timeout?: number
 }
 
-/** Options of removing a member. @inline */
+/**
+ * Options of removing a member.
+ * @inline
+ */
 export interface RemovalOptions extends MembershipOptions {
   /**
-   * Removes one of two voters without a quorum, because it is permanently lost. Call `remove` on the surviving voter. @default
-   * false
+   * Removes one of two voters without a quorum, because it is permanently lost. Call `remove` on the surviving voter.
+   * @default false
    */
   readonly force?: boolean
 }
 
-/** Options of adding a member. @inline */
+/**
+ * Options of adding a member.
+ * @inline
+ */
 export interface NewMemberOptions extends MembershipOptions {
-  /** The type of the new member. A server that replaces a member gets that member's type. @default 'voter' */
+  /**
+   * The type of the new member. A server that replaces a member gets that member's type.
+   * @default 'voter'
+   */
   readonly type?: 'voter' | 'learner'
 }
 
-/** How much memory the replicated state takes, and how much it may take. @inline */
+/**
+ * How much memory the replicated state takes, and how much it may take.
+ * @inline
+ */
 export interface MemoryStatus {
   /** Bytes of memory that the replicated state used when this member last measured it. */
   readonly usedBytes: number
@@ -150,7 +195,10 @@ export interface MemoryStatus {
   readonly resources: readonly ResourceSize[]
 }
 
-/** The memory of one resource. @inline */
+/**
+ * The memory of one resource.
+ * @inline
+ */
 export interface ResourceSize {
   /**
    * The path of the resource. `''` stands for the table of all resources, which includes the passivated ones. While that table is
@@ -194,14 +242,20 @@ export interface MemberReport {
   readonly slowCommands: readonly SlowCommand[]
 }
 
-/** A code revision of a resource type that the cluster has upgraded to. @inline */
+/**
+ * A code revision of a resource type that the cluster has upgraded to.
+ * @inline
+ */
 export interface RevisionUpgrade {
   /** The resource type, such as `order`. */
   readonly type: string
   readonly revision: number
 }
 
-/** A snapshot of the cluster's state that an operator can read, until a newer one replaces it. @inline */
+/**
+ * A snapshot of the cluster's state that an operator can read, until a newer one replaces it.
+ * @inline
+ */
 export interface ReadableSnapshot {
   /** The index of the last log entry whose effects the snapshot contains. */
   readonly index: LogIndex
@@ -225,7 +279,10 @@ export function encodeAdminCall({ method, args, name }: AdminCall): Uint8Array {
   return encodeJson([name === undefined ? method : [method, name], ...args])
 }
 
-/** Decodes an operator's call, without checking its method or arguments. @throws {ProtocolError} */
+/**
+ * Decodes an operator's call, without checking its method or arguments.
+ * @throws {ProtocolError}
+ */
 export function decodeAdminCall(bytes: Uint8Array): AdminCall {
   const call = decodeJson(bytes)
   const [head, ...args] = Array.isArray(call) ? (call as unknown[]) : []
@@ -239,7 +296,10 @@ export function encodeJson(value: unknown): Uint8Array {
   return new TextEncoder().encode(JSON.stringify(value ?? null))
 }
 
-/** Decodes the result of an admin call. @throws {ProtocolError} */
+/**
+ * Decodes the result of an admin call.
+ * @throws {ProtocolError}
+ */
 export function decodeJson(bytes: Uint8Array): unknown {
   try {
     return JSON.parse(new TextDecoder().decode(bytes))
@@ -256,7 +316,10 @@ export function encodeSnapshotRead({ index, offset }: SnapshotRead): Uint8Array 
   return new Uint8Array(view.buffer)
 }
 
-/** Decodes a request for part of a snapshot. @throws {ProtocolError} */
+/**
+ * Decodes a request for part of a snapshot.
+ * @throws {ProtocolError}
+ */
 export function decodeSnapshotRead(bytes: Uint8Array): SnapshotRead {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   const [index, offset] = bytes.length === 16 ? [view.getBigUint64(0, true), view.getBigUint64(8, true)] : [-1n, -1n]

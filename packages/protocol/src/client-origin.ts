@@ -26,7 +26,10 @@ export function originText({ name, account, address }: ClientOrigin): string {
   return escapeControls(`${name === '' ? 'an unnamed client' : JSON.stringify(name)} (${proved}from ${address})`)
 }
 
-/** Checks the option `name` of a client. @throws {ConfigurationError} */
+/**
+ * Checks the option `name` of a client.
+ * @throws {ConfigurationError}
+ */
 export function checkClientName(name: unknown): void {
   if (typeof name !== 'string' || claimedName(name) !== name)
     throw new ConfigurationError(

@@ -107,12 +107,18 @@ export abstract class ClusterAdmin {
     return this.call('join', [member, options], options)
   }
 
-  /** Gives a learner a vote, even if that makes two voters. @throws as {@link join}. */
+  /**
+   * Gives a learner a vote, even if that makes two voters.
+   * @throws as {@link join}.
+   */
   promote(id: MemberId, options?: MembershipOptions): Promise<void> {
     return this.call('promote', [id, options], options)
   }
 
-  /** Turns a voter into a learner. @throws as {@link join}. */
+  /**
+   * Turns a voter into a learner.
+   * @throws as {@link join}.
+   */
   demote(id: MemberId, options?: MembershipOptions): Promise<void> {
     return this.call('demote', [id, options], options)
   }
@@ -140,7 +146,8 @@ export abstract class ClusterAdmin {
 
   /**
    * Replaces a member with a new server, in one step, so that the cluster never has fewer votes. The server must be running,
-   * opened with `join: true`. @throws as {@link join}.
+   * opened with `join: true`.
+   * @throws as {@link join}.
    */
   replace(id: MemberId, by: Member, options?: MembershipOptions): Promise<void> {
     return this.call('replace', [id, by, options], options)

@@ -80,9 +80,15 @@ export class IndeterminateError extends CopycatError {
   }
 }
 
-/** Options of {@link ApplicationError}. @inline */
+/**
+ * Options of {@link ApplicationError}.
+ * @inline
+ */
 export interface ApplicationErrorOptions extends CopycatErrorOptions {
-  /** The application's own code: up to 64 characters that do not begin with `COPYCAT_`. @default 'COPYCAT_APPLICATION' */
+  /**
+   * The application's own code: up to 64 characters that do not begin with `COPYCAT_`.
+   * @default 'COPYCAT_APPLICATION'
+   */
   readonly code?: string | undefined
   /** Plain data for the caller. It reaches the caller only if it has at most 2,048 bytes when it is serialized. */
   readonly data?: unknown

@@ -69,7 +69,8 @@ export function eventsSession(bytes: Uint8Array): SessionId {
 
 /**
  * Decodes the events that a server has sent.
- * @param bytes the decoded events are views of these bytes. @throws {ProtocolError}
+ * @param bytes the decoded events are views of these bytes.
+ * @throws {ProtocolError}
  */
 export function decodeEvents(bytes: Uint8Array): EventsMessage {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)

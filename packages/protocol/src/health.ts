@@ -8,7 +8,10 @@ export interface HealthProblem {
   readonly since: number
 }
 
-/** The code revisions of one resource type that are in use, or the versions of a type from `defineResource`. @inline */
+/**
+ * The code revisions of one resource type that are in use, or the versions of a type from `defineResource`.
+ * @inline
+ */
 export interface RevisionStatus {
   /**
    * The resource type, such as `order`. Copycat's own code is `copycat`, and the state machine of a `RaftServer` is

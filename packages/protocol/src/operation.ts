@@ -39,7 +39,10 @@ export abstract class Query<Result> extends Operation<Result> {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'Query')
 
   declare readonly kind?: 'query'
-  /** The consistency when a call names none. @default LINEARIZABLE */
+  /**
+   * The consistency when a call names none.
+   * @default LINEARIZABLE
+   */
   readonly consistency?: Consistency
   /**
    * Only for `SERIALIZABLE`, when a call names no bound: the answering server must have heard from the leader within this many
@@ -81,8 +84,9 @@ export interface OperationType<O extends Operation<unknown>> {
    */
   readonly operation: string
   /**
-   * A handwritten codec for the operation and its result. @default the serializer encodes fields and result. Servers then refuse
-   * operations with more than 100,000 parts, and with errors, regular expressions or URLs. Shared objects are sent as copies
+   * A handwritten codec for the operation and its result.
+   * @default the serializer encodes fields and result. Servers then refuse operations with more than 100,000 parts, and with
+   * errors, regular expressions or URLs. Shared objects are sent as copies
    */
   readonly codec?: OperationCodec<O, ResultOf<O>>
   /**
@@ -133,7 +137,10 @@ export function isWireName(name: unknown): name is string {
   return typeof name === 'string' && namePattern.test(name)
 }
 
-/** The class of an operation. @throws {InvariantError} when the class has no valid static field `operation`. */
+/**
+ * The class of an operation.
+ * @throws {InvariantError} when the class has no valid static field `operation`.
+ */
 export function operationTypeOf<O extends Operation<unknown>>(operation: O): OperationType<O> {
   const type = operation.constructor as unknown as OperationType<O>
   assert(isWireName(type.operation), () => `class ${type.name} needs a static field 'operation' with its name on the wire`)
@@ -149,14 +156,21 @@ export function writeOperation<O extends Operation<unknown>>(operation: O, out: 
   else serializer.writeOperation({ ...operation }, out)
 }
 
-/** Reads the name of the operation at `start`. @throws {RangeError} when it is cut short. */
+/**
+ * Reads the name of the operation at `start`.
+ * @throws {RangeError} when it is cut short.
+ */
 export function readOperationName(bytes: Uint8Array, start: number, end: number): string {
   const length = bytes[start]
   if (length === undefined || start + 1 + length > end) throw new RangeError('an operation is truncated')
   return latin1FromBytes(bytes, start + 1, start + 1 + length)
 }
 
-/** Reads an operation. @param start where its fields start, after the name. @throws anything when they cannot be read. */
+/**
+ * Reads an operation.
+ * @param start where its fields start, after the name.
+ * @throws anything when they cannot be read.
+ */
 export function readOperation<O extends Operation<unknown>>(
   type: OperationType<O>,
   bytes: Uint8Array,
@@ -190,7 +204,10 @@ export function encodeResult<O extends Operation<unknown>>(
   throw new TypeError(`the codec of '${type.operation}' returned a result that is neither bytes nor a string`)
 }
 
-/** Decodes a result. @throws {SerializationError} when the bytes are no result. */
+/**
+ * Decodes a result.
+ * @throws {SerializationError} when the bytes are no result.
+ */
 export function decodeResult<O extends Operation<unknown>>(
   type: OperationType<O>,
   bytes: Uint8Array | undefined,

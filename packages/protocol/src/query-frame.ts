@@ -44,7 +44,10 @@ export function encodeQueryFrameHeader(frame: QueryFrame): Uint8Array {
   return bytes
 }
 
-/** Reads the header and checks the lengths of all queries. @throws {ProtocolError} */
+/**
+ * Reads the header and checks the lengths of all queries.
+ * @throws {ProtocolError}
+ */
 export function checkQueryFrame(bytes: Uint8Array, view: DataView): QueryFrame {
   if (bytes.length < queryFrameHeaderBytes) throw new ProtocolError('a query frame is truncated')
   const consistency = consistencyFromByte(view.getUint8(24))

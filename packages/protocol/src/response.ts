@@ -67,7 +67,10 @@ export class ResultsWriter {
     this.view = new DataView(this.bytes.buffer)
   }
 
-  /** Adds the next result. @returns false when there is no space for it; then the answer is complete. */
+  /**
+   * Adds the next result.
+   * @returns false when there is no space for it; then the answer is complete.
+   */
   add(result: OperationResult): boolean {
     const size = resultBytesOf(result)
     if (this.count > 0 && (this.position + size > maxAnswerBytes || buggify('response.in-parts'))) return false

@@ -22,7 +22,10 @@ export function encodeSessionEnded({ session, error }: SessionEndedMessage): Uin
   return bytes
 }
 
-/** Decodes which session has ended, and why. @throws {ProtocolError} */
+/**
+ * Decodes which session has ended, and why.
+ * @throws {ProtocolError}
+ */
 export function decodeSessionEnded(bytes: Uint8Array): SessionEndedMessage {
   if (bytes.length < 8) throw new ProtocolError('a session-ended message is truncated')
   return {

@@ -78,7 +78,10 @@ export function encodeRegisterRequest(request: RegisterRequest): Uint8Array {
   return written(out)
 }
 
-/** Decodes a request for a new session. @throws {ProtocolError} */
+/**
+ * Decodes a request for a new session.
+ * @throws {ProtocolError}
+ */
 export function decodeRegisterRequest(bytes: Uint8Array): RegisterRequest {
   return decodeWhole(bytes, 'a message', (input) => ({
     key: input.readBytes(sessionKeyBytes),
@@ -97,7 +100,10 @@ export function encodeRegisterResponse(response: RegisterResponse): Uint8Array {
   return written(out)
 }
 
-/** Decodes the content that `decodeResponse` returns for a registration. @throws {ProtocolError} */
+/**
+ * Decodes the content that `decodeResponse` returns for a registration.
+ * @throws {ProtocolError}
+ */
 export function decodeRegisterResponse(bytes: Uint8Array): RegisterResponse {
   return decodeWhole(bytes, 'a message', (input) => ({
     session: input.readSafeInteger(),
@@ -118,7 +124,10 @@ export function encodeKeepAliveRequest(request: KeepAliveRequest): Uint8Array {
   return written(out)
 }
 
-/** Decodes a request to renew a session. @throws {ProtocolError} */
+/**
+ * Decodes a request to renew a session.
+ * @throws {ProtocolError}
+ */
 export function decodeKeepAliveRequest(bytes: Uint8Array): KeepAliveRequest {
   return decodeWhole(bytes, 'a message', (input) => ({
     session: input.readSafeInteger(),
@@ -137,7 +146,10 @@ export function encodeKeepAliveResponse(response: KeepAliveResponse): Uint8Array
   return written(out)
 }
 
-/** Decodes the content that `decodeResponse` returns for a renewal. @throws {ProtocolError} */
+/**
+ * Decodes the content that `decodeResponse` returns for a renewal.
+ * @throws {ProtocolError}
+ */
 export function decodeKeepAliveResponse(bytes: Uint8Array): KeepAliveResponse {
   return decodeWhole(bytes, 'a message', (input) => ({ eventIndex: input.readSafeInteger(), ...readClusterView(input) }))
 }
@@ -158,7 +170,10 @@ export function encodeUnregisterRequest(session: SessionId): Uint8Array {
   return written(out)
 }
 
-/** Decodes which session a client wants to close. @throws {ProtocolError} */
+/**
+ * Decodes which session a client wants to close.
+ * @throws {ProtocolError}
+ */
 export function decodeUnregisterRequest(bytes: Uint8Array): SessionId {
   return decodeWhole(bytes, 'a message', (input) => input.readSafeInteger())
 }
@@ -170,7 +185,10 @@ export function encodeClusterView(view: ClusterView): Uint8Array {
   return written(out)
 }
 
-/** Decodes the leader and the members that a server knows. @throws {ProtocolError} */
+/**
+ * Decodes the leader and the members that a server knows.
+ * @throws {ProtocolError}
+ */
 export function decodeClusterView(bytes: Uint8Array): ClusterView {
   return decodeWhole(bytes, 'a message', readClusterView)
 }

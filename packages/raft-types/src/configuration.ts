@@ -34,7 +34,10 @@ export interface ClusterLimits {
    * @default 8 MiB
    */
   readonly maxEntrySize: number
-  /** Maximum sessions in the cluster. Each client gets a fair share, at most half. @default 100_000 */
+  /**
+   * Maximum sessions in the cluster. Each client gets a fair share, at most half.
+   * @default 100_000
+   */
   readonly maxSessions: number
   /**
    * Maximum unacknowledged events per session. Beyond that, the oldest are dropped, and the client is notified of the gap.
@@ -50,7 +53,8 @@ export interface ClusterLimits {
   readonly maxUnacknowledgedBytes: number
   /**
    * Bytes of memory that the replicated state may take. The quota is this, or the smallest `maxMemoryBytes` of the members if
-   * that is less. Near the quota, a resource that grows is refused with `QuotaError`, until something is deleted. @default 2 GiB
+   * that is less. Near the quota, a resource that grows is refused with `QuotaError`, until something is deleted.
+   * @default 2 GiB
    */
   readonly maxStateBytes: number
 }

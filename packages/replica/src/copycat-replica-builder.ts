@@ -84,7 +84,10 @@ export class CopycatReplicaBuilder<Replica> implements Builder<Replica> {
     return new CopycatReplicaBuilder(this.make, { ...this.#options, ...options })
   }
 
-  /** Constructs the replica. Call its `open()` to start it. @throws {ConfigurationError} */
+  /**
+   * Constructs the replica. Call its `open()` to start it.
+   * @throws {ConfigurationError}
+   */
   build(): Replica {
     return this.make(this.#options as AnyReplicaOptions)
   }

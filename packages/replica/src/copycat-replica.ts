@@ -84,7 +84,10 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
   /** The running server. Set when the replica has opened, and kept after it has closed. */
   private host: HostedServer | undefined
 
-  /** Constructs a replica that is not open yet. @throws {ConfigurationError} */
+  /**
+   * Constructs a replica that is not open yet.
+   * @throws {ConfigurationError}
+   */
   constructor(options: AnyReplicaOptions) {
     super()
     const defined = definedOptions(options)
@@ -142,7 +145,8 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
 
   /**
    * The Raft server of this replica, for its status and for operators. It is available even while the replica is opening,
-   * in a worker thread once that has started. @throws {ClosedError} before that.
+   * in a worker thread once that has started.
+   * @throws {ClosedError} before that.
    */
   get server(): ReplicaServer {
     const server = (this.host ?? this.openingServer)?.server
@@ -339,7 +343,10 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
     if (wasOpen) this.failures.notify(failure)
   }
 
-  /** Closes the replica. @param failure the permanent error that forces this; undefined if the application closes it. */
+  /**
+   * Closes the replica.
+   * @param failure the permanent error that forces this; undefined if the application closes it.
+   */
   private end(failure?: Error): Promise<void> {
     this.opening.abort()
     this.draining?.close(failure).catch((error: unknown) => this.logger.error('the draining replica could not be closed', error))
@@ -347,8 +354,8 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
   }
 
   /**
-   * Ends the client with `leave`, then closes the server. @param transfer if given, leadership is transferred first, within
-   * its timeout.
+   * Ends the client with `leave`, then closes the server.
+   * @param transfer if given, leadership is transferred first, within its timeout.
    */
   private async stop(leave: (client: CopycatClient) => Promise<void>, transfer?: DrainOptions): Promise<void> {
     this.changedAt = Math.round(this.context.wall())
@@ -363,7 +370,10 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
   }
 }
 
-/** Runs the server in this thread. @throws {ConfigurationError} */
+/**
+ * Runs the server in this thread.
+ * @throws {ConfigurationError}
+ */
 function inThisThread(options: CopycatReplicaOptions): StartServer {
   const { resources, serializer } = options
   const determinismGuard = createDeterminismGuard(options)
@@ -383,7 +393,10 @@ function inThisThread(options: CopycatReplicaOptions): StartServer {
   }
 }
 
-/** Runs the server in a worker thread. @throws {ConfigurationError} naming an option that cannot be sent to a thread. */
+/**
+ * Runs the server in a worker thread.
+ * @throws {ConfigurationError} naming an option that cannot be sent to a thread.
+ */
 function inWorker(options: WorkerReplicaOptions, context: Context, logger: Logger): StartServer {
   const start: Omit<ThreadStart, 'port'> = threadStart(options)
   return (signal, begun) => ServerThread.open(start, options.threadOptions ?? {}, context, logger, { signal, begun })

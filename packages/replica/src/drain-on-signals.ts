@@ -26,7 +26,10 @@ export interface SignalDrainOptions extends ClientDrainOptions {
    * requests use the replica. The idle connections of a closed HTTP server are closed, so that they do not hold it up.
    */
   readonly before?: () => unknown
-  /** Milliseconds after which draining begins even if `before` has not finished. @default half of `timeout`: 5000 */
+  /**
+   * Milliseconds after which draining begins even if `before` has not finished.
+   * @default half of `timeout`: 5000
+   */
   readonly beforeTimeout?: number
   /**
    * Whether the process exits a second after the drain if something still keeps it alive, and whether a failure of the replica or

@@ -22,13 +22,19 @@ interface CommonOptions extends Omit<RaftServerOptions, 'stateMachine' | 'serial
    */
   readonly recovery?: RecoveryStrategy
   /**
-   * Milliseconds after which a call through this replica rejects, like the `callTimeout` option of `CopycatClient.open`. @default
-   * 30_000
+   * Milliseconds after which a call through this replica rejects, like the `callTimeout` option of `CopycatClient.open`.
+   * @default 30_000
    */
   readonly callTimeout?: number
-  /** Milliseconds that `close` may wait for unfinished writes, and the default `timeout` of `drain`. @default 10_000 */
+  /**
+   * Milliseconds that `close` may wait for unfinished writes, and the default `timeout` of `drain`.
+   * @default 10_000
+   */
   readonly drainTimeout?: number
-  /** Shortest stall of the event loop that the replica's own client reports, in milliseconds. @default 1000 */
+  /**
+   * Shortest stall of the event loop that the replica's own client reports, in milliseconds.
+   * @default 1000
+   */
   readonly stallThreshold?: number
   /**
    * The name that operators see for the replica's own client, like the `name` option of `CopycatClient.open`.
@@ -52,8 +58,8 @@ export interface CopycatReplicaOptions extends CommonOptions {
   /** The resource types that this replica can run. A resource can be created once every replica lists its type. */
   readonly resources: readonly ResourceType[]
   /**
-   * Encodes operations and results of resources. All replicas and clients need one with the same settings. @default `new
-   * Serializer()`
+   * Encodes operations and results of resources. All replicas and clients need one with the same settings.
+   * @default `new Serializer()`
    */
   readonly serializer?: NonNullable<ResourceManagerOptions['serializer']>
   readonly threadOptions?: never
@@ -72,7 +78,10 @@ export interface WorkerReplicaOptions extends CommonOptions {
   readonly storage: Storage | ModuleReference
   /** Each item is a built-in type, the URL of a module (all types that it exports are used), or a reference to one export. */
   readonly resources: readonly (ResourceType | URL | ModuleReference)[]
-  /** A `Serializer`, constructed once in each of the two threads. @default `new Serializer()` */
+  /**
+   * A `Serializer`, constructed once in each of the two threads.
+   * @default `new Serializer()`
+   */
   readonly serializer?: ModuleReference
   /** Options for the thread itself. */
   readonly threadOptions?: ThreadOptions
@@ -145,7 +154,10 @@ export function picked<O extends object, K extends keyof O>(options: O, ...names
   return Object.fromEntries(present.map((name) => [name, options[name]])) as Pick<O, K>
 }
 
-/** The message that starts a worker thread. @throws {ConfigurationError} naming an option that cannot be sent to a thread. */
+/**
+ * The message that starts a worker thread.
+ * @throws {ConfigurationError} naming an option that cannot be sent to a thread.
+ */
 export function threadStart(options: WorkerReplicaOptions): Omit<ThreadStart, 'port'> {
   const { transport, storage, resources, serializer } = options
   const { transport: _transport, storage: _storage, logger: _logger, signal: _signal, ...plain } = serverOptionsOf(options)

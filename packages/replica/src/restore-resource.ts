@@ -5,7 +5,10 @@ import { submitAll } from './submit-all.ts'
 import { readBackup } from '@copycat/raft/recovery'
 import { checkOptions, ConfigurationError, type Context, SystemContext } from '@copycat/utils'
 
-/** Options of {@link restoreResource}. @inline */
+/**
+ * Options of {@link restoreResource}.
+ * @inline
+ */
 export interface RestoreResourceOptions {
   /** Path of the backup file. */
   readonly file: string
@@ -13,7 +16,10 @@ export interface RestoreResourceOptions {
   readonly path: string
   /** Must list the type of this resource. A defined resource needs no type, and neither do the others in the backup. */
   readonly resources: readonly ResourceType[]
-  /** The path of the resource to write in the running cluster. @default `path` */
+  /**
+   * The path of the resource to write in the running cluster.
+   * @default `path`
+   */
   readonly to?: string
   /**
    * Whether the resource may exist already. Then maps, sets and values keep what they have, and get what they lack. A counter is
@@ -27,7 +33,10 @@ export interface RestoreResourceOptions {
   readonly context?: Context
 }
 
-/** What {@link restoreResource} has done. @inline */
+/**
+ * What {@link restoreResource} has done.
+ * @inline
+ */
 export interface RestoredResource {
   /** The name of the resource's type, such as `map`. */
   readonly type: string

@@ -6,7 +6,10 @@ import { type Command, writeOperation } from '@copycat/protocol'
 const maxBatch = 250
 const maxBatchBytes = 1 << 20
 
-/** Sends commands to a resource in their order, and stops soon after one has failed. @returns how many there were. */
+/**
+ * Sends commands to a resource in their order, and stops soon after one has failed.
+ * @returns how many there were.
+ */
 export async function submitAll(resource: Resource, commands: Iterable<Command<unknown>>): Promise<number> {
   const context = resource['~context']
   let batch: Uint8Array[] = []

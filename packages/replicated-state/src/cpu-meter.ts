@@ -16,7 +16,10 @@ export class CpuMeter {
     this.context = context
   }
 
-  /** Call it before each stretch of work. @param now the monotonic time. */
+  /**
+   * Call it before each stretch of work.
+   * @param now the monotonic time.
+   */
   begin(now: number): void {
     if (now - this.sampledAt < sampleInterval) return
     this.sampledAt = now

@@ -52,7 +52,10 @@ export class SlowCommands {
     this.channel = options.context.channel(raftChannel)
   }
 
-  /** Call it before each stretch of work. @param now the monotonic time. */
+  /**
+   * Call it before each stretch of work.
+   * @param now the monotonic time.
+   */
   begin(now: number): void {
     this.cpu.begin(now)
   }

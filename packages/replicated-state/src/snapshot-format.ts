@@ -103,7 +103,10 @@ function* chunksOf(
   }
 }
 
-/** Reads what `writeState` has written. @throws {RangeError} when it is no such snapshot, or of a newer version. */
+/**
+ * Reads what `writeState` has written.
+ * @throws {RangeError} when it is no such snapshot, or of a newer version.
+ */
 export function* readState(chunks: Iterable<Uint8Array>): SnapshotInstallation<RestoredState> {
   const iterator = chunks[Symbol.iterator]()
   const next = (): HeapBuffer => {
@@ -154,7 +157,10 @@ function writeHeader(out: HeapBuffer, position: StatePosition): void {
   out.writeSafeInteger(position.restoredAtIndex).writeUint8(Number(position.hasCommands))
 }
 
-/** Reads the beginning of the first chunk. @throws as {@link readState}. */
+/**
+ * Reads the beginning of the first chunk.
+ * @throws as {@link readState}.
+ */
 export function readHeader(input: HeapBuffer): StatePosition {
   const format = input.readUint8()
   if (format !== version) throw new RangeError(`a snapshot has format ${format}; this version reads ${version}`)

@@ -95,7 +95,10 @@ export class DefinedResources {
     return this.resources.load(resource).machine as DefinedStateMachine
   }
 
-  /** Applies the outcome at `start`. @throws {VoidEntryError}; the error of a handler that has failed. */
+  /**
+   * Applies the outcome at `start`.
+   * @throws {VoidEntryError}; the error of a handler that has failed.
+   */
   applyOutcome(bytes: Uint8Array, start: number, end: number, position: Position, session: SessionId): EncodedResult {
     const resource = this.addressed(bytes, start)
     const outcome = readOutcome(bytes, start + operationHeaderBytes, end)
@@ -105,7 +108,11 @@ export class DefinedResources {
     return outcome.result
   }
 
-  /** Applies a `preparedCreate`. @returns the resource at its path. @throws {VoidEntryError} */
+  /**
+   * Applies a `preparedCreate`.
+   * @returns the resource at its path.
+   * @throws {VoidEntryError}
+   */
   create(bytes: Uint8Array, start: number, end: number, position: Position): ManagedResource {
     const { path, type, outcomeStart } = readPreparedCreate(bytes, start, end)
     const existing = this.resources.at(path)
@@ -175,7 +182,10 @@ export class DefinedResources {
     return version > 0 && definition !== undefined && definition.version >= version ? definition : undefined
   }
 
-  /** Like {@link usableDefinition}. @throws {UnknownResourceError} that says why there is none. */
+  /**
+   * Like {@link usableDefinition}.
+   * @throws {UnknownResourceError} that says why there is none.
+   */
   definitionFor(resource: ManagedResource, version: number): DefinitionCode {
     const definition = this.usableDefinition(resource, version)
     if (definition !== undefined) return definition
@@ -194,7 +204,10 @@ export class DefinedResources {
     return own < version && this.defers(resource.type.type, own, version)
   }
 
-  /** Decodes and validates the operation in a part. @throws {CopycatError} */
+  /**
+   * Decodes and validates the operation in a part.
+   * @throws {CopycatError}
+   */
   callOf({ definition, timeLimit }: LimitedCode, bytes: Uint8Array, { start, end }: Part, isQuery: boolean): Call {
     const name = nameAt(bytes, start + operationHeaderBytes, end)
     if (!isWireName(name)) throw new UnknownOperationError('the name of the operation is malformed')

@@ -55,7 +55,10 @@ export function readPath(bytes: Uint8Array, start: number, end: number): string 
   return read(bytes, start, end, (input) => input.readString())
 }
 
-/** Reads all fields after the tag. @throws {UnknownOperationError} when they are malformed. */
+/**
+ * Reads all fields after the tag.
+ * @throws {UnknownOperationError} when they are malformed.
+ */
 function read<T>(bytes: Uint8Array, start: number, end: number, fields: (input: HeapBuffer) => T): T {
   try {
     const input = HeapBuffer.wrap(bytes.subarray(start + 1, end))

@@ -93,7 +93,10 @@ export class OutcomeChains {
     return (this.lastStamp = Math.max(this.lastStamp, base) + 1)
   }
 
-  /** Adds a link to the chain of its resource. @returns the function to call once its entry has been applied. */
+  /**
+   * Adds a link to the chain of its resource.
+   * @returns the function to call once its entry has been applied.
+   */
   add(link: Link): () => void {
     const { resource, machine, base, stamp, writes } = link
     const chain = this.chains.get(resource) ?? {

@@ -5,7 +5,10 @@ import { checkOptions, ConfigurationError, type InstanceTest, shareClass } from 
 import { CompareAndSetLong, GetLong, Increment, SetLong } from './long-operations.ts'
 import { LongStateMachine } from './long-state-machine.ts'
 
-/** An atomic long in a transaction. @inline */
+/**
+ * An atomic long in a transaction.
+ * @inline
+ */
 export interface AtomicLongView {
   get(): Promise<bigint>
   set(value: bigint | number): void

@@ -63,7 +63,10 @@ export interface VersionedValue<T> {
   readonly version: LogIndex
 }
 
-/** An atomic value in a transaction. @inline */
+/**
+ * An atomic value in a transaction.
+ * @inline
+ */
 export interface AtomicValueView<T> {
   /** Returns the value, or `undefined` if there is none. */
   get(): Promise<T | undefined>

@@ -61,7 +61,10 @@ export class IdStateMachine extends StateMachine implements Snapshottable {
   }
 }
 
-/** Options of {@link DistributedIdGenerator.nextId}. @inline */
+/**
+ * Options of {@link DistributedIdGenerator.nextId}.
+ * @inline
+ */
 export interface IdOptions extends CallOptions {
   /**
    * How many ids this instance fetches at a time, from 1 to 1,024. Ids that it has not used when it ends are lost.
@@ -111,7 +114,10 @@ export class DistributedIdGenerator extends Resource {
     return new IdStateMachine()
   }
 
-  /** Returns an id that no other call gets. @throws {ApplicationError} when all safe integers are used. */
+  /**
+   * Returns an id that no other call gets.
+   * @throws {ApplicationError} when all safe integers are used.
+   */
   async nextId(options: IdOptions = {}): Promise<number> {
     checkOptions(options, idRules, 'nextId(options)')
     const { blockSize = blockSizeDefault, ...callOptions } = options

@@ -87,7 +87,10 @@ export class DistributedMultiMap<K, V> extends Resource {
     return this.submit(new Delete(this.pair(key, value)), options)
   }
 
-  /** Removes a key and returns its values. @throws {ResultTooLargeError} in the same case as {@link replaceValues}. */
+  /**
+   * Removes a key and returns its values.
+   * @throws {ResultTooLargeError} in the same case as {@link replaceValues}.
+   */
   async deleteAll(key: K, options?: CallOptions): Promise<V[]> {
     checkArgumentCount('deleteAll(key)', arguments.length, 1)
     checkOptions(options, callRules, 'deleteAll(options)')

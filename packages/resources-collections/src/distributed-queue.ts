@@ -6,7 +6,10 @@ import { AwaitItem, ClearQueue, IsWaiting, Add, Peek, Poll, QueueSize, StopWaiti
 import { itemAvailable, QueueStateMachine } from './queue/queue-state-machine.ts'
 import { guardSize } from './size-guard.ts'
 
-/** A queue in a transaction. @inline */
+/**
+ * A queue in a transaction.
+ * @inline
+ */
 export interface QueueView<T> {
   /** Adds an item at the end. */
   add(item: T): void

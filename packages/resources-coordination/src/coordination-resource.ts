@@ -3,9 +3,15 @@ import { readRules } from '@copycat/kit'
 import { Consistency } from '@copycat/protocol'
 import { ConfigurationError, Listeners, type OptionRules } from '@copycat/utils'
 
-/** Options of reads of coordination resources. `SERIALIZABLE` is not possible, because it may return old state. @inline */
+/**
+ * Options of reads of coordination resources. `SERIALIZABLE` is not possible, because it may return old state.
+ * @inline
+ */
 export interface StrongReadOptions extends CallOptions {
-  /** The weakest consistency that the read accepts. @default LINEARIZABLE */
+  /**
+   * The weakest consistency that the read accepts.
+   * @default LINEARIZABLE
+   */
   readonly consistency?: Exclude<Consistency, 'SERIALIZABLE'>
 }
 

@@ -172,7 +172,10 @@ export interface GroupMembership extends AsyncDisposable {
   leave(options?: CallOptions): Promise<void>
 }
 
-/** Options of joining a group. @inline */
+/**
+ * Options of joining a group.
+ * @inline
+ */
 export type JoinOptions = CallOptions & Pick<ListenerOptions, 'onDelete'>
 
 const joinRules: OptionRules<JoinOptions> = Object.freeze({ ...callRules, onDelete: checkCallback })

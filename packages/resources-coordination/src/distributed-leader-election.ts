@@ -36,12 +36,16 @@ export interface Leader<T> {
 export interface CampaignOptions<T> extends AcquireOptions {
   /**
    * What the other processes learn about this candidate when it is the leader, for example its address. It can be anything that
-   * the serializer supports. @default nothing
+   * the serializer supports.
+   * @default nothing
    */
   readonly data?: T | undefined
 }
 
-/** Options of {@link DistributedLeaderElection.onElection}. @inline */
+/**
+ * Options of {@link DistributedLeaderElection.onElection}.
+ * @inline
+ */
 export type CandidacyOptions<T> = Pick<ListenerOptions, 'onDelete'> & Pick<CampaignOptions<T>, 'data'>
 
 const campaignRules: OptionRules<CampaignOptions<unknown>> = Object.freeze({ ...callRules, data: true })

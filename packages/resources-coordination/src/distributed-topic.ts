@@ -75,7 +75,10 @@ export class TopicStateMachine extends StateMachine implements Snapshottable {
   }
 }
 
-/** A topic in a transaction. @inline */
+/**
+ * A topic in a transaction.
+ * @inline
+ */
 export interface TopicView<T> {
   /** Publishes a message if the transaction takes effect. */
   publish(message: T): void

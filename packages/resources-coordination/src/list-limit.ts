@@ -4,7 +4,10 @@ import { ResultTooLargeError } from '@copycat/protocol'
 const maxItems = 20_000
 const maxBytes = 16 * 1024 * 1024
 
-/** Lists the holders or members of a resource. @throws {ResultTooLargeError} as soon as a limit is exceeded. */
+/**
+ * Lists the holders or members of a resource.
+ * @throws {ResultTooLargeError} as soon as a limit is exceeded.
+ */
 export function limitedList<T extends { readonly data: string }>(items: Iterable<T>): T[] {
   const list: T[] = []
   let bytes = 0

@@ -102,7 +102,10 @@ export class Waiters<Outcome> implements Snapshottable {
     }
   }
 
-  /** Releases all waiting requests. @param outcome a plain value for their events. */
+  /**
+   * Releases all waiting requests.
+   * @param outcome a plain value for their events.
+   */
   release(outcome: Outcome): void {
     if (this.size > 0) this.releases.set(String(this.round), { outcome, unnotified: this.size })
     this.round += 1

@@ -16,46 +16,84 @@ export type JobState = 'waiting' | 'delayed' | 'retrying' | 'active' | 'complete
  */
 export type JobReference = number | { readonly key: string }
 
-/** The delays between the attempts of a job. Each actual delay is jittered to 50 to 100 % of the computed value. @inline */
+/**
+ * The delays between the attempts of a job. Each actual delay is jittered to 50 to 100 % of the computed value.
+ * @inline
+ */
 export interface BackoffOptions {
-  /** Milliseconds after the first failed attempt. @default 1000 */
+  /**
+   * Milliseconds after the first failed attempt.
+   * @default 1000
+   */
   readonly delay?: number | undefined
-  /** Each delay is so many times as long as the one before: 1 to 1000. @default 2 */
+  /**
+   * Each delay is so many times as long as the one before: 1 to 1000.
+   * @default 2
+   */
   readonly factor?: number | undefined
-  /** Milliseconds that no delay exceeds. @default an hour, or `delay` if that is longer */
+  /**
+   * Milliseconds that no delay exceeds.
+   * @default an hour, or `delay` if that is longer
+   */
   readonly maxDelay?: number | undefined
 }
 
-/** How a job runs. Schedules take these options too. @inline */
+/**
+ * How a job runs. Schedules take these options too.
+ * @inline
+ */
 export interface JobRunOptions {
-  /** A label for logs, traces, the console and `clean`. At most 1,024 bytes. @default none */
+  /**
+   * A label for logs, traces, the console and `clean`. At most 1,024 bytes.
+   * @default none
+   */
   readonly name?: string | undefined
-  /** A signed 32-bit integer. Lower numbers start first. @default 0 */
+  /**
+   * A signed 32-bit integer. Lower numbers start first.
+   * @default 0
+   */
   readonly priority?: number | undefined
-  /** Jobs of one group share `groupConcurrency` and `groupRateLimit`. At most 1,024 bytes. @default none */
+  /**
+   * Jobs of one group share `groupConcurrency` and `groupRateLimit`. At most 1,024 bytes.
+   * @default none
+   */
   readonly group?: string | undefined
-  /** The job fails after this many failed attempts. `Infinity`: never. @default 15, which take 1.5 to 3 hours */
+  /**
+   * The job fails after this many failed attempts. `Infinity`: never.
+   * @default 15, which take 1.5 to 3 hours
+   */
   readonly attempts?: number | undefined
   readonly backoff?: BackoffOptions | undefined
-  /** Milliseconds of logged time after which an attempt fails and its signal fires. @default none */
+  /**
+   * Milliseconds of logged time after which an attempt fails and its signal fires.
+   * @default none
+   */
   readonly attemptTimeout?: number | undefined
   /**
    * A stall fails the job with a `StalledError` once it has been interrupted this many times in a row, by stalls or drains. The
-   * job is spared if a previously interrupted job started after it on the same worker. `Infinity`: never. @default 10
+   * job is spared if a previously interrupted job started after it on the same worker. `Infinity`: never.
+   * @default 10
    */
   readonly maxInterruptions?: number | undefined
   /**
    * The job fails when its attempt fails, stalls, or is stopped after the handler has begun. Only `snooze`, `sleep`, `retry` or a
-   * restored backup starts it again. `attempts` must be 1 or omitted. @default false
+   * restored backup starts it again. `attempts` must be 1 or omitted.
+   * @default false
    */
   readonly atMostOnce?: boolean | undefined
 }
 
 /** Options for a job. */
 export interface JobOptions extends JobRunOptions {
-  /** Deduplicates: only one job of the queue has this key at a time. At most 1,024 bytes. @default none */
+  /**
+   * Deduplicates: only one job of the queue has this key at a time. At most 1,024 bytes.
+   * @default none
+   */
   readonly key?: string | undefined
-  /** Milliseconds of logged time for which the job keeps its key after it has completed or failed. @default 0 */
+  /**
+   * Milliseconds of logged time for which the job keeps its key after it has completed or failed.
+   * @default 0
+   */
   readonly keyTtl?: number | undefined
   /**
    * What happens if another job has the key.
@@ -66,14 +104,20 @@ export interface JobOptions extends JobRunOptions {
    * @default 'ignore'
    */
   readonly onDuplicate?: 'ignore' | 'replace' | undefined
-  /** Milliseconds before the job may start, by the cluster's time of day. A negative delay means now. @default 0 */
+  /**
+   * Milliseconds before the job may start, by the cluster's time of day. A negative delay means now.
+   * @default 0
+   */
   readonly delay?: number | undefined
   /**
    * When the job may start: a `Date`, or milliseconds since 1970. A past date means now. Cannot be combined with `delay`.
    * @default now
    */
   readonly runAt?: Date | number | undefined
-  /** Links the handler to a trace. At most 512 bytes. @default what a subscriber of `jobsChannel` sets, or none */
+  /**
+   * Links the handler to a trace. At most 512 bytes.
+   * @default what a subscriber of `jobsChannel` sets, or none
+   */
   readonly traceContext?: string | undefined
 }
 
@@ -90,7 +134,10 @@ export interface AddedJob {
   readonly isNew: boolean
 }
 
-/** What a job has in every state. @inline */
+/**
+ * What a job has in every state.
+ * @inline
+ */
 export interface JobMetadata {
   readonly id: number
   readonly name: string | undefined
@@ -123,7 +170,8 @@ export interface Job<T> extends JobMetadata, Guard {
   readonly signal: AbortSignal
   /**
    * Reports the attempt's progress, for `get`. The latest value is sent at most once a second, first after one second, and may be
-   * lost. @throws {TooLargeError} above 4 KiB.
+   * lost.
+   * @throws {TooLargeError} above 4 KiB.
    */
   updateProgress(value: unknown): void
   /**
@@ -167,7 +215,10 @@ export type JobHandler<T, R> = (job: Job<T>) => R | PromiseLike<R>
 
 /** Options for `work`. `timeout` and `signal` limit only the call that starts the worker. */
 export interface WorkOptions<T = unknown, R = unknown> extends CallOptions {
-  /** How many jobs this worker runs at once: 1 to 1000. @default 1 */
+  /**
+   * How many jobs this worker runs at once: 1 to 1000.
+   * @default 1
+   */
   readonly concurrency?: number | undefined
   /**
    * Milliseconds for which the worker keeps its jobs after its session has ended, and that a handler has to react to its signal.
@@ -178,19 +229,27 @@ export interface WorkOptions<T = unknown, R = unknown> extends CallOptions {
   readonly lockDuration?: number | undefined
   /**
    * Called when the cluster has recorded one of this worker's jobs as completed. It is not called if the process exits first, so
-   * do anything essential in the handler. Nothing waits for it, and what it throws is logged. @default nothing
+   * do anything essential in the handler. Nothing waits for it, and what it throws is logged.
+   * @default nothing
    */
   readonly onCompleted?: ((job: Job<T>, result: R) => unknown) | undefined
-  /** Like {@link onCompleted}, for each failed attempt. `willRetry` is false if the job will not run again. @default nothing */
+  /**
+   * Like {@link onCompleted}, for each failed attempt. `willRetry` is false if the job will not run again.
+   * @default nothing
+   */
   readonly onFailed?: ((job: Job<T>, error: unknown, details: { readonly willRetry: boolean }) => unknown) | undefined
 }
 
-/** Options of closing a worker. @inline */
+/**
+ * Options of closing a worker.
+ * @inline
+ */
 export interface WorkerCloseOptions {
   /**
    * Milliseconds after which the call resolves. The signals of the handlers fire 2 seconds earlier, or after half of the time if
    * that is later. Each of their jobs returns to its old position in the queue when its handler has ended, or after
-   * `lockDuration`. That counts as an interruption, not as an attempt. @default Infinity
+   * `lockDuration`. That counts as an interruption, not as an attempt.
+   * @default Infinity
    */
   readonly timeout?: number | undefined
 }
@@ -206,7 +265,10 @@ export interface JobWorker extends AsyncDisposable {
   close(options?: WorkerCloseOptions): Promise<void>
 }
 
-/** What a handler has thrown, as plain data of at most 4 KiB. A queue that is over quota keeps only the name. @inline */
+/**
+ * What a handler has thrown, as plain data of at most 4 KiB. A queue that is over quota keeps only the name.
+ * @inline
+ */
 export interface JobError {
   readonly name: string
   readonly message: string
@@ -243,17 +305,32 @@ export interface JobInfo<T, R> extends JobMetadata {
   readonly result: R | undefined
 }
 
-/** Which jobs `list` returns. @inline */
+/**
+ * Which jobs `list` returns.
+ * @inline
+ */
 export interface JobListOptions extends ReadOptions {
-  /** Cursor: the `next` of the previous page. @default from the beginning */
+  /**
+   * Cursor: the `next` of the previous page.
+   * @default from the beginning
+   */
   readonly after?: number | undefined
-  /** At most so many jobs, 1 to 1000. A page also ends after about 256 KiB. @default 100 */
+  /**
+   * At most so many jobs, 1 to 1000. A page also ends after about 256 KiB.
+   * @default 100
+   */
   readonly limit?: number | undefined
-  /** Newest first. @default false */
+  /**
+   * Newest first.
+   * @default false
+   */
   readonly reverse?: boolean | undefined
 }
 
-/** A page of jobs. @inline */
+/**
+ * A page of jobs.
+ * @inline
+ */
 export interface JobPage<T, R> {
   readonly jobs: JobInfo<T, R>[]
   /** The option `after` for the next page. Undefined: this page is the last one. */
@@ -266,11 +343,17 @@ export interface JobFilter {
   readonly name?: string
   /** @default any group */
   readonly group?: string
-  /** Only jobs that have been in their state for at least this many milliseconds. @default 0 */
+  /**
+   * Only jobs that have been in their state for at least this many milliseconds.
+   * @default 0
+   */
   readonly age?: number
 }
 
-/** Selects jobs for `clean`. @inline */
+/**
+ * Selects jobs for `clean`.
+ * @inline
+ */
 export interface JobCleanFilter extends JobFilter {
   readonly state: JobState
 }
@@ -288,13 +371,19 @@ export interface JobCounts extends Readonly<Record<JobState, number>> {
   readonly isPaused: boolean
 }
 
-/** At most `max` jobs start in any `duration` milliseconds of logged time. Retries count too. @inline */
+/**
+ * At most `max` jobs start in any `duration` milliseconds of logged time. Retries count too.
+ * @inline
+ */
 export interface JobRateLimit {
   readonly max: number
   readonly duration: number
 }
 
-/** How many ended jobs are retained, and for how many milliseconds. A job is removed when either limit is exceeded. @inline */
+/**
+ * How many ended jobs are retained, and for how many milliseconds. A job is removed when either limit is exceeded.
+ * @inline
+ */
 export interface JobRetention {
   readonly count: number
   readonly age: number
@@ -302,31 +391,51 @@ export interface JobRetention {
 
 /** The settings of a queue. They apply across all of its workers. `Infinity` means no limit. */
 export interface JobQueueSettings {
-  /** The maximum number of jobs that can be active at once. @default Infinity */
+  /**
+   * The maximum number of jobs that can be active at once.
+   * @default Infinity
+   */
   readonly globalConcurrency: number
-  /** The maximum number of jobs in one group that can be active at once. @default Infinity */
+  /**
+   * The maximum number of jobs in one group that can be active at once.
+   * @default Infinity
+   */
   readonly groupConcurrency: number
   /**
    * Each group runs one job at a time, and a job that has started blocks the rest of its group until it ends, even during its
-   * backoff and snoozes. @default false
+   * backoff and snoozes.
+   * @default false
    */
   readonly orderedGroups: boolean
-  /** Limits how often jobs start. @default null: no limit */
+  /**
+   * Limits how often jobs start.
+   * @default null: no limit
+   */
   readonly rateLimit: JobRateLimit | null
-  /** Like `rateLimit`, for each group separately. A group at its limit does not hold up others. @default null: no limit */
+  /**
+   * Like `rateLimit`, for each group separately. A group at its limit does not hold up others.
+   * @default null: no limit
+   */
   readonly groupRateLimit: JobRateLimit | null
   readonly retention: {
     /**
      * Also applies to cancelled jobs, which are counted separately. Regardless of this setting, the last 10,000 completed jobs
-     * stay for a minute, so that `result` after `add` finds its job. @default { count: 1000, age: Infinity }
+     * stay for a minute, so that `result` after `add` finds its job.
+     * @default { count: 1000, age: Infinity }
      */
     readonly completed: JobRetention
-    /** The replicas' `health()` reports when `count` removes failed jobs. @default { count: Infinity, age: 30 days } */
+    /**
+     * The replicas' `health()` reports when `count` removes failed jobs.
+     * @default { count: Infinity, age: 30 days }
+     */
     readonly failed: JobRetention
   }
 }
 
-/** The argument of `configure`. What is absent stays as it is. @inline */
+/**
+ * The argument of `configure`. What is absent stays as it is.
+ * @inline
+ */
 export interface JobQueueSettingsChange extends Partial<Omit<JobQueueSettings, 'retention'>> {
   readonly retention?: { readonly completed?: Partial<JobRetention>; readonly failed?: Partial<JobRetention> }
 }
@@ -350,21 +459,29 @@ export interface JobQueueView<T, R> {
   complete(job: Job<T>, result?: R): void
 }
 
-/** What happens to the occurrences of a schedule that cannot run in time. @inline */
+/**
+ * What happens to the occurrences of a schedule that cannot run in time.
+ * @inline
+ */
 export interface SchedulePolicy {
   /**
    * Whether an occurrence adds a job although an earlier job of the schedule has not ended, up to 1,000 of them. Otherwise the
-   * occurrence is skipped and counted, and ends the backoff of that job. @default false
+   * occurrence is skipped and counted, and ends the backoff of that job.
+   * @default false
    */
   readonly overlap?: boolean | undefined
   /**
    * Which occurrences run after an outage or a jump of the clock. `last`: the last one. `none`: only a single one that is less
-   * than a minute late. @default 'last'
+   * than a minute late.
+   * @default 'last'
    */
   readonly missed?: 'last' | 'none' | undefined
 }
 
-/** Occurrences by a cron expression. @inline */
+/**
+ * Occurrences by a cron expression.
+ * @inline
+ */
 export interface CronSchedule extends SchedulePolicy {
   /**
    * Minute, hour, day of the month, month and weekday; six fields begin with the second. Fields are lists of numbers, names,
@@ -372,12 +489,18 @@ export interface CronSchedule extends SchedulePolicy {
    * `#`, `?` and `L` among weekdays do not.
    */
   readonly cron: string
-  /** A name such as `Europe/Lisbon`. @default 'UTC', never the zone of the process */
+  /**
+   * A name such as `Europe/Lisbon`.
+   * @default 'UTC', never the zone of the process
+   */
   readonly timeZone?: string | undefined
   readonly every?: undefined
 }
 
-/** Occurrences at equal intervals. @inline */
+/**
+ * Occurrences at equal intervals.
+ * @inline
+ */
 export interface IntervalSchedule extends SchedulePolicy {
   /** Milliseconds, at least 1000. The occurrences are its multiples since 1970, so 3,600,000 means each full hour. */
   readonly every: number

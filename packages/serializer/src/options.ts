@@ -40,7 +40,10 @@ export const defaultSerializerOptions: Readonly<Required<SerializerOptions>> = O
 
 const optionRules: OptionRules<SerializerOptions> = { maxDepth: true, maxSize: true, keepReferences: true, resolvers: true }
 
-/** Fills in the defaults. @throws {ConfigurationError} for an invalid option. */
+/**
+ * Fills in the defaults.
+ * @throws {ConfigurationError} for an invalid option.
+ */
 export function resolveSerializerOptions(options: SerializerOptions = {}): Readonly<Required<SerializerOptions>> {
   checkOptions(options, optionRules, 'new Serializer(options)')
   const resolved = { ...defaultSerializerOptions, ...definedOptions(options) }

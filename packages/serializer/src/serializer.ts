@@ -56,8 +56,8 @@ export class Serializer {
   }
 
   /**
-   * Registers the types of the resolvers, in order. @throws {RegistrationError} if a class, an id or a name is already
-   * registered.
+   * Registers the types of the resolvers, in order.
+   * @throws {RegistrationError} if a class, an id or a name is already registered.
    */
   resolve(...resolvers: readonly TypeResolver[]): this {
     for (const resolver of resolvers) resolver.resolve(this)

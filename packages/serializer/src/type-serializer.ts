@@ -50,9 +50,15 @@ export interface TypePool<T> {
 export interface TypeOptions<T = unknown> {
   /** 0 to 65535 without 128 to 255. The bytes contain it, so it must never change. */
   readonly id?: number
-  /** The name in the bytes if there is no id. Set it if a minifier renames classes. @default the name of the class */
+  /**
+   * The name in the bytes if there is no id. Set it if a minifier renames classes.
+   * @default the name of the class
+   */
   readonly name?: string
-  /** Writes and reads the instances. @default the class's own `writeObject` and `readObject`, or else its fields */
+  /**
+   * Writes and reads the instances.
+   * @default the class's own `writeObject` and `readObject`, or else its fields
+   */
   readonly serializer?: TypeSerializer<T> | TypeSerializerFactory<T>
   /**
    * Creates the instance into which the fields are read. Not allowed with {@link serializer}, which creates its own instances.
@@ -67,7 +73,8 @@ export interface TypeOptions<T = unknown> {
   readonly pool?: TypePool<T>
   /**
    * The fields that are written and read. Other fields, which a newer version may have added, are skipped. Missing fields are
-   * undefined. Only for a class that is written by its fields. @default all own enumerable fields
+   * undefined. Only for a class that is written by its fields.
+   * @default all own enumerable fields
    */
   readonly fields?: readonly string[]
 }

@@ -325,7 +325,10 @@ export class ValueWriter {
     return padded
   }
 
-  /** Wraps `content` in a `Mark`. @param cost bytes of memory that a reader needs to decode `content`. */
+  /**
+   * Wraps `content` in a `Mark`.
+   * @param cost bytes of memory that a reader needs to decode `content`.
+   */
   #mark(content: unknown, cost: number = 0): Mark {
     this.#cost += costs.leaf + cost
     return new Mark(content)

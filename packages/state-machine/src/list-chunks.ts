@@ -6,7 +6,8 @@ const chunkBytes = 32 * 1024
 /**
  * Encodes items as snapshot chunks of about 32 KiB. Each chunk is encoded lazily, when the caller iterates.
  * @param plain turns an item into a value that the serializer takes.
- * @param bytesOf estimates the size of that value. @default the value is encoded an extra time to measure it
+ * @param bytesOf estimates the size of that value.
+ * @default the value is encoded an extra time to measure it
  */
 export function* listChunks<T, Plain = T>(
   items: readonly T[],

@@ -54,7 +54,10 @@ export function memoryOf(value: unknown): number {
   return step.value
 }
 
-/** Estimates the bytes of memory of `values` and of everything reachable from them. @param foreign objects to leave out. */
+/**
+ * Estimates the bytes of memory of `values` and of everything reachable from them.
+ * @param foreign objects to leave out.
+ */
 export function* countMemory(values: readonly unknown[], foreign: readonly object[] = []): MemoryCount {
   const seen = new Set<unknown>(foreign)
   const path: Iterator<unknown>[] = [values.values()]
@@ -73,7 +76,10 @@ export function* countMemory(values: readonly unknown[], foreign: readonly objec
   return bytes
 }
 
-/** Pushes iterators over the container's contents onto the traversal stack `path`. @returns the container's own bytes. */
+/**
+ * Pushes iterators over the container's contents onto the traversal stack `path`.
+ * @returns the container's own bytes.
+ */
 function enter(container: object, path: Iterator<unknown>[]): number {
   if (Array.isArray(container)) {
     path.push(container.values())

@@ -30,7 +30,10 @@ export class SnapshotParts implements Snapshottable {
   }
 }
 
-/** Captures the parts at once. Each chunk starts with the number of its part, as a varint. @throws what a part throws. */
+/**
+ * Captures the parts at once. Each chunk starts with the number of its part, as a varint.
+ * @throws what a part throws.
+ */
 export function partChunks(parts: Iterable<Pick<Snapshottable, 'snapshot'>>): HashedChunks {
   const captures: Iterator<Uint8Array>[] = []
   try {

@@ -26,7 +26,10 @@ export interface File {
 
 /** Tells the holder of a {@link FileLock} whether it still has the lock. */
 export interface FileLease {
-  /** Called before each write and after each sync, so it must be cheap. @throws if the lock is lost or cannot be read. */
+  /**
+   * Called before each write and after each sync, so it must be cheap.
+   * @throws if the lock is lost or cannot be read.
+   */
   check(): void
   /** Resolves with the reason when the lock is lost. */
   readonly lost: Promise<Error>

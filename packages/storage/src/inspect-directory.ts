@@ -61,7 +61,10 @@ export interface DirectoryReport {
 /** Options of `inspectDirectory`. */
 export interface InspectionOptions {
   readonly context: Pick<Context, 'checksum'>
-  /** The files to read, such as those of `salvageDirectory`. @default the files as they are */
+  /**
+   * The files to read, such as those of `salvageDirectory`.
+   * @default the files as they are
+   */
   readonly fileSystem?: ReadOnlyFileSystem
   /**
    * Called before the first block. A second call means that the log is read again from its start: discard the blocks received so

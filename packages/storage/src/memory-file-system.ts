@@ -6,13 +6,22 @@ import type { File, FileLock, FileSystem } from './file-system.ts'
 /** The unit in which a disk writes, in bytes. */
 const sectorBytes = 512
 
-/** Faults that a test can give to a {@link MemoryFileSystem}. @inline */
+/**
+ * Faults that a test can give to a {@link MemoryFileSystem}.
+ * @inline
+ */
 export interface MemoryFileSystemFaults {
   /** Syncs do nothing, but report success. */
   syncIsNoOp?: boolean
-  /** Size of the disk in bytes. What does not fit fails with `ENOSPC`. @default Infinity */
+  /**
+   * Size of the disk in bytes. What does not fit fails with `ENOSPC`.
+   * @default Infinity
+   */
   capacity?: number
-  /** Most files on the disk. To create one more fails with `ENOSPC`. @default Infinity */
+  /**
+   * Most files on the disk. To create one more fails with `ENOSPC`.
+   * @default Infinity
+   */
   maxFiles?: number
   /** Called before each operation. The operation fails if this throws. */
   before?: (operation: 'write' | 'sync' | 'syncDirectory' | 'rename' | 'unlink' | 'open' | 'read', path: string) => void

@@ -155,7 +155,10 @@ export class Storage {
     return writeBackup(snapshot, file, this.options.fileSystem ?? new NodeFileSystem())
   }
 
-  /** Opens a file that {@link writeBackup} has written. @throws (rejects) {StorageFailedError} {StorageCorruptionError} */
+  /**
+   * Opens a file that {@link writeBackup} has written.
+   * @throws (rejects) {StorageFailedError} {StorageCorruptionError}
+   */
   openBackup(file: string, context: Pick<Context, 'checksum'>): Promise<Backup> {
     const checksum: Checksum = (bytes, seed) => context.checksum(bytes, seed)
     return openBackup(file, this.options.fileSystem ?? new NodeFileSystem(), checksum)

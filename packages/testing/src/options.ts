@@ -18,7 +18,10 @@ type ReplicaSettings = Pick<
 
 /** Options for a `TestCluster`. */
 export interface TestClusterOptions extends ReplicaSettings {
-  /** Number of members, 1 to 9. @default 3 */
+  /**
+   * Number of members, 1 to 9.
+   * @default 3
+   */
   readonly size?: number
   /**
    * `virtual`: time passes only in `advance`, in `until`, and in methods of the cluster that wait for something, where it runs as
@@ -28,10 +31,14 @@ export interface TestClusterOptions extends ReplicaSettings {
   readonly time?: 'virtual' | 'real'
   /**
    * Real milliseconds for which virtual time stands still while a job handler or an election listener may be waiting for real
-   * I/O, such as a database. After that, the handler is assumed to be waiting for the cluster, and time moves on. @default 2000
+   * I/O, such as a database. After that, the handler is assumed to be waiting for the cluster, and time moves on.
+   * @default 2000
    */
   readonly ioTimeout?: number
-  /** Seed of all randomness. On virtual time, a test with the same seed runs the same way each time. @default 1 */
+  /**
+   * Seed of all randomness. On virtual time, a test with the same seed runs the same way each time.
+   * @default 1
+   */
   readonly seed?: number
 }
 

@@ -98,7 +98,10 @@ export class TestCluster implements AsyncDisposable {
     return cluster
   }
 
-  /** The replica of a running member. @throws {ConfigurationError} when it is not running. */
+  /**
+   * The replica of a running member.
+   * @throws {ConfigurationError} when it is not running.
+   */
   replica(id: MemberId): CopycatReplica {
     return this.life(id).replica
   }

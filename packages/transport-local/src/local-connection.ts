@@ -56,7 +56,10 @@ export class LocalConnection extends BaseConnection {
     return Math.min(this.end.maxFrameBytes, this.peer!.end.maxFrameBytes)
   }
 
-  /** Whether a partition separates the two ends. @param isCut returns whether the partition separates two hosts. */
+  /**
+   * Whether a partition separates the two ends.
+   * @param isCut returns whether the partition separates two hosts.
+   */
   crosses(isCut: (one: string, other: string) => boolean): boolean {
     const one = this.end.host
     const other = this.peer!.end.host

@@ -54,7 +54,8 @@ export class LocalNetwork {
   }
 
   /**
-   * @internal Starts to listen at the address, or at a free port when the port is 0. @throws {TransportError} `…_ADDRESS_IN_USE`
+   * @internal Starts to listen at the address, or at a free port when the port is 0.
+   * @throws {TransportError} `…_ADDRESS_IN_USE`
    */
   bind(address: Address, server: LocalListener): Address {
     const bound = address.port === 0 ? { host: address.host, port: this.freePort(address.host) } : address

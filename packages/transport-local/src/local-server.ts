@@ -20,7 +20,10 @@ export class LocalServer implements TransportServer, LocalListener {
     this.address = network.bind(address, this)
   }
 
-  /** Accepts a new connection. @param connection its accepting end. */
+  /**
+   * Accepts a new connection.
+   * @param connection its accepting end.
+   */
   accept(connection: LocalConnection): void {
     connection.onEnded(this.connections.add(() => connection.close()))
     try {

@@ -19,11 +19,20 @@ import { LocalServer } from './local-server.ts'
 
 /** Options of {@link LocalTransport}. */
 export interface LocalTransportOptions extends TransportOptions {
-  /** Transports that share this object can connect to each other. @default a new network */
+  /**
+   * Transports that share this object can connect to each other.
+   * @default a new network
+   */
   readonly network?: LocalNetwork
-  /** Name of this transport's host, for partitions of the network. @default none: partitions do not affect this transport */
+  /**
+   * Name of this transport's host, for partitions of the network.
+   * @default none: partitions do not affect this transport
+   */
   readonly host?: string
-  /** Largest message in bytes. If the two ends differ, the smaller value applies. @default 16 MiB */
+  /**
+   * Largest message in bytes. If the two ends differ, the smaller value applies.
+   * @default 16 MiB
+   */
   readonly maxFrameBytes?: number
 }
 

@@ -9,7 +9,10 @@ import {
 import { checkOptions, definedOptions, type OptionRules, withoutAsyncContext } from '@copycat/utils'
 import { PortByteStream, type ThreadPort } from './port-byte-stream.ts'
 
-/** Options of {@link ThreadTransport}. @inline */
+/**
+ * Options of {@link ThreadTransport}.
+ * @inline
+ */
 export interface ThreadTransportOptions extends TransportOptions, StreamLimits {
   /**
    * One end of a `MessageChannel`. The transport in the other thread gets the other end. The transport owns the port and closes

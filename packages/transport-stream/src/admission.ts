@@ -9,13 +9,15 @@ import { ConnectionScheduler } from './connection-scheduler.ts'
 export interface AdmissionLimits {
   /**
    * The maximum number of simultaneous connections to a server. Further ones are closed immediately. Each client gets a share of
-   * them, half at most. @default 20,000
+   * them, half at most.
+   * @default 20,000
    */
   readonly maxConnections?: number
   /**
    * The maximum number of bytes that the server keeps in memory for messages that have not arrived completely, and for answers
    * that their clients do not read. A client that needs more than its share loses connections. Members of the cluster do not
-   * count. The server never uses more than half of the memory of its process for this. @default 512 MiB
+   * count. The server never uses more than half of the memory of its process for this.
+   * @default 512 MiB
    */
   readonly maxBufferedBytes?: number
 }
@@ -32,7 +34,10 @@ export const defaultAdmissionLimits: Required<AdmissionLimits> = Object.freeze({
   maxBufferedBytes: 512 * 1024 * 1024,
 })
 
-/** Takes the limits out of the options of a transport, and fills in the defaults. @throws {ConfigurationError} */
+/**
+ * Takes the limits out of the options of a transport, and fills in the defaults.
+ * @throws {ConfigurationError}
+ */
 export function resolveAdmissionLimits(options: AdmissionLimits): Required<AdmissionLimits> {
   const given = { ...defaultAdmissionLimits, ...definedOptions(options) }
   const names = Object.keys(defaultAdmissionLimits) as (keyof AdmissionLimits)[]

@@ -19,7 +19,10 @@ export class ConnectionLoad implements ClientConnection {
     clients.add(this)
   }
 
-  /** Assigns the connection to the client account from its handshake. @returns false if that account has too many connections. */
+  /**
+   * Assigns the connection to the client account from its handshake.
+   * @returns false if that account has too many connections.
+   */
   belongsTo(account: string): boolean {
     const { clients, bytes } = this
     this.ended()

@@ -25,7 +25,10 @@ export class ConnectionScheduler {
     this.turn = new TimeSlice(context, maxTurnMillis)
   }
 
-  /** Call this before a connection handles frames. @returns false if it must {@link wait} for the next turn of the event loop. */
+  /**
+   * Call this before a connection handles frames.
+   * @returns false if it must {@link wait} for the next turn of the event loop.
+   */
   begin(): boolean {
     this.schedule()
     if (this.turn.isOver) return false

@@ -43,7 +43,10 @@ export class SocketUpgrades {
   /** Keyed by the addresses of both ends, so that a TLS socket finds the entry of its underlying TCP socket. */
   readonly #waiting = new Map<string, (stream: OpenedStream) => void>()
 
-  /** Wraps a new TCP socket for `accept`. @param start begins the handshake, unless the server does so by itself. */
+  /**
+   * Wraps a new TCP socket for `accept`.
+   * @param start begins the handshake, unless the server does so by itself.
+   */
   begin(socket: NetSocket, start?: () => void): PendingStream {
     // An error before the handshake needs a listener, otherwise it would end the process.
     socket.on('error', () => {})

@@ -39,7 +39,10 @@ export class PendingRequests {
     return this.count
   }
 
-  /** Adds a request. @returns its correlation number, which is never 0 and never that of another pending request. */
+  /**
+   * Adds a request.
+   * @returns its correlation number, which is never 0 and never that of another pending request.
+   */
   add(request: PendingRequest): number {
     do this.last = this.last === 0xffffffff ? 1 : this.last + 1
     while (this.isOpen(this.last))
@@ -117,7 +120,10 @@ export class PendingRequests {
     return request
   }
 
-  /** Frees the slot for `correlation`, if an older pending request still occupies it. @returns the slot's index. */
+  /**
+   * Frees the slot for `correlation`, if an older pending request still occupies it.
+   * @returns the slot's index.
+   */
   private vacate(correlation: number): number {
     let slot = correlation & (this.requests.length - 1)
     while (this.requests[slot] !== undefined && this.requests.length < maxSlots && 2 * this.count > this.requests.length) {

@@ -12,7 +12,10 @@ import { TrackedConnection } from './tracked-connection.ts'
 
 /** Options of a {@link StreamDialer}. */
 export interface StreamDialerOptions extends TransportOptions, StreamLimits, AccessOptions {
-  /** Milliseconds that `connect` allows for opening a stream, and then again for the handshake. @default 1000 */
+  /**
+   * Milliseconds that `connect` allows for opening a stream, and then again for the handshake.
+   * @default 1000
+   */
   readonly connectTimeout?: number
 }
 
@@ -24,7 +27,10 @@ export class StreamDialer {
   readonly access: Access
   readonly #dialer: Dialer
 
-  /** Takes the same arguments as `StreamTransport`. @throws {ConfigurationError} */
+  /**
+   * Takes the same arguments as `StreamTransport`.
+   * @throws {ConfigurationError}
+   */
   constructor(name: string, options: StreamDialerOptions, mac: Mac) {
     const { context = new SystemContext(), logger = warningLogger(), secrets, insecure, connectTimeout = 1000 } = options
     checkDuration('connectTimeout', connectTimeout)
@@ -38,7 +44,10 @@ export class StreamDialer {
     return this.#dialer.isClosed
   }
 
-  /** Like `StreamTransport.connect`. @param dial like `StreamTransport.dial`. */
+  /**
+   * Like `StreamTransport.connect`.
+   * @param dial like `StreamTransport.dial`.
+   */
   connect(
     address: Address,
     options: ConnectOptions,

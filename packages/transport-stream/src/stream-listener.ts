@@ -34,7 +34,10 @@ export type AcceptStream = (stream: ByteStream | OpenedStream | PendingStream) =
 export interface StreamListener {
   /** The actual address; its port is never 0. Unless its host is a loopback address, peers must have a way to authenticate. */
   readonly address: Address
-  /** Whether every accepted stream comes with an `identity`, so that it is safe to listen without secrets. @default false */
+  /**
+   * Whether every accepted stream comes with an `identity`, so that it is safe to listen without secrets.
+   * @default false
+   */
   readonly identifiesPeers?: boolean
   /** Sets the callback for when accepting fails. The transport then closes this listener, and binds again after a pause. */
   onError?(callback: (error: Error) => void): void

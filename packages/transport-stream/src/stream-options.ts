@@ -7,13 +7,15 @@ import { lowestMaxFrameBytes } from './handshake/preface.ts'
 /** Limits and timeouts of framed connections. Transports accept the same options. */
 export interface StreamLimits {
   /**
-   * Largest body of a message in bytes, in both directions. If the two sides differ, the smaller value applies. @default 16 MiB
+   * Largest body of a message in bytes, in both directions. If the two sides differ, the smaller value applies.
+   * @default 16 MiB
    */
   readonly maxFrameBytes?: number
   /**
    * After this many milliseconds without data, the peer gets a ping. After three such intervals, the connection is closed. A peer
    * that vanishes without notice is detected only in this way, so lower values detect it sooner. Servers with many thousands of
-   * idle clients can use higher values. `Infinity` disables the heartbeat. @default 1000
+   * idle clients can use higher values. `Infinity` disables the heartbeat.
+   * @default 1000
    */
   readonly heartbeatInterval?: number
   /**
@@ -30,18 +32,30 @@ export interface StreamConnectionOptions extends StreamLimits {
   readonly logger: Logger
   /** `Transport.name`: both sides must have the same. At most 16 bytes. */
   readonly transportName: string
-  /** Whether this side dialed or accepted the connection. With authentication, the two sides must differ. @default dialing */
+  /**
+   * Whether this side dialed or accepted the connection. With authentication, the two sides must differ.
+   * @default dialing
+   */
   readonly role?: ConnectionRole
-  /** How this side authenticates, or requires its peer to. @default none: the accepting side does not know who has connected */
+  /**
+   * How this side authenticates, or requires its peer to.
+   * @default none: the accepting side does not know who has connected
+   */
   readonly authentication?: Authentication | undefined
   /**
    * The id of the member at the accepting end, if this side knows it. Authentication meant for one member is refused by all
    * others.
    */
   readonly memberId?: MemberId | undefined
-  /** Tracks the event-loop time and buffer memory that an accepted connection uses. @default none */
+  /**
+   * Tracks the event-loop time and buffer memory that an accepted connection uses.
+   * @default none
+   */
   readonly load?: ConnectionLoad
-  /** Milliseconds in which a frame must arrive completely. Only simulations, whose runs are short, set it. @default 60 000 */
+  /**
+   * Milliseconds in which a frame must arrive completely. Only simulations, whose runs are short, set it.
+   * @default 60 000
+   */
   readonly frameTimeout?: number | undefined
 }
 
@@ -69,7 +83,10 @@ export function maxQueuedBytesOf({ maxFrameBytes }: { readonly maxFrameBytes: nu
   return Math.max(defaultStreamLimits.maxFrameBytes, maxFrameBytes)
 }
 
-/** Fills in the defaults. @throws {ConfigurationError} for an invalid value. */
+/**
+ * Fills in the defaults.
+ * @throws {ConfigurationError} for an invalid value.
+ */
 export function resolveStreamLimits(limits: StreamLimits): Required<StreamLimits> {
   const { maxFrameBytes, heartbeatInterval, handshakeTimeout } = {
     ...defaultStreamLimits,

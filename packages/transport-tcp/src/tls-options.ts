@@ -12,20 +12,30 @@ export interface TlsCredentials {
   readonly key?: string | Uint8Array
   /** This side's certificate, followed by the intermediate certificates. */
   readonly cert?: string | Uint8Array
-  /** Certificates of the authorities that may sign the other side's certificate. @default those that Node.js trusts */
+  /**
+   * Certificates of the authorities that may sign the other side's certificate.
+   * @default those that Node.js trusts
+   */
   readonly ca?: string | Uint8Array | readonly (string | Uint8Array)[]
 }
 
 /** Options for TLS, version 1.3. The connecting side always checks the certificate of the server. */
 export interface TlsOptions extends TlsCredentials {
-  /** Whether clients must present a certificate that `ca` has signed (mutual TLS). Needs `ca`. @default false */
+  /**
+   * Whether clients must present a certificate that `ca` has signed (mutual TLS). Needs `ca`.
+   * @default false
+   */
   readonly requestCert?: boolean
   /**
    * Names in the certificates of the cluster's members: where members have no secrets, a client whose certificate has one of them
-   * is a member. Any other certificate is a client's. @default []
+   * is a member. Any other certificate is a client's.
+   * @default []
    */
   readonly members?: readonly string[]
-  /** The name that the certificate of a server must contain. @default the host of the address */
+  /**
+   * The name that the certificate of a server must contain.
+   * @default the host of the address
+   */
   readonly servername?: string
 }
 

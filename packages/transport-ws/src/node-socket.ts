@@ -102,7 +102,10 @@ export function openWebSocket(url: string, tls: WebSocketTlsOptions | undefined,
   })
 }
 
-/** Resolves when the WebSocket is open. @param signal gives up the attempt. */
+/**
+ * Resolves when the WebSocket is open.
+ * @param signal gives up the attempt.
+ */
 export function dialedStream(webSocket: WebSocket, place: string, signal: AbortSignal): Promise<ByteStream> {
   signal.addEventListener('abort', () => webSocket.terminate())
   return new Promise((resolve, reject) => {

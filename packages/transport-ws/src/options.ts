@@ -2,27 +2,34 @@ import type { AccessOptions, AdmissionLimits } from '@copycat/transport-stream'
 import { checkOptions, ConfigurationError, type OptionRules } from '@copycat/utils'
 import { resolvePath, type WebSocketDialOptions } from './client/client-options.ts'
 
-/** Certificates as PEM texts, with the names that Node.js uses. @inline */
+/**
+ * Certificates as PEM texts, with the names that Node.js uses.
+ * @inline
+ */
 export interface WebSocketTlsOptions {
   /** This side's private key. Required to listen. */
   readonly key?: string | Uint8Array
   /** This side's certificate, followed by the intermediate certificates. Required to listen. */
   readonly cert?: string | Uint8Array
-  /** Certificates of the authorities that may sign the certificates of servers. @default those that Node.js trusts */
+  /**
+   * Certificates of the authorities that may sign the certificates of servers.
+   * @default those that Node.js trusts
+   */
   readonly ca?: string | Uint8Array | readonly (string | Uint8Array)[]
 }
 
 /** Options of `WebSocketTransport`. */
 export interface WebSocketTransportOptions extends WebSocketDialOptions, AdmissionLimits, AccessOptions {
   /**
-   * Certificates for TLS (`wss`). To connect to a server that Node.js trusts, an empty object is enough. @default no encryption
-   * (`ws`)
+   * Certificates for TLS (`wss`). To connect to a server that Node.js trusts, an empty object is enough.
+   * @default no encryption (`ws`)
    */
   readonly tls?: WebSocketTlsOptions
   /**
    * Origins of the web pages that may connect, for example `https://app.example`; `'*'` allows all. Without this check, any page
    * that a user visits could connect to the server from the user's browser. Clients outside of browsers send no origin, so the
-   * check does not affect them. @default []
+   * check does not affect them.
+   * @default []
    */
   readonly origins?: readonly string[] | '*'
 }

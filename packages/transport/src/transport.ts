@@ -148,8 +148,8 @@ export interface Transport {
   /** Whether it was given shared secrets. Absent if it does not support them. */
   readonly hasSecrets?: boolean
   /**
-   * Connects to `address`. @throws (rejects) `TransportError` if the connection is refused or times out, or the other side does
-   * not speak this protocol.
+   * Connects to `address`.
+   * @throws (rejects) `TransportError` if the connection is refused or times out, or the other side does not speak this protocol.
    */
   connect(address: Address, options?: ConnectOptions): Promise<Connection>
   /**
@@ -167,7 +167,10 @@ export interface Transport {
 
 /** Options of {@link Transport.connect}. */
 export interface ConnectOptions {
-  /** Milliseconds until the attempt fails. They may start over once, for the handshake on an open socket. @default 1000 */
+  /**
+   * Milliseconds until the attempt fails. They may start over once, for the handshake on an open socket.
+   * @default 1000
+   */
   readonly timeout?: number
   /** Cancels the attempt. The promise then rejects, with the signal's reason as `cause`. */
   readonly signal?: AbortSignal

@@ -51,7 +51,10 @@ export class Heap<T extends { place: number }> {
     item.place = at
   }
 
-  /** Moves the item at index `from` to index `to`. @returns `from`, which is now free. */
+  /**
+   * Moves the item at index `from` to index `to`.
+   * @returns `from`, which is now free.
+   */
   private move(from: number, to: number): number {
     const item = this.items[from]!
     this.items[to] = item

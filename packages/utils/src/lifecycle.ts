@@ -29,7 +29,10 @@ export class Lifecycle {
     return this.current === 'open'
   }
 
-  /** Runs `start` at the first call. @throws {ClosedError} (as a rejection) when closed before or meanwhile. */
+  /**
+   * Runs `start` at the first call.
+   * @throws {ClosedError} (as a rejection) when closed before or meanwhile.
+   */
   open(start: () => Promise<void>): Promise<void> {
     if (this.current === 'closing' || this.current === 'closed') return Promise.reject(this.closedError())
     this.opening ??= withoutAsyncContext(() => this.runOpen(start))

@@ -16,7 +16,10 @@ export class LogLimit {
     this.interval = rate.interval
   }
 
-  /** Counts a line. @returns how many lines were left out just before it, or undefined if it must be left out too. */
+  /**
+   * Counts a line.
+   * @returns how many lines were left out just before it, or undefined if it must be left out too.
+   */
   admit(now: number): number | undefined {
     const { bucket, omitted } = this
     bucket.refill(now)
@@ -25,7 +28,10 @@ export class LogLimit {
     return isAdmitted ? omitted : undefined
   }
 
-  /** Counts a warning. @returns the line to write, which mentions the warnings that were left out, or undefined. */
+  /**
+   * Counts a warning.
+   * @returns the line to write, which mentions the warnings that were left out, or undefined.
+   */
   line(message: string, now: number): string | undefined {
     const omitted = this.admit(now)
     if (omitted === undefined) return undefined

@@ -26,11 +26,20 @@ export interface LoggerTarget {
   error?(message: string, details?: unknown): unknown
 }
 
-/** Options of {@link warningLogger}. @inline */
+/**
+ * Options of {@link warningLogger}.
+ * @inline
+ */
 export interface WarningLoggerOptions {
-  /** Milliseconds on any clock that does not go back. @default `performance.now` */
+  /**
+   * Milliseconds on any clock that does not go back.
+   * @default `performance.now`
+   */
   readonly now?: () => number
-  /** Gets each line. @default `process.emitWarning`, or `console.warn` where there is no process */
+  /**
+   * Gets each line.
+   * @default `process.emitWarning`, or `console.warn` where there is no process
+   */
   readonly emit?: (line: string) => void
 }
 

@@ -31,7 +31,10 @@ export function checkDuration(
   throw new ConfigurationError(option, value, `must be a positive number of milliseconds${allowZero ? ', or 0' : ''}`)
 }
 
-/** The rule of one option. @throws {ConfigurationError} if the value breaks it. */
+/**
+ * The rule of one option.
+ * @throws {ConfigurationError} if the value breaks it.
+ */
 export type OptionRule = (option: string, value: unknown) => void
 
 /** Maps every option of a call to its validation rule; `true`: validated elsewhere. Omitting an option does not compile. */

@@ -13,9 +13,15 @@ interface Builtins {
   readonly uptime: (() => number) | undefined
 }
 
-/** Options of {@link SystemContext}. @inline */
+/**
+ * Options of {@link SystemContext}.
+ * @inline
+ */
 export interface SystemContextOptions {
-  /** Gets the errors that callbacks throw. @default a logger on `process.emitWarning` */
+  /**
+   * Gets the errors that callbacks throw.
+   * @default a logger on `process.emitWarning`
+   */
   readonly logger?: LoggerTarget
 }
 

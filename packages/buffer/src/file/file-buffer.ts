@@ -21,8 +21,10 @@ export class FileBuffer extends MemoryBuffer {
 
   /**
    * Opens or creates the file, and keeps its contents.
-   * @param initialCapacity smallest size of the file in bytes. A shorter file is extended with zeros. @default 4096
-   * @param maxCapacity size in bytes up to which writes can extend the file, in steps of 4096. @default 2^53 - 1
+   * @param initialCapacity smallest size of the file in bytes. A shorter file is extended with zeros.
+   * @default 4096
+   * @param maxCapacity size in bytes up to which writes can extend the file, in steps of 4096.
+   * @default 2^53 - 1
    * @throws {RangeError} unless 0 <= initialCapacity <= maxCapacity, and if the file is longer than `maxCapacity`.
    * @throws {BufferFileError} if the file cannot be opened or extended.
    */
@@ -34,7 +36,8 @@ export class FileBuffer extends MemoryBuffer {
 
   /**
    * Like {@link flush}, but without blocking the event loop. Resolves when all earlier writes are on the disk. The buffer may be
-   * used meanwhile, but not closed. @throws {BufferFileError} (rejects)
+   * used meanwhile, but not closed.
+   * @throws {BufferFileError} (rejects)
    */
   async sync(): Promise<void> {
     this.memory.requireOpen()

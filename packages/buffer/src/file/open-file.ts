@@ -19,7 +19,10 @@ export interface OpenFile {
   readonly path: string
   size(): number
   resize(size: number): void
-  /** Fills `bytes` from `position`. @throws {BufferFileError} if the file is too short. */
+  /**
+   * Fills `bytes` from `position`.
+   * @throws {BufferFileError} if the file is too short.
+   */
   read(bytes: Uint8Array, position: number): void
   /** Writes all of `bytes`. */
   write(bytes: Uint8Array, position: number): void

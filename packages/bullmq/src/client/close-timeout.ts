@@ -42,7 +42,10 @@ export class CloseTimeout {
     this.updateTimer()
   }
 
-  /** Settles like `call`. @throws (rejects) {TimeoutError} if the worker closes, and `call` has no result in time. */
+  /**
+   * Settles like `call`.
+   * @throws (rejects) {TimeoutError} if the worker closes, and `call` has no result in time.
+   */
   limit<Result>(call: Promise<Result>): Promise<Result> {
     return new Promise((resolve, reject) => {
       const wait = { checksLeft: checks, reject }

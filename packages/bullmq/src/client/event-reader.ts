@@ -33,7 +33,10 @@ export class EventReader {
     })
   }
 
-  /** Subscribes to the queue's events. @returns the id of the latest batch; the reader will get all batches after it. */
+  /**
+   * Subscribes to the queue's events.
+   * @returns the id of the latest batch; the reader will get all batches after it.
+   */
   start(): Promise<number> {
     this.starting ??= this.findStart().catch((error: unknown) => {
       this.starting = undefined

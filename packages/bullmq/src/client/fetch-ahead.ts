@@ -14,7 +14,10 @@ const holdDuration = 10
 export interface FetchAheadOwner {
   /** Number of jobs that BullMQ was given and has not reported. */
   running(): number
-  /** Makes draining wait. @returns the function that ends the wait. */
+  /**
+   * Makes draining wait.
+   * @returns the function that ends the wait.
+   */
   beginWork(): () => void
   /** Returns a job that BullMQ has never seen to the front of its queue. Never rejects. */
   giveBack(id: string, token: string): Promise<void>

@@ -283,7 +283,10 @@ export class JobProcessing {
     return recovered
   }
 
-  /** Adds a scheduler's next job. @returns its id, or `''`. */
+  /**
+   * Adds a scheduler's next job.
+   * @returns its id, or `''`.
+   */
   async advanceScheduler(input: Omit<commands.Advance, 'padding'>): Promise<string> {
     for (let padding = ''; ;) {
       const { id, neededPadding } = await this.deliver(commands.AdvanceScheduler, { ...input, padding })
@@ -296,7 +299,10 @@ export class JobProcessing {
   readonly deliver: QueueConnection['sendWithRetry'] = (type, input) =>
     this.signal === undefined ? this.connection.send(type, input as never) : this.connection.sendWithRetry(type, input)
 
-  /** Logs that a worker's report has got no answer, because BullMQ drops the errors of a closing worker. @returns `error`. */
+  /**
+   * Logs that a worker's report has got no answer, because BullMQ drops the errors of a closing worker.
+   * @returns `error`.
+   */
   private reportFailed(id: string, token: string, error: unknown): unknown {
     const isClosed = CopycatError.is(error, 'COPYCAT_CLOSED')
     if (this.signal === undefined || !(isClosed || CopycatError.is(error, 'COPYCAT_TIMEOUT'))) return error
@@ -328,7 +334,10 @@ export class JobProcessing {
     }
   }
 
-  /** Checks by a query that there is nothing to do. @returns undefined if a job may be waiting, or a delayed job is due. */
+  /**
+   * Checks by a query that there is nothing to do.
+   * @returns undefined if a job may be waiting, or a delayed job is due.
+   */
   private async confirmIdle(): Promise<NextJob | undefined> {
     this.isIdle = false
 

@@ -37,7 +37,10 @@ export class QueueConnection {
     return this.host.open(this.path)
   }
 
-  /** Sends an operation. @param input its arguments; `queue` and `now` default to this queue and the current time. */
+  /**
+   * Sends an operation.
+   * @param input its arguments; `queue` and `now` default to this queue and the current time.
+   */
   send<Input, Result>(
     type: CallType<Input, Result>,
     input: NoInfer<Input> & Partial<Address>,
@@ -93,7 +96,10 @@ export class QueueConnection {
     if (this.inFlight > 0) await new Promise<void>((resolve) => (this.onIdle = resolve))
   }
 
-  /** Reads a range of a list, page by page. @param id the job, if the list belongs to one. */
+  /**
+   * Reads a range of a list, page by page.
+   * @param id the job, if the list belongs to one.
+   */
   async range(list: ListName, { id = '', start = 0, end = -1, isAscending = true }: RangeOptions = {}): Promise<ListRange> {
     let page = await this.send(GetRange, { list, id, start: rank(start), end: rank(end), isAscending, after: undefined })
     const range = { entries: [...page.entries], total: page.total }

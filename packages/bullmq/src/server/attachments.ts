@@ -58,7 +58,11 @@ export class Attachments {
     return this.table.delete(key)
   }
 
-  /** Appends a row to a job's log. @param keep rows to retain; 0: all. @returns the number of rows. */
+  /**
+   * Appends a row to a job's log.
+   * @param keep rows to retain; 0: all.
+   * @returns the number of rows.
+   */
   addLog(found: StoredJob, row: string, keep: number): number {
     this.table.set(attachmentPrefix(found, 'log') + numberKey(found.logEnd), row)
     const job = this.store.update(found, { logEnd: Math.min(found.logEnd + 1, limits.number) })
@@ -80,7 +84,10 @@ export class Attachments {
     if (this.has(job)) this.garbage.set(attachmentPrefix(job), endOf(attachmentPrefix(job)))
   }
 
-  /** Deletes discarded ranges while the command's work budget lasts. @returns whether nothing is left. */
+  /**
+   * Deletes discarded ranges while the command's work budget lasts.
+   * @returns whether nothing is left.
+   */
   collect(): boolean {
     const { garbage, table, store } = this
     if (garbage.size === 0) return true

@@ -140,7 +140,10 @@ export class Removals {
     return queue.record.eventCount > 0 ? 'more' : 'done'
   }
 
-  /** Continues the pending removals while the command's work budget lasts. @returns whether none is left. */
+  /**
+   * Continues the pending removals while the command's work budget lasts.
+   * @returns whether none is left.
+   */
   proceed(): boolean {
     const { store, flows } = this.owner
     if (!this.hasTasks) return true

@@ -291,7 +291,10 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
     return outcome
   }
 
-  /** Replaces the metadata of a queue. @returns the number of fields. */
+  /**
+   * Replaces the metadata of a queue.
+   * @returns the number of fields.
+   */
   private setMeta(queue: Queue, meta: readonly MetaField[]): number {
     queue.meta = meta
     if (meta.length === 0) this.state.store.meta.delete(queue.name)

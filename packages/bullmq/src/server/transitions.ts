@@ -93,7 +93,10 @@ export class Transitions {
     return { code: to === 'waiting' ? queue.limiterTtl(store.time) : ErrorCode.none, next }
   }
 
-  /** Extends the lock of an active job. @returns false if the lock has expired or belongs to another token. */
+  /**
+   * Extends the lock of an active job.
+   * @returns false if the lock has expired or belongs to another token.
+   */
   extendLock(job: StoredJob | undefined, token: string, duration: number): boolean {
     const { store } = this.owner
     if (job === undefined || !store.isLocked(job) || job.token !== token) return false
@@ -101,7 +104,10 @@ export class Transitions {
     return true
   }
 
-  /** Moves a stalled job (active, with an expired lock) to the front of the waiting list. @returns whether it was stalled. */
+  /**
+   * Moves a stalled job (active, with an expired lock) to the front of the waiting list.
+   * @returns whether it was stalled.
+   */
   recover(job: StoredJob | undefined, maxStalledCount: number): boolean {
     const { store, schedulers } = this.owner
     if (job?.state !== 'active' || store.isLocked(job)) return false
@@ -126,7 +132,10 @@ export class Transitions {
     flows.retried(job)
   }
 
-  /** Calls {@link requeue} for up to `count` jobs of a state with a timestamp up to `through`. @returns whether more remain. */
+  /**
+   * Calls {@link requeue} for up to `count` jobs of a state with a timestamp up to `through`.
+   * @returns whether more remain.
+   */
   requeueAll(queue: Queue, state: 'completed' | 'failed' | 'delayed', through: number, count: number): boolean {
     const { store } = this.owner
     for (let moved = 0; ; moved++) {

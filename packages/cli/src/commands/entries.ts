@@ -177,7 +177,10 @@ function printChange(cli: Cli, change: object, text: string): void {
   cli.terminal.write(`${cli.options.json === true ? jsonText(change) : text}\n`)
 }
 
-/** The map or atomic value at a path. @throws {CommandFailure} if there is none. */
+/**
+ * The map or atomic value at a path.
+ * @throws {CommandFailure} if there is none.
+ */
 async function existing(copycat: Copycat, path: string): Promise<AnyMap | AnyValue> {
   const type = (await copycat.typeOf(path)) ?? missing(path)
   if (type === DistributedMap.type) return openResource(copycat, path, DistributedMap<unknown, unknown>)

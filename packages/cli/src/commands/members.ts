@@ -86,7 +86,10 @@ async function change(cli: Cli, done: string, make: (admin: AdminClient) => Prom
   cli.print({ done: true }, `${done}\n`)
 }
 
-/** The status, with only those members that the cluster lists. @throws (rejects) {CommandFailure} if no member answers. */
+/**
+ * The status, with only those members that the cluster lists.
+ * @throws (rejects) {CommandFailure} if no member answers.
+ */
 async function statusOf(cli: Cli): Promise<ClusterStatus> {
   const asked = await cli.useAdmin((admin) => cli.wait('the members', admin.reports()))
   const status = diagnose(asked)

@@ -33,7 +33,10 @@ export function addStatus(program: Command, cli: Cli): void {
     })
 }
 
-/** The status for display. @param now milliseconds since 1970. */
+/**
+ * The status for display.
+ * @param now milliseconds since 1970.
+ */
 export function statusText(status: ClusterStatus, now: number, columns?: number): string {
   const head = ['MEMBER', 'ADDRESS', 'STATE', 'TERM', 'LAG', 'DISK', 'SESSIONS', 'HEALTH']
   const problems = status.problems.flatMap(({ message, advice = '', since }) => [

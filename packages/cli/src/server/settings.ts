@@ -140,7 +140,10 @@ export async function serverSettings(
   return { ...rest, ...access, transport, settings, replica: withStored }
 }
 
-/** Reads the secrets and certificates again. @throws as {@link serverSettings}. */
+/**
+ * Reads the secrets and certificates again.
+ * @throws as {@link serverSettings}.
+ */
 export function serverAccess(flags: ServerFlags, common: ConnectionOptions, env: Environment): ServerAccess {
   return readAll(flags, common, env).access
 }

@@ -15,7 +15,10 @@ export type ClientAccess = ResourceAccess | 'admin'
 
 /** A rule that grants clients access. It is plain data, so that it can come from a file. */
 export interface Permission {
-  /** The client, as its secret or its certificate names it. @default every client */
+  /**
+   * The client, as its secret or its certificate names it.
+   * @default every client
+   */
   readonly client?: string
   /**
    * The path of a resource. A trailing `/` matches all resources whose paths begin with it. It is ignored for `admin`.
@@ -53,7 +56,10 @@ const maxAuditedPathLength = 1_024
 
 const accesses: ReadonlySet<unknown> = new Set<ClientAccess>(['read', 'write', 'create', 'delete', 'admin'])
 
-/** Checks the `permissions` option of a server. @throws {ConfigurationError} */
+/**
+ * Checks the `permissions` option of a server.
+ * @throws {ConfigurationError}
+ */
 export function checkPermissions(permissions: unknown): void {
   if (!Array.isArray(permissions))
     throw new ConfigurationError('permissions', permissions, "must be a list of { client?, path?, access: ['read', ...] }")

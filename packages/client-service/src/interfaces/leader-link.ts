@@ -8,7 +8,10 @@ export type ClientRequest = 'register' | 'keepAlive' | 'unregister' | 'commands'
 /** The requests that a leader's client service handles: those of clients, and those of other members about sessions and reads. */
 export type ServiceRequest = ClientRequest | 'readIndex' | 'sessionList' | 'endSession'
 
-/** Serves a request, and calls `respond` when it is done. @throws {CopycatError} {RangeError} for a malformed request. */
+/**
+ * Serves a request, and calls `respond` when it is done.
+ * @throws {CopycatError} {RangeError} for a malformed request.
+ */
 export type RequestHandler = (bytes: Uint8Array, respond: Respond, caller: Caller) => void
 
 /** Access to the leader, which may be this member. */
@@ -34,6 +37,9 @@ export interface LeaderLink {
   ): void
   /** Sends a report of this member's clients to the leader, if that is another member and it is connected. */
   reportConnections(report: Uint8Array): void
-  /** Asks the member that leads for a read index (§6.4). @throws (rejects) if none is connected. */
+  /**
+   * Asks the member that leads for a read index (§6.4).
+   * @throws (rejects) if none is connected.
+   */
   requestReadIndex(request: Uint8Array): Promise<Uint8Array>
 }

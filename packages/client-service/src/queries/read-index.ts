@@ -12,7 +12,8 @@ export function encodeReadIndexRequest(term: Term): Uint8Array {
 
 /**
  * Decodes the term in a follower's request for a read index, if it has one.
- * @returns undefined if the request names no term. @throws {ProtocolError}
+ * @returns undefined if the request names no term.
+ * @throws {ProtocolError}
  */
 export function decodeReadIndexRequest(bytes: Uint8Array): Term | undefined {
   return bytes.length === 0 ? undefined : decodeReadIndex(bytes)
@@ -25,7 +26,10 @@ export function encodeReadIndex(index: LogIndex): Uint8Array {
   return bytes
 }
 
-/** Decodes the leader's answer to a follower's request for a read index. @throws {ProtocolError} */
+/**
+ * Decodes the leader's answer to a follower's request for a read index.
+ * @throws {ProtocolError}
+ */
 export function decodeReadIndex(bytes: Uint8Array): LogIndex {
   if (bytes.length !== 8) throw new ProtocolError('a read index is malformed')
   return readSafeInteger(new DataView(bytes.buffer, bytes.byteOffset, bytes.length), 0)

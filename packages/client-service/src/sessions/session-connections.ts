@@ -67,7 +67,10 @@ export class SessionConnections {
     for (const sessions of this.reported.values()) sessions.delete(session)
   }
 
-  /** Takes a follower's report. @throws {ProtocolError} {RangeError} if it is malformed. */
+  /**
+   * Takes a follower's report.
+   * @throws {ProtocolError} {RangeError} if it is malformed.
+   */
   receive(from: Incarnation, bytes: Uint8Array): void {
     const { kind, sessions } = decodeConnectionReport(bytes)
     const before = this.reported.get(from) ?? new Set<SessionId>()

@@ -65,7 +65,10 @@ export function encodeSessionList(sessions: readonly SessionStatus[]): Uint8Arra
   return encodeField(list, sessions)
 }
 
-/** Decodes a page of sessions. @throws {ProtocolError} */
+/**
+ * Decodes a page of sessions.
+ * @throws {ProtocolError}
+ */
 export function decodeSessionList(bytes: Uint8Array): SessionStatus[] {
   return [...decodeMessage(list, bytes, what)]
 }

@@ -378,7 +378,10 @@ export class ClusterConnection {
     })
   }
 
-  /** Counts an attempt. @returns how many milliseconds to wait before it. */
+  /**
+   * Counts an attempt.
+   * @returns how many milliseconds to wait before it.
+   */
   private backoff(): number {
     const longest = backoffDelay(this.attempts, minBackoff, maxBackoff, backoffFactor)
     this.attempts += 1

@@ -1,7 +1,10 @@
 import type { Address } from '@copycat/transport'
 import type { Logger, Random } from '@copycat/utils'
 
-/** What a strategy can choose from. @inline */
+/**
+ * What a strategy can choose from.
+ * @inline
+ */
 export interface KnownServers {
   /** The configured servers, and those of the cluster's last known configuration. */
   readonly addresses: readonly Address[]

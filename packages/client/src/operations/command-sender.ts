@@ -78,7 +78,10 @@ export class CommandSender extends Sender<Frame> {
     return waiting === undefined || waiting.order > mark
   }
 
-  /** Adds a command. @throws {OverloadedError}, or what `write` throws. */
+  /**
+   * Adds a command.
+   * @throws {OverloadedError}, or what `write` throws.
+   */
   add(operation: PendingOperation, write: (out: BufferOutput) => void): void {
     this.admit(operation, this.open?.bytes ?? 0)
     if (this.open !== undefined && (buggify('command-sender.frame-of-one') || this.open.isFull)) this.closeFrames()

@@ -49,7 +49,10 @@ export class Frame {
     return this.bytes >= maxFrameBytes || this.operations.length >= maxFrameCount
   }
 
-  /** Encodes one more operation. @throws what `write` throws; the frame is unchanged then. */
+  /**
+   * Encodes one more operation.
+   * @throws what `write` throws; the frame is unchanged then.
+   */
   add(operation: PendingOperation, headerBytes: number, write: (out: HeapBuffer) => void, maxSize: number): void {
     const start = this.out.position
     try {

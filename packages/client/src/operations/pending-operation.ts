@@ -10,9 +10,15 @@ import type { SettlementQueue } from './settlement-queue.ts'
 export interface SubmitOptions {
   /** Cancels the call when it fires. The outcome is `not-applied` if the operation was not sent yet, else `unknown`. */
   readonly signal?: AbortSignal | undefined
-  /** Milliseconds after which the call is cancelled in the same way; `Infinity`: never. @default the client's `callTimeout` */
+  /**
+   * Milliseconds after which the call is cancelled in the same way; `Infinity`: never.
+   * @default the client's `callTimeout`
+   */
   readonly timeout?: number | undefined
-  /** Whether the call is accepted while the client drains. For calls that release or finish something. @default false */
+  /**
+   * Whether the call is accepted while the client drains. For calls that release or finish something.
+   * @default false
+   */
   readonly whileDraining?: boolean | undefined
 }
 
@@ -83,7 +89,10 @@ export class PendingOperation {
     }
   }
 
-  /** Watches the caller's signal and timeout. @returns false when the signal had fired already and the operation is settled. */
+  /**
+   * Watches the caller's signal and timeout.
+   * @returns false when the signal had fired already and the operation is settled.
+   */
   watch({ signal, timeout }: SubmitOptions, limits: CallLimits): boolean {
     const { context, aborts, deadlines } = limits
     this.limits = limits

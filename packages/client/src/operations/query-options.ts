@@ -5,8 +5,8 @@ import type { SubmitOptions } from './pending-operation.ts'
 /** Options for one query. */
 export interface QueryOptions extends SubmitOptions {
   /**
-   * The weakest consistency that the caller accepts; the server may give more. @default the query's own level, else
-   * `LINEARIZABLE`
+   * The weakest consistency that the caller accepts; the server may give more.
+   * @default the query's own level, else `LINEARIZABLE`
    */
   readonly consistency?: Consistency | undefined
   /**

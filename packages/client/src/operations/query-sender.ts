@@ -89,7 +89,10 @@ export class QuerySender extends Sender<QueryFrame> {
     this.send()
   }
 
-  /** Adds a query. @throws {OverloadedError}, or what `write` throws. */
+  /**
+   * Adds a query.
+   * @throws {OverloadedError}, or what `write` throws.
+   */
   add(operation: PendingOperation, demand: QueryConsistency, write: (out: BufferOutput) => void): void {
     const { scope } = operation
     const mark = demand.consistency === Consistency.SERIALIZABLE ? 0 : this.commands.markFor(scope)

@@ -69,7 +69,10 @@ export abstract class Sender<Queued extends Frame> implements OperationQueue {
     if (this.withdrawnCount >= maxWithdrawn && this.withdrawnCount >= this.waitingCount) this.sweep()
   }
 
-  /** @param openBytes size of the frame that the operation would join. @throws {OverloadedError} when the queue is full. */
+  /**
+   * @param openBytes size of the frame that the operation would join.
+   * @throws {OverloadedError} when the queue is full.
+   */
   protected admit(operation: PendingOperation, openBytes: number): void {
     if (this.withdrawnCount > 0 && this.readyBytes >= this.options.maxQueueBytes) this.sweep()
     if (this.connection === undefined) this.resetRate()

@@ -44,7 +44,10 @@ export class SettlementQueue {
     void resolved.then(this.step)
   }
 
-  /** Settles promises up to and including that of the next write. @returns false if there was none. */
+  /**
+   * Settles promises up to and including that of the next write.
+   * @returns false if there was none.
+   */
   private settleThroughWrite(): boolean {
     const waiting = this.waiting!
     while (this.next < waiting.length) {

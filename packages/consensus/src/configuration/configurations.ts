@@ -74,7 +74,10 @@ export class Configurations {
     this.#updateLeases()
   }
 
-  /** Drops the configurations from `index` on. @returns whether the current configuration has changed. */
+  /**
+   * Drops the configurations from `index` on.
+   * @returns whether the current configuration has changed.
+   */
   truncateFrom(index: LogIndex): boolean {
     const before = this.#entries.length
     while (this.#entries.length > 1 && this.newest.index >= index) this.#entries.pop()
@@ -96,7 +99,10 @@ export class Configurations {
     return true
   }
 
-  /** Fills in the incarnations of initial members that connected late. @returns whether the current configuration has changed. */
+  /**
+   * Fills in the incarnations of initial members that connected late.
+   * @returns whether the current configuration has changed.
+   */
   meet(members: readonly KnownMember[]): boolean {
     const before = this.newest
     this.#entries.forEach((entry, position) => (this.#entries[position] = withKnown(entry, members)))

@@ -56,7 +56,10 @@ export class UnstableTail {
     this.truncateFrom(1)
   }
 
-  /** Records the completion of a persist. @returns false if it is outdated and was ignored. */
+  /**
+   * Records the completion of a persist.
+   * @returns false if it is outdated and was ignored.
+   */
   complete(id: PersistId, epoch: Epoch): boolean {
     assert(id <= this.#lastId, 'a completion names a persist that was asked for')
     if (epoch !== this.#epoch) {

@@ -78,7 +78,10 @@ export class ReadRounds {
     return last === undefined ? -Infinity : last.startedAt + Math.max(minSpacing, this.#duration * spacingPart)
   }
 
-  /** Queues a read. @param mayWait whether it can wait for the next heartbeat, or for a round that other reads start. */
+  /**
+   * Queues a read.
+   * @param mayWait whether it can wait for the next heartbeat, or for a round that other reads start.
+   */
   request(request: number, mayWait: boolean = false): void {
     this.#waiting = Math.max(this.#waiting, request)
     if (!mayWait) this.#isUrgent = true
@@ -123,7 +126,10 @@ export class ReadRounds {
     }
   }
 
-  /** Removes the confirmed rounds whose read index is applied. @returns their highest request number, or 0. */
+  /**
+   * Removes the confirmed rounds whose read index is applied.
+   * @returns their highest request number, or 0.
+   */
   takeReady(lastApplied: LogIndex): number {
     let through = 0
     while (this.#confirmed.length > 0 && this.#confirmed[0]!.readIndex <= lastApplied) {

@@ -113,7 +113,10 @@ export class TransactionAttempt implements Transaction {
     return answer
   }
 
-  /** Adds a write to the transaction. @param replaced an earlier write to the same key, which is dropped. */
+  /**
+   * Adds a write to the transaction.
+   * @param replaced an earlier write to the same key, which is dropped.
+   */
   add(command: WriteCommand, replaced: WriteCommand | undefined): void {
     this.checkRunning()
     if (replaced !== undefined) this.commands.delete(replaced)
@@ -121,7 +124,10 @@ export class TransactionAttempt implements Transaction {
     this.commands.add(command)
   }
 
-  /** Marks the attempt as failed, so that it does not commit. @returns `error`, for the caller to throw. */
+  /**
+   * Marks the attempt as failed, so that it does not commit.
+   * @returns `error`, for the caller to throw.
+   */
   failed(error: unknown): unknown {
     if (!this.isOver) this.failure ??= { error }
     return error

@@ -60,7 +60,10 @@ export function checkPartCount(count: number): void {
   if (count > maxParts) throw new TooLargeError(`a transaction may have at most ${maxParts} reads and writes: split it`)
 }
 
-/** Writes what {@link readTransaction} reads. @param commands each one writes an operation of the resource manager. */
+/**
+ * Writes what {@link readTransaction} reads.
+ * @param commands each one writes an operation of the resource manager.
+ */
 export function writeTransaction(
   out: BufferOutput,
   tag: number,
@@ -79,7 +82,10 @@ export function writeTransaction(
   }
 }
 
-/** Finds the parts of the transaction at `start`. @throws {UnknownOperationError} when it is malformed; {TooLargeError}. */
+/**
+ * Finds the parts of the transaction at `start`.
+ * @throws {UnknownOperationError} when it is malformed; {TooLargeError}.
+ */
 export function readTransaction(bytes: Uint8Array, start: number, end: number): DecodedTransaction {
   const input = new OpaqueReader(bytes, start + 1, end)
   const conditions: (Part & Expectation)[] = []

@@ -5,7 +5,8 @@ import type { ResourceEvents } from '../events/resource-events.ts'
 
 /**
  * Awaits user code that runs between two calls. Rejects early when the operation's timeout expires or its signal fires.
- * @param reason what a timeout during `work` reports. @default 'the callback has not returned'
+ * @param reason what a timeout during `work` reports.
+ * @default 'the callback has not returned'
  */
 export type AwaitWithinLimit = <T>(work: T | Promise<T>, reason?: string) => Promise<T>
 

@@ -19,7 +19,10 @@ import type { ResourceContext } from '../resource-context.ts'
 
 /** A request that is sent as a command and answered by an event, now or later. */
 export interface EventRequest<E extends { readonly request: number }, T> {
-  /** The name of the method that waits, for errors. @default 'a request' */
+  /**
+   * The name of the method that waits, for errors.
+   * @default 'a request'
+   */
   readonly operation?: string | undefined
   /** The kind of event that answers the request. */
   readonly type: EventType<E>

@@ -19,7 +19,10 @@ export interface LinkTarget {
   readonly hash: string
 }
 
-/** Resolves a link of the file `from`. @returns nothing for links to other sites and to files that do not exist. */
+/**
+ * Resolves a link of the file `from`.
+ * @returns nothing for links to other sites and to files that do not exist.
+ */
 export function resolveLink(root: string, from: string, href: string): LinkTarget | undefined {
   if (/^([a-z]+:|\/)/.test(href)) return undefined
 
@@ -65,7 +68,10 @@ interface LinkToken {
   attrSet(name: string, value: string): void
 }
 
-/** Lets a link lead to the page of its file. @returns false if the site has no such page: the link has no target any more. */
+/**
+ * Lets a link lead to the page of its file.
+ * @returns false if the site has no such page: the link has no target any more.
+ */
 function leadToPage(link: LinkToken, root: string, from: string): boolean {
   const href = link.attrGet('href') ?? ''
   // Links within the page stay as they are. The search finds the sections of a page by them.

@@ -209,7 +209,10 @@ function tryTransaction(replica: ModelReplica, commands: readonly Uint8Array[], 
   }
 }
 
-/** Runs a case with each of its random logs. @throws {AssertionError} with the seed of the log in its message. */
+/**
+ * Runs a case with each of its random logs.
+ * @throws {AssertionError} with the seed of the log in its message.
+ */
 export function runCase(one: StateMachineCase, setup: StateMachineSetup): void {
   for (let seed = setup.seed; seed < setup.seed + Math.min(setup.logs, one.maxLogs ?? Infinity); seed++) {
     const determinismGuard = new DeterminismGuard()

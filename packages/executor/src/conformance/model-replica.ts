@@ -108,7 +108,10 @@ export class ModelReplica {
     return { result: [result, ...this.failures].join('; '), events: this.events }
   }
 
-  /** Runs the check of a command, as a transaction does. @returns undefined if the command must not take part. */
+  /**
+   * Runs the check of a command, as a transaction does.
+   * @returns undefined if the command must not take part.
+   */
   check(bytes: Uint8Array, session: SessionId): { readonly subject: string | undefined } | undefined {
     try {
       const part = { bytes, start: 0, end: bytes.length, isQuery: false, isLogged: true }
@@ -119,7 +122,10 @@ export class ModelReplica {
     }
   }
 
-  /** Runs a command as a part of the entry that was applied last. @throws what its handler throws. */
+  /**
+   * Runs a command as a part of the entry that was applied last.
+   * @throws what its handler throws.
+   */
   applyPart(bytes: Uint8Array, session: SessionId): void {
     this.executor.command(bytes, 0, bytes.length, { index: this.applied, time: this.time }, session)
   }

@@ -24,13 +24,25 @@ export interface StateMachineSuiteOptions {
    * Queries whose answers together show the whole state. The suite asks them after every entry.
    */
   readonly probes: readonly Query<unknown>[]
-  /** For operations, results and events without a codec of their own. @default `new Serializer()` */
+  /**
+   * For operations, results and events without a codec of their own.
+   * @default `new Serializer()`
+   */
   readonly serializer?: Serializer
-  /** Random logs per case. @default 50 */
+  /**
+   * Random logs per case.
+   * @default 50
+   */
   readonly logs?: number
-  /** Entries in each log. @default 100 */
+  /**
+   * Entries in each log.
+   * @default 100
+   */
   readonly entries?: number
-  /** Seed of the first log. Each further log has the next seed. A failure names the seed of its log. @default 1 */
+  /**
+   * Seed of the first log. Each further log has the next seed. A failure names the seed of its log.
+   * @default 1
+   */
   readonly seed?: number
 }
 

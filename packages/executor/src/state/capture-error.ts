@@ -14,7 +14,10 @@ export class CaptureError extends Error {
   /** Why the value cannot be written, such as the serializer's error message. */
   readonly reason: string
 
-  /** @param cause the error of the serializer, or a text. @param remedy the last sentence of the message. */
+  /**
+   * @param cause the error of the serializer, or a text.
+   * @param remedy the last sentence of the message.
+   */
   constructor(
     machine: string,
     path: string,

@@ -39,7 +39,10 @@ export class OtherFields {
     return outline
   }
 
-  /** Call it before a command. @returns a function to call afterwards, which describes the change of a field, if any. */
+  /**
+   * Call it before a command.
+   * @returns a function to call afterwards, which describes the change of a field, if any.
+   */
   watch(description: string): () => string | undefined {
     const before = this.outline()
     return () => {

@@ -59,7 +59,10 @@ export class StateField {
    */
   private readonly inherited = new Map<string, number>()
 
-  /** @param machine must still be in its initial state. @throws {CaptureError} */
+  /**
+   * @param machine must still be in its initial state.
+   * @throws {CaptureError}
+   */
   constructor(machine: { state: unknown }) {
     this.machine = machine
     const { state } = machine
@@ -80,7 +83,10 @@ export class StateField {
     return name === undefined ? undefined : this.pathOf(name)
   }
 
-  /** Encodes everything except the contents of the parts. @throws {CaptureError} */
+  /**
+   * Encodes everything except the contents of the parts.
+   * @throws {CaptureError}
+   */
   encodePlainData(): Uint8Array {
     const { properties, machine } = this
     if (!isObject(properties) || containerKind(properties) !== 'object')
@@ -121,7 +127,10 @@ export class StateField {
     return partChunks([{ snapshot }, ...parts.map((name) => properties[name] as Snapshottable)])
   }
 
-  /** Plain data is installed in one step, and parts in slices. @throws {OutdatedCodeError} */
+  /**
+   * Plain data is installed in one step, and parts in slices.
+   * @throws {OutdatedCodeError}
+   */
   *installInSlices(chunks: Iterable<Uint8Array>): SnapshotInstallation {
     // The header comes first, and tells which parts follow it.
     let unchanged: readonly string[] = []

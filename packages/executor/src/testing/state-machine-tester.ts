@@ -15,7 +15,10 @@ import { DeterminismGuard } from '../determinism-guard.ts'
 import { operationBytes } from '../executor-snapshot.ts'
 import { StateMachineExecutor } from '../state-machine-executor.ts'
 
-/** Options of {@link StateMachineTester}. @inline */
+/**
+ * Options of {@link StateMachineTester}.
+ * @inline
+ */
 export interface StateMachineTesterOptions {
   /** @default `new Serializer()` */
   readonly serializer?: Serializer
@@ -24,7 +27,10 @@ export interface StateMachineTesterOptions {
    * @default it starts in its initial state, without sessions
    */
   readonly snapshot?: TestSnapshot
-  /** The active code revision at the start. @default the `revision` of the machine's class, or else its highest `since`, or 1 */
+  /**
+   * The active code revision at the start.
+   * @default the `revision` of the machine's class, or else its highest `since`, or 1
+   */
   readonly revision?: number
 }
 
@@ -114,7 +120,10 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
     return this.executor.scheduled()
   }
 
-  /** Registers a session. @throws the error of `onRegister`; the session is registered anyway. */
+  /**
+   * Registers a session.
+   * @throws the error of `onRegister`; the session is registered anyway.
+   */
   register(): TestSession {
     return this.entry(() => {
       const session = new TesterSession(this.index, this.serializer, this.run)
@@ -124,12 +133,18 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
     })
   }
 
-  /** Ends a session as its client would. @throws the first error of a hook, after all hooks have run. */
+  /**
+   * Ends a session as its client would.
+   * @throws the first error of a hook, after all hooks have run.
+   */
   unregister(session: TestSession): void {
     this.end(session, 'closed')
   }
 
-  /** Ends a session as the cluster would. @throws the first error of a hook, after all hooks have run. */
+  /**
+   * Ends a session as the cluster would.
+   * @throws the first error of a hook, after all hooks have run.
+   */
   expire(session: TestSession): void {
     this.end(session, 'expired')
   }
@@ -152,7 +167,8 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
 
   /**
    * Sets the time of day without moving logged time, as an outage or a correction of the clocks does. Timers whose date has been
-   * reached fire. @throws as {@link advance}.
+   * reached fire.
+   * @throws as {@link advance}.
    */
   setTimeOfDay(timeOfDay: number): void {
     const isStepBack = timeOfDay - this.time < this.clockOffset.millis
@@ -176,7 +192,10 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
     return this.executor.stateHash()
   }
 
-  /** Captures the state as it is now. @throws {CaptureError} when the field `state` holds something that is not plain data. */
+  /**
+   * Captures the state as it is now.
+   * @throws {CaptureError} when the field `state` holds something that is not plain data.
+   */
   snapshot(): TestSnapshot {
     const sessions = [...this.sessions.values()].filter(({ isOpen }) => isOpen).map(({ id }) => id)
     return { index: this.index, time: this.time, clockOffset: this.clockOffset, sessions, chunks: this.executor.snapshot() }
@@ -223,7 +242,10 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
     }
   }
 
-  /** Applies the next entry. @throws the first error of a timer or hook. */
+  /**
+   * Applies the next entry.
+   * @throws the first error of a timer or hook.
+   */
   private entry<T>(apply: () => T): T {
     this.index += 1
     const result = apply()

@@ -15,7 +15,10 @@ export class ChunkedSet<T> implements Iterable<T> {
     return this.count
   }
 
-  /** Adds an item that is not in the set. @returns its chunk, for {@link delete}. */
+  /**
+   * Adds an item that is not in the set.
+   * @returns its chunk, for {@link delete}.
+   */
   add(item: T): number {
     if (this.chunks.get(this.last)?.size === maxChunkSize) this.last += 1
 

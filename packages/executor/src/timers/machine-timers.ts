@@ -110,7 +110,11 @@ export class MachineTimers {
     return timer
   }
 
-  /** Uses up the number of a timer without setting one. @returns when it would be due. @throws as {@link add}. */
+  /**
+   * Uses up the number of a timer without setting one.
+   * @returns when it would be due.
+   * @throws as {@link add}.
+   */
   addDeadline(delay: number, now: number): number {
     const due = dueAfter(delay, now)
     this.queue.nextOrder += 1
@@ -180,7 +184,11 @@ export class MachineTimers {
     })
   }
 
-  /** Adds a timer from a snapshot. @param timer an existing handle that the state machine has stored. @default a new handle */
+  /**
+   * Adds a timer from a snapshot.
+   * @param timer an existing handle that the state machine has stored.
+   * @default a new handle
+   */
   restore(captured: CapturedTimer, timer: MachineTimer = this.handle(captured.operation)): void {
     this.enqueue(timer, (fire) => this.queue.restore(captured, fire, this.lane(captured.isByDate)))
   }
@@ -256,7 +264,10 @@ export class MachineTimers {
   }
 }
 
-/** The logged time at which a delay ends. @throws {TypeError} on a delay that is not finite. */
+/**
+ * The logged time at which a delay ends.
+ * @throws {TypeError} on a delay that is not finite.
+ */
 function dueAfter(delay: number, now: number): number {
   // The delay is at least 1 ms, for two reasons. A timer that reschedules itself would otherwise loop forever. And all
   // entries of a log block (a batch) share one timestamp, but servers may split blocks differently, so a timer due within a

@@ -182,7 +182,10 @@ export class TimerQueue {
     }
   }
 
-  /** Fires the earliest timer of the lane. @returns the units of work that it used. */
+  /**
+   * Fires the earliest timer of the lane.
+   * @returns the units of work that it used.
+   */
   private fireFirst(lane: TimerLane, time: number, index: LogIndex, failed: (error: unknown) => void): number {
     lane.rules.before?.()
     const timer = lane.timers.first!

@@ -57,7 +57,10 @@ export class WorkMeter {
     }
   }
 
-  /** Counts one unit of work. @returns whether it still fits into the current slice's budget. */
+  /**
+   * Counts one unit of work.
+   * @returns whether it still fits into the current slice's budget.
+   */
   consumeStep(): boolean {
     this.steps += 1
     return ++this.used <= sliceWork
@@ -68,7 +71,10 @@ export class WorkMeter {
     this.used += 0.25 + (bytes >>> 11)
   }
 
-  /** Counts an event towards the limits of the entry. @param newBytes 0 if another session has got the same event. */
+  /**
+   * Counts an event towards the limits of the entry.
+   * @param newBytes 0 if another session has got the same event.
+   */
   countEvent(newBytes: number): void {
     this.events += 1
     this.eventBytes += newBytes

@@ -16,7 +16,10 @@ export interface LocalCluster {
   readonly secret: string
 }
 
-/** The only member of a local cluster. @param port with 0, the member picks a free port, as it does at each start. */
+/**
+ * The only member of a local cluster.
+ * @param port with 0, the member picks a free port, as it does at each start.
+ */
 export function localMember(port = 0): Member {
   return { id: 1, host: '127.0.0.1', port }
 }

@@ -59,7 +59,10 @@ export interface ProcessFacts {
   readonly env: Environment
   /** With `client`, the process never runs a member. */
   readonly role?: 'auto' | 'client' | undefined
-  /** The host name to look for in the list of members. @default the host name of this machine */
+  /**
+   * The host name to look for in the list of members.
+   * @default the host name of this machine
+   */
   readonly hostname?: string
 }
 

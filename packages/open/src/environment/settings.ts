@@ -16,16 +16,21 @@ export interface GivenSettings {
   /**
    * `COPYCAT_MEMBERS`: the voters, the same list for all processes. Examples: `shop-{0..2}.shop`, `a:5001,b:5001,c:5001`,
    * `1=a,2=b,3=c`. Without ids, members are numbered by their position in the list, starting at 1, so only add new ones at the
-   * end. The default port is 5001. @default a cluster of one on this machine, for development
+   * end. The default port is 5001.
+   * @default a cluster of one on this machine, for development
    */
   readonly members?: string | readonly Member[]
   /**
    * `COPYCAT_ADDRESS`: the `host` or `host:port` at which the others reach this member. It takes the place of `members`: the data
    * directory then remembers the members, the ids and the secret. The first start needs `bootstrap: 'single'` or a token in
-   * `join`. Only a cluster's sole member may change its address. @default none
+   * `join`. Only a cluster's sole member may change its address.
+   * @default none
    */
   readonly address?: string
-  /** `COPYCAT_ID`: which member this process is. @default the member with the host name of this machine; without one, a client */
+  /**
+   * `COPYCAT_ID`: which member this process is.
+   * @default the member with the host name of this machine; without one, a client
+   */
   readonly memberId?: number
   /**
    * `COPYCAT_DATA_DIR`: where a member stores its data. It must outlive the process.
@@ -40,7 +45,8 @@ export interface GivenSettings {
   readonly secret?: string
   /**
    * `COPYCAT_CLUSTER_ID`: the id that was logged at the first start and that `copycat status` shows. With it, a member never
-   * bootstraps a cluster, and members and clients reject every other one. @default none
+   * bootstraps a cluster, and members and clients reject every other one.
+   * @default none
    */
   readonly clusterId?: string
   /**
@@ -56,22 +62,31 @@ export interface GivenSettings {
   readonly listen?: string | { readonly host?: string; readonly port?: number }
   /**
    * `COPYCAT_ELECTION_TIMEOUT`: milliseconds without a leader after which a member starts an election; at least 450. Raise it on
-   * slow networks or busy machines. Members may differ while a new value is rolled out. @default 500
+   * slow networks or busy machines. Members may differ while a new value is rolled out.
+   * @default 500
    */
   readonly electionTimeout?: number
-  /** `COPYCAT_CLIENT`: the client name to authenticate as, with `secret`. @default none: `secret` is the members' secret */
+  /**
+   * `COPYCAT_CLIENT`: the client name to authenticate as, with `secret`.
+   * @default none: `secret` is the members' secret
+   */
   readonly client?: string
   /**
    * `COPYCAT_JOIN`. With `address`: a token from `joinToken()`, with which an empty member joins its cluster. Later starts only
    * check that the token is for that cluster. With `members`: if `true`, a member never bootstraps, and may take an id that was
-   * removed. @default false
+   * removed.
+   * @default false
    */
   readonly join?: string | boolean
-  /** `COPYCAT_RESTORE`: a backup with which a new cluster begins, as `restore` of `CopycatReplica.open`. @default none */
+  /**
+   * `COPYCAT_RESTORE`: a backup with which a new cluster begins, as `restore` of `CopycatReplica.open`.
+   * @default none
+   */
   readonly restore?: string
   /**
    * `COPYCAT_IGNORE_HASHES_BEFORE`: a date such as `2026-05-04T12:00:00Z`. A member whose state differs from a hash logged before
-   * it warns instead of stopping with `COPYCAT_DIVERGED`. @default none; for the local cluster, the time of the start
+   * it warns instead of stopping with `COPYCAT_DIVERGED`.
+   * @default none; for the local cluster, the time of the start
    */
   readonly ignoreHashesBefore?: Date | string
 }

@@ -25,19 +25,25 @@ export interface OpenCopycatOptions
     Pick<TcpTransportOptions, 'tls' | 'secrets' | 'insecure'> {
   /**
    * The resource types that a member runs, to which `@copycat/all` adds the built-in ones. A URL names a module, and all the
-   * types and lists of types that it exports are used. `thread: 'worker'` needs URLs for custom types. @default []
+   * types and lists of types that it exports are used. `thread: 'worker'` needs URLs for custom types.
+   * @default []
    */
   readonly resources?: readonly (ResourceType | URL)[]
   /**
    * Creates the transport from the configured secrets. A URL names a module whose default export is such a function or a
-   * transport class. `thread: 'worker'` needs a URL. @default TCP
+   * transport class. `thread: 'worker'` needs a URL.
+   * @default TCP
    */
   readonly transport?: TransportFactory | URL
-  /** With `client`, this process never runs a member, not even as a standby. Use it for scripts. @default 'auto' */
+  /**
+   * With `client`, this process never runs a member, not even as a standby. Use it for scripts.
+   * @default 'auto'
+   */
   readonly role?: 'auto' | 'client'
   /**
    * With `worker`, a member runs in a worker thread, and the cluster stays healthy while the application blocks its event
-   * loop. The blocked process itself still loses its session and its locks after the session timeout. @default 'main'
+   * loop. The blocked process itself still loses its session and its locks after the session timeout.
+   * @default 'main'
    */
   readonly thread?: 'main' | 'worker'
   /**
@@ -47,7 +53,8 @@ export interface OpenCopycatOptions
   readonly logger?: LoggerTarget
   /**
    * With false, `openCopycat` resolves as soon as the settings are checked, so that the application can answer its probes. Calls
-   * then wait until the cluster is found. @default true
+   * then wait until the cluster is found.
+   * @default true
    */
   readonly waitForCluster?: boolean
   /**
@@ -58,10 +65,14 @@ export interface OpenCopycatOptions
   /**
    * Whether SIGTERM and SIGINT stop the workers. If the application has no listener for the signal, Copycat then drains, and the
    * signal ends the process. Otherwise calls keep working until the application closes Copycat. SIGHUP (a closed terminal) and
-   * SIGUSR2 (nodemon) drain too, but have no effect on Copycat if the application listens for them. @default true
+   * SIGUSR2 (nodemon) drain too, but have no effect on Copycat if the application listens for them.
+   * @default true
    */
   readonly handleSignals?: boolean
-  /** Milliseconds that running jobs get after a signal, and the default `timeout` of `drain`. @default 10_000 */
+  /**
+   * Milliseconds that running jobs get after a signal, and the default `timeout` of `drain`.
+   * @default 10_000
+   */
   readonly drainTimeout?: number
 }
 

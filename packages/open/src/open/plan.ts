@@ -111,7 +111,10 @@ async function generatedSecretOf({ options, placement }: Request): Promise<strin
   throw new ConfigurationError(variables.members, undefined, rule)
 }
 
-/** Creates the transport that the options ask for. @throws (rejects) {ConfigurationError} */
+/**
+ * Creates the transport that the options ask for.
+ * @throws (rejects) {ConfigurationError}
+ */
 export function transportOf(options: OpenCopycatOptions, secrets: Secrets | undefined): Promise<Transport> {
   const logger = loggerOf(options.logger ?? warningLogger(), 'transport')
   return createTransport(options.transport, { ...accessOf(secrets, options), logger })

@@ -154,7 +154,10 @@ export class RoleRunner {
     }
   }
 
-  /** Opens the replica, if this process is a member and gets the directory lock. @returns the pid that holds the lock instead. */
+  /**
+   * Opens the replica, if this process is a member and gets the directory lock.
+   * @returns the pid that holds the lock instead.
+   */
   private async openMember(): Promise<number | undefined> {
     const { current: replica } = this
     const request = this.#request

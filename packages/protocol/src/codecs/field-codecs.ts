@@ -114,7 +114,10 @@ export function encodeField<T>(field: FieldCodec<T>, value: T): Uint8Array {
   return out.bytes.slice(0, out.position)
 }
 
-/** Reads a field. @throws {RangeError} unless the bytes are exactly one such field. */
+/**
+ * Reads a field.
+ * @throws {RangeError} unless the bytes are exactly one such field.
+ */
 export function decodeField<T>(field: FieldCodec<T>, bytes: Uint8Array, start: number = 0, end: number = bytes.length): T {
   const input = new OpaqueReader(bytes, start, end)
   const value = field.read(input)

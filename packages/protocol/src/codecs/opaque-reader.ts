@@ -23,7 +23,10 @@ export class OpaqueReader {
     return this.at === this.end
   }
 
-  /** Reads a varint. @throws {RangeError} when it is cut short. */
+  /**
+   * Reads a varint.
+   * @throws {RangeError} when it is cut short.
+   */
   varint(): number {
     const value = readVarint(this.bytes, this.at, this.end)
     if (value === undefined) throw new RangeError('a number is truncated')
@@ -40,7 +43,10 @@ export class OpaqueReader {
     return latin1FromBytes(this.bytes, start, this.at)
   }
 
-  /** As {@link sized}, but decodes UTF-8. @throws {MalformedBytesError} when the bytes are not UTF-8. */
+  /**
+   * As {@link sized}, but decodes UTF-8.
+   * @throws {MalformedBytesError} when the bytes are not UTF-8.
+   */
   text(): string {
     const start = this.skip(this.varint())
     return utf8FromBytes(this.bytes, start, this.at)
@@ -65,7 +71,10 @@ export class OpaqueReader {
     return list
   }
 
-  /** A view of the next `length` bytes. @throws {RangeError} when there are fewer. */
+  /**
+   * A view of the next `length` bytes.
+   * @throws {RangeError} when there are fewer.
+   */
   view(length: number): Uint8Array {
     const start = this.skip(length)
     return this.bytes.subarray(start, this.at)
@@ -88,7 +97,11 @@ export class OpaqueReader {
     if (this.at !== this.end) throw new RangeError(`${this.end - this.at} bytes are left over`)
   }
 
-  /** Skips `length` bytes. @returns where they start. @throws {RangeError} when there are fewer. */
+  /**
+   * Skips `length` bytes.
+   * @returns where they start.
+   * @throws {RangeError} when there are fewer.
+   */
   skip(length: number): number {
     const start = this.at
     if (length > this.end - start) throw new RangeError('a key or value is truncated')

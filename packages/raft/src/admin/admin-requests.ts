@@ -246,7 +246,10 @@ export class AdminRequests implements ClusterPorts {
     return undefined
   }
 
-  /** @returns why the change is still pending, or undefined if it is done. @throws (rejects) if the leader refuses it. */
+  /**
+   * @returns why the change is still pending, or undefined if it is done.
+   * @throws (rejects) if the leader refuses it.
+   */
   private async askForChange(request: Uint8Array): Promise<string | undefined> {
     if (this.server.target()?.isStopped === true) throw new ClosedError('the server was closed', { outcome: 'unknown' })
     try {

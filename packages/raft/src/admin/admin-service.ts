@@ -145,7 +145,10 @@ export class AdminService {
     this.report = report
   }
 
-  /** Runs a call of this server's application. @throws (rejects) whatever the method throws. */
+  /**
+   * Runs a call of this server's application.
+   * @throws (rejects) whatever the method throws.
+   */
   callLocally(call: AdminCall): Promise<unknown> {
     return this.run(this.localHandlers, call, { account: '', name: '', address: `member ${this.requests.memberId}` })
   }

@@ -22,7 +22,10 @@ export interface AdminTarget {
   readonly isStopped: boolean
   /** This server was a member, and has been removed from the cluster. */
   readonly isRemoved: boolean
-  /** Asks the leader, which may be this member. @returns a copy of the content of its answer. */
+  /**
+   * Asks the leader, which may be this member.
+   * @returns a copy of the content of its answer.
+   */
   askLeader(request: MemberRequest, bytes: Uint8Array): Promise<Uint8Array>
   /** Transfers leadership to the voter `to`, or to any suitable voter. Resolves with the id of the new leader. */
   transferLeadership(to: MemberId | undefined): Promise<MemberId>

@@ -78,7 +78,10 @@ export class Cluster extends ClusterAdmin {
     return this.ports.onMemberChange(callback)
   }
 
-  /** Removes this server from its cluster. It stops serving; close it afterwards. @throws as {@link join}. */
+  /**
+   * Removes this server from its cluster. It stops serving; close it afterwards.
+   * @throws as {@link join}.
+   */
   leave(options?: MembershipOptions): Promise<void> {
     return this.remove(this.ports.memberId, options)
   }

@@ -4,7 +4,10 @@ import type { LogIndex, MemberId, Term } from '@copycat/utils'
 import type { Role } from '@copycat/consensus'
 import type { Cluster } from './cluster.ts'
 
-/** The current Raft role or lifecycle state of a server. `starting` means that it does not know its cluster yet. @inline */
+/**
+ * The current Raft role or lifecycle state of a server. `starting` means that it does not know its cluster yet.
+ * @inline
+ */
 export type ServerState = Role | 'starting' | 'closed' | 'failed'
 
 /** The status of a server, for operators and tests. */
@@ -37,7 +40,10 @@ export interface ServerStatus {
 
 /** Options of `RaftServer.drain`. */
 export interface DrainOptions {
-  /** Milliseconds that a leader gives another member to take over. @default 4000 */
+  /**
+   * Milliseconds that a leader gives another member to take over.
+   * @default 4000
+   */
   readonly timeout?: number
 }
 

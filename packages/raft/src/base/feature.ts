@@ -5,7 +5,10 @@ import type { Configuration, Incarnation } from '@copycat/raft-types'
 /** The kinds of requests that clients, other members and operators send to a leader. */
 export type LeaderRequest = ServiceRequest | 'membership'
 
-/** Handles a one-way message from another member. @throws {ProtocolError} if it is malformed. */
+/**
+ * Handles a one-way message from another member.
+ * @throws {ProtocolError} if it is malformed.
+ */
 export type NotificationHandler = (from: Incarnation, bytes: Uint8Array) => void
 
 /**

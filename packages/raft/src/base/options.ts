@@ -55,7 +55,8 @@ export interface RaftServerOptions extends Partial<ClusterLimits> {
   /**
    * What this server becomes when it joins: a `voter`, or a `learner`, which gets the log and serves reads, but has no vote and
    * is never waited for. Later only `cluster.promote` and `cluster.demote` change the type. A member that starts with another
-   * `type` than it has logs a warning. @default 'voter'
+   * `type` than it has logs a warning.
+   * @default 'voter'
    */
   readonly type?: 'voter' | 'learner'
   /**
@@ -64,7 +65,8 @@ export interface RaftServerOptions extends Partial<ClusterLimits> {
    * member waits for `cluster.join`. The leader's option decides.
    *
    * A member with corrupt files moves them to quarantine and rejoins in the same way. If its own option is `manual`, it refuses
-   * to open instead. @default 'automatic'
+   * to open instead.
+   * @default 'automatic'
    */
   readonly rejoin?: 'automatic' | 'manual'
   /**
@@ -76,7 +78,8 @@ export interface RaftServerOptions extends Partial<ClusterLimits> {
   readonly upgradeAfter?: number
   /**
    * Where this server listens, if other processes reach it elsewhere: in containers, behind published ports and load balancers.
-   * `{ host: '0.0.0.0' }` listens on all addresses of the machine. @default its own entry in `members`
+   * `{ host: '0.0.0.0' }` listens on all addresses of the machine.
+   * @default its own entry in `members`
    */
   readonly listen?: ListenOptions
   /**
@@ -125,11 +128,15 @@ export interface RaftServerOptions extends Partial<ClusterLimits> {
    * @default 500
    */
   readonly electionTimeout?: number
-  /** Milliseconds between the leader's heartbeats. @default 150 */
+  /**
+   * Milliseconds between the leader's heartbeats.
+   * @default 150
+   */
   readonly heartbeatInterval?: number
   /**
    * Bytes by which the log must grow before a snapshot is taken, or the size of the last snapshot if that is more. A larger value
-   * means fewer snapshots, but more disk space and a slower restart. @default 16 MiB
+   * means fewer snapshots, but more disk space and a slower restart.
+   * @default 16 MiB
    */
   readonly snapshotThresholdBytes?: number
   /**
@@ -171,15 +178,24 @@ export interface RaftServerOptions extends Partial<ClusterLimits> {
    * @default `new Serializer()`
    */
   readonly serializer?: Serializer
-  /** Milliseconds after which `open` rejects if it has found no leader. @default 30_000 */
+  /**
+   * Milliseconds after which `open` rejects if it has found no leader.
+   * @default 30_000
+   */
   readonly openTimeout?: number
   /** Aborts the opening: `open` rejects with `AbortedError`. It has no effect afterwards. */
   readonly signal?: AbortSignal
-  /** Milliseconds for one attempt to connect to another member. @default 1000 */
+  /**
+   * Milliseconds for one attempt to connect to another member.
+   * @default 1000
+   */
   readonly connectTimeout?: number
 }
 
-/** Where a server listens. What is absent comes from its own entry in `members`. @inline */
+/**
+ * Where a server listens. What is absent comes from its own entry in `members`.
+ * @inline
+ */
 export interface ListenOptions {
   readonly host?: string
   /** 0: any free port. */

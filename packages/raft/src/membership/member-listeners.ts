@@ -3,7 +3,10 @@ import type { Member } from '@copycat/protocol'
 import { type Listener, Listeners, type Logger } from '@copycat/utils'
 import type { Configuration, Incarnation, Server } from '@copycat/raft-types'
 
-/** A change of a member's status. @inline */
+/**
+ * A change of a member's status.
+ * @inline
+ */
 export interface MemberChange {
   /**
    * - `joined`: the cluster has a new member.

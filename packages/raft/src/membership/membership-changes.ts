@@ -98,7 +98,8 @@ export class MembershipChanges {
   }
 
   /**
-   * Responds when the change is done, or after {@link responseTimeout} with the reason why it is pending. @throws {ProtocolError}
+   * Responds when the change is done, or after {@link responseTimeout} with the reason why it is pending.
+   * @throws {ProtocolError}
    */
   receive(bytes: Uint8Array, respond: Respond): void {
     const request = decodeMembershipRequest(bytes)
@@ -209,7 +210,10 @@ export class MembershipChanges {
     return refusal
   }
 
-  /** @returns the servers including the joining one, or why it cannot be added yet. @throws {RemovedError} */
+  /**
+   * @returns the servers including the joining one, or why it cannot be added yet.
+   * @throws {RemovedError}
+   */
   private withJoiningMember(servers: readonly Server[], request: JoinRequest): readonly Server[] | string {
     const { core, peers } = this.view
     const { member, role, replaces, requester } = request

@@ -179,7 +179,10 @@ export class Bootstrapper {
     return { ...bootstrap, restoredAtIndex: restoreIndexAfter(this.backupIndex, bootstrap.bootstrappedAt) }
   }
 
-  /** Records a hello that has passed the checks. @returns the bootstrap record, if it is complete now. */
+  /**
+   * Records a hello that has passed the checks.
+   * @returns the bootstrap record, if it is complete now.
+   */
   heardOf(hello: Hello): BootstrapRecord | undefined {
     this.heard.set(hello.memberId, hello.incarnation)
     this.latestWall = Math.max(this.latestWall, hello.wall)

@@ -117,7 +117,10 @@ export class HelloExchange {
     return bootstrap === undefined ? [] : unknownInitialMembers(bootstrap, hello)
   }
 
-  /** Records a hello that has passed the checks. @returns the bootstrap record, if this hello completes it. */
+  /**
+   * Records a hello that has passed the checks.
+   * @returns the bootstrap record, if this hello completes it.
+   */
   take(hello: Hello): BootstrapRecord | undefined {
     this.hellos.set(hello.memberId, hello)
     this.stops.delete(hello.memberId)

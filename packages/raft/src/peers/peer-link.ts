@@ -26,7 +26,10 @@ const maxBackoff = 1_000
 export interface PeerLinkPorts {
   /** The bytes of this server's hello to the member. */
   hello(): Uint8Array
-  /** Checks the member's hello. @throws when another server answers. */
+  /**
+   * Checks the member's hello.
+   * @throws when another server answers.
+   */
   helloReceived(bytes: Uint8Array): void
   opened(): void
   closed(): void

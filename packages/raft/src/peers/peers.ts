@@ -32,7 +32,10 @@ export interface PeerEvents {
   metOtherCluster(hello: Hello): void
   /** Called when a peer's hello shows that this server's directory is from before the cluster had other voters. */
   foundOldCopy(): void
-  /** Called for initial members that were missing at bootstrap. @returns the record with them added, once it is durable. */
+  /**
+   * Called for initial members that were missing at bootstrap.
+   * @returns the record with them added, once it is durable.
+   */
   met(members: readonly InitialMember[]): Promise<BootstrapRecord>
   /** Called when a stream to the server has been opened, for the first time or again. */
   connected(server: Incarnation): void

@@ -7,7 +7,8 @@ import { readChunks } from '../snapshots/load-snapshot.ts'
 
 /**
  * Reads what a tool needs of a snapshot to describe the entries around it: the clients of its sessions, and the chunks of the
- * state machine. @throws (rejects) {StorageCorruptionError} {RangeError}
+ * state machine.
+ * @throws (rejects) {StorageCorruptionError} {RangeError}
  */
 export async function readSnapshotParts(
   snapshot: Pick<StoredSnapshot, 'chunks'>,

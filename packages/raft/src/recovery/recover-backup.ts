@@ -24,7 +24,10 @@ import type { BackupStatus } from './backup-status.ts'
 /** The most bytes that are read from the log at a time. */
 const maxReadBytes = 1 << 20
 
-/** Options of {@link recoverBackup}. @inline */
+/**
+ * Options of {@link recoverBackup}.
+ * @inline
+ */
 export interface RecoverOptions {
   /** The data directory of a stopped member. It is only read. */
   readonly directory: string
@@ -34,7 +37,10 @@ export interface RecoverOptions {
   readonly stateMachine: StateMachine | StateMachineRuntime
   /** The path of the backup file to write. An existing file is replaced when the new one is complete. */
   readonly file: string
-  /** As the server option of this name: a mismatch with a hash logged before this date is only a warning. @default none */
+  /**
+   * As the server option of this name: a mismatch with a hash logged before this date is only a warning.
+   * @default none
+   */
   readonly ignoreHashesBefore?: Date
   /** @default `new SystemContext()` */
   readonly context?: Context

@@ -14,7 +14,10 @@ export class LoggedClock {
     this.context = context
   }
 
-  /** Called when this server becomes leader. @param lastTime the logged time of the last entry; 0 if the log is empty. */
+  /**
+   * Called when this server becomes leader.
+   * @param lastTime the logged time of the last entry; 0 if the log is empty.
+   */
   start(lastTime: number): void {
     this.base = lastTime === 0 ? Math.floor(this.context.wall()) : lastTime
     this.last = this.base

@@ -1,6 +1,9 @@
 import { type Listener, Listeners, type Logger, type MemberId, type Term } from '@copycat/utils'
 
-/** An election that a member has won. @inline */
+/**
+ * An election that a member has won.
+ * @inline
+ */
 export interface LeaderElectedEvent {
   readonly leader: MemberId
   readonly term: Term

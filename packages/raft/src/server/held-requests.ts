@@ -33,7 +33,10 @@ export class HeldRequests {
     for (const request of this.take()) request.serve()
   }
 
-  /** Rejects all held requests with `NotLeaderError`. @returns whether there were any. */
+  /**
+   * Rejects all held requests with `NotLeaderError`.
+   * @returns whether there were any.
+   */
   fail(): boolean {
     const requests = this.take()
     for (const { respond } of requests) respond(encodeFailure(new NotLeaderError(undefined)))

@@ -84,7 +84,10 @@ export class Inbound {
     for (const connection of [...this.connections]) connection.close()
   }
 
-  /** Answers a client that checks its option `clusterId`. @throws {ProtocolError} */
+  /**
+   * Answers a client that checks its option `clusterId`.
+   * @throws {ProtocolError}
+   */
   private clusterView(request: Uint8Array): Uint8Array {
     if (request.length > 0) throw new ProtocolError('a request for the cluster view must be empty')
     const phase = this.phase()

@@ -38,7 +38,10 @@ export interface BootstrapSetup {
 
 /** What a {@link NodeBootstrap} reports to its server. */
 export interface BootstrapEvents extends Omit<NodeEvents, 'configured'> {
-  /** As in {@link NodeEvents}. @param bootstrap the record of an older cluster, if the server abandons its own for that one. */
+  /**
+   * As in {@link NodeEvents}.
+   * @param bootstrap the record of an older cluster, if the server abandons its own for that one.
+   */
   resetAndRejoin(reason: Error, bootstrap?: BootstrapRecord): void
   /** Called when a configuration is committed. */
   configured(configuration: Configuration, peers: Peers): void

@@ -7,7 +7,8 @@ import { cover } from '@copycat/utils/instruments'
 /**
  * Loads the newest intact snapshot into an empty state. An older snapshot can stand in for a corrupt one if the log still has all
  * entries after it.
- * @param run runs the installation. @default without pauses
+ * @param run runs the installation.
+ * @default without pauses
  * @throws (rejects) {StorageCorruptionError} when entries are missing between the snapshots and the log.
  */
 export async function loadNewestSnapshot(
@@ -38,7 +39,10 @@ export async function loadNewestSnapshot(
   )
 }
 
-/** Reads and verifies all chunks of a snapshot. @throws (rejects) {StorageCorruptionError} */
+/**
+ * Reads and verifies all chunks of a snapshot.
+ * @throws (rejects) {StorageCorruptionError}
+ */
 export async function readChunks(snapshot: Pick<StoredSnapshot, 'chunks'>): Promise<Iterable<Uint8Array>> {
   const chunks: Uint8Array[] = []
   for await (const chunk of snapshot.chunks()) chunks.push(chunk)

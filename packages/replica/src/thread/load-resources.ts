@@ -12,7 +12,10 @@ export async function loadResources(resources: readonly (ResourceType | URL)[]):
   return [...new Set((await Promise.all(loaded)).flat())]
 }
 
-/** The types that a module exports. @throws (rejects) {ConfigurationError} naming `option`. */
+/**
+ * The types that a module exports.
+ * @throws (rejects) {ConfigurationError} naming `option`.
+ */
 export async function typesIn(module: string, option: string): Promise<ResourceType[]> {
   const types = Object.values(await importModule(module, option))
     .flat()

@@ -41,7 +41,10 @@ export function plainReference(given: unknown, option: string): ModuleReference 
   return { module: href, export: name, ...(options === undefined ? {} : { options: plainData(options, `${option}.options`) }) }
 }
 
-/** A copy of the value. @throws {ConfigurationError} naming `option` when it cannot be sent to a thread. */
+/**
+ * A copy of the value.
+ * @throws {ConfigurationError} naming `option` when it cannot be sent to a thread.
+ */
 export function plainData(value: unknown, option: string): unknown {
   try {
     return structuredClone(value)
@@ -74,7 +77,10 @@ function isPlain(value: unknown): boolean {
   }
 }
 
-/** The exports of a module that the application names. @throws (rejects) {ConfigurationError} naming `option`. */
+/**
+ * The exports of a module that the application names.
+ * @throws (rejects) {ConfigurationError} naming `option`.
+ */
 export async function importModule(module: string, option: string): Promise<Readonly<Record<string, unknown>>> {
   try {
     return (await import(/* webpackIgnore: true */ /* @vite-ignore */ module)) as Record<string, unknown>
@@ -87,7 +93,10 @@ export async function importModule(module: string, option: string): Promise<Read
 /** Loads a module by its URL or its name. */
 export type Importer = typeof importModule
 
-/** Loads the export that a reference names, without constructing it. @throws (rejects) {ConfigurationError} naming `option`. */
+/**
+ * Loads the export that a reference names, without constructing it.
+ * @throws (rejects) {ConfigurationError} naming `option`.
+ */
 export async function loadExport(
   { module, export: name }: ModuleReference,
   option: string,

@@ -27,9 +27,15 @@ import { errorOf } from './thrown-error.ts'
 
 /** Options for the worker thread. */
 export interface ThreadOptions {
-  /** Modules that the thread imports first, as URLs: for instance a loader for TypeScript, or instrumentation. @default [] */
+  /**
+   * Modules that the thread imports first, as URLs: for instance a loader for TypeScript, or instrumentation.
+   * @default []
+   */
   readonly imports?: readonly (URL | string)[]
-  /** Node.js options for the thread, as `new Worker` takes them. @default those of this process */
+  /**
+   * Node.js options for the thread, as `new Worker` takes them.
+   * @default those of this process
+   */
   readonly execArgv?: readonly string[]
   /** Memory limits of the thread, as `new Worker` takes them. */
   readonly resourceLimits?: ResourceLimits

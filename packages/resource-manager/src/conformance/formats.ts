@@ -31,7 +31,10 @@ export interface GoldenFormats {
   readonly snapshots: Readonly<Record<string, readonly string[]>>
 }
 
-/** Options of {@link testFormats}. @inline */
+/**
+ * Options of {@link testFormats}.
+ * @inline
+ */
 export interface FormatSuiteOptions {
   readonly test: TestRunner
   readonly formats: Formats

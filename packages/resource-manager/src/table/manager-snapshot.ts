@@ -170,13 +170,19 @@ class RecordReader {
     this.buffer = this.nextChunk()
   }
 
-  /** Continues to the next record. @returns its kind. */
+  /**
+   * Continues to the next record.
+   * @returns its kind.
+   */
   next(): number {
     if (this.buffer.remaining === 0) this.buffer = this.nextChunk()
     return this.buffer.readUint8()
   }
 
-  /** Reads a chunk of a state machine. @param isPiece whether this record has only a piece of it. */
+  /**
+   * Reads a chunk of a state machine.
+   * @param isPiece whether this record has only a piece of it.
+   */
   state(isPiece: boolean): Uint8Array {
     const first = this.buffer.readBytes(this.buffer.readUint32())
     if (!isPiece) return first

@@ -51,7 +51,10 @@ export class ResourceCapture {
     if (isNeeded && !this.kept.has(id)) this.kept.set(id, this.capture(resource))
   }
 
-  /** The next resource as it was. Undefined: there is none left. @throws anything when its state cannot be captured. */
+  /**
+   * The next resource as it was. Undefined: there is none left.
+   * @throws anything when its state cannot be captured.
+   */
   take(): CapturedResource | undefined {
     const resource = this.resources[this.next]
     if (resource === undefined) return undefined

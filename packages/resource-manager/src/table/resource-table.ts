@@ -212,8 +212,8 @@ export class ResourceTable {
   }
 
   /**
-   * Estimates the bytes of memory of all resources. @param isShort whether memory is low: idle resources are then passivated
-   * even if they are regularly used.
+   * Estimates the bytes of memory of all resources.
+   * @param isShort whether memory is low: idle resources are then passivated even if they are regularly used.
    */
   *countMemory(isShort: boolean, visit?: AccountVisitor): MemoryCount {
     let [loadedBytes, tableBytes] = [0, 0]

@@ -47,7 +47,10 @@ export class StateMachineClient implements OperationClient {
   /** Resolves when all events so far are delivered. */
   private delivered: Promise<void> = Promise.resolve()
 
-  /** Registers a session. @param cluster a cluster, or the state machine for one that only this client uses. */
+  /**
+   * Registers a session.
+   * @param cluster a cluster, or the state machine for one that only this client uses.
+   */
   constructor(cluster: StateMachineCluster | StateMachineRuntime) {
     this.cluster = cluster instanceof StateMachineCluster ? cluster : new StateMachineCluster(cluster)
     this.sessionId = this.register()
@@ -239,7 +242,10 @@ export class StateMachineClient implements OperationClient {
     })
   }
 
-  /** The next error queued by {@link failNext}, if any. @throws that error if its outcome is `not-applied`. */
+  /**
+   * The next error queued by {@link failNext}, if any.
+   * @throws that error if its outcome is `not-applied`.
+   */
   private nextFailure(): CopycatError | undefined {
     const failure = this.failures.shift()
     if (failure?.outcome === 'not-applied') throw failure

@@ -34,7 +34,10 @@ export function encodeOptionals(values: readonly (string | undefined)[]): Encode
   return out.bytes
 }
 
-/** Decodes what {@link encodeOptionals} wrote. @param decode receives a view of each value. */
+/**
+ * Decodes what {@link encodeOptionals} wrote.
+ * @param decode receives a view of each value.
+ */
 export function decodeOptionals<T>(bytes: Uint8Array, decode: (value: Uint8Array) => T): (T | undefined)[] {
   const input = new OpaqueReader(bytes, 0, bytes.length)
   const values: (T | undefined)[] = []

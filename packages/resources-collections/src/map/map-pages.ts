@@ -7,7 +7,10 @@ import { decodePage, type PageContent } from './map-page.ts'
 
 /** Options for iterating over a collection. */
 export interface IterationOptions extends ReadOptions, DecodeErrorOptions {
-  /** Maximum number of entries that one query returns. It returns fewer if they are large. @default 1000 */
+  /**
+   * Maximum number of entries that one query returns. It returns fewer if they are large.
+   * @default 1000
+   */
   readonly pageSize?: number
 }
 

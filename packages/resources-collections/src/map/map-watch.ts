@@ -53,7 +53,10 @@ export interface MapGap {
 
 /** Options for watching a map. */
 export interface WatchOptions<K> extends DecodeErrorOptions {
-  /** Watches this key only. @default all keys */
+  /**
+   * Watches this key only.
+   * @default all keys
+   */
   readonly key?: K
   /**
    * Continues after this change, the last one that the application has processed. The application can store its `version` and
@@ -65,7 +68,10 @@ export interface WatchOptions<K> extends DecodeErrorOptions {
    * @default only later changes
    */
   readonly from?: LogIndex | ChangePosition
-  /** Yields the current state first, as changes of type `set`, and again after each gap. @default false */
+  /**
+   * Yields the current state first, as changes of type `set`, and again after each gap.
+   * @default false
+   */
   readonly initial?: boolean
   /** Ends the watch. It rejects with `AbortedError`, whose `cause` is the reason of the signal. */
   readonly signal?: AbortSignal
@@ -123,7 +129,10 @@ export class ChangeCounter {
     this.ordinal = ordinal
   }
 
-  /** Counts a change with this version. @returns its ordinal within the version, from 1. */
+  /**
+   * Counts a change with this version.
+   * @returns its ordinal within the version, from 1.
+   */
   count(version: LogIndex): number {
     this.ordinal = version === this.version ? this.ordinal + 1 : 1
     this.version = version

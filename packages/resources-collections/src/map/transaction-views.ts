@@ -4,7 +4,10 @@ import type { Serializer } from '@copycat/serializer'
 import { checkIterable } from '@copycat/utils'
 import { Has, GetVersioned, SetValue, SetIfAbsent, Delete, Size } from './map-operations.ts'
 
-/** A map or a sorted map in a transaction. Each key read and each key written counts toward the limit of 1,024 parts. @inline */
+/**
+ * A map or a sorted map in a transaction. Each key read and each key written counts toward the limit of 1,024 parts.
+ * @inline
+ */
 export interface MapView<K, V> {
   /** Returns the value of a key, if it has one. */
   get(key: K): Promise<V | undefined>
@@ -17,7 +20,10 @@ export interface MapView<K, V> {
   delete(key: K): void
 }
 
-/** A set in a transaction. @inline */
+/**
+ * A set in a transaction.
+ * @inline
+ */
 export interface SetView<T> {
   has(value: T): Promise<boolean>
   size(): Promise<number>
@@ -26,7 +32,10 @@ export interface SetView<T> {
   delete(value: T): void
 }
 
-/** A multimap in a transaction. It works on single pairs, because a key can have any number of values. @inline */
+/**
+ * A multimap in a transaction. It works on single pairs, because a key can have any number of values.
+ * @inline
+ */
 export interface MultiMapView<K, V> {
   hasEntry(key: K, value: V): Promise<boolean>
   /** Returns the number of pairs. */

@@ -67,7 +67,10 @@ export class MultiMapStateMachine extends MapStateMachine {
     return this.values.withPrefix(key).map(([pair]) => pair)
   }
 
-  /** Removes the pairs of a key, except those of `kept`. @returns all pairs that the key had. */
+  /**
+   * Removes the pairs of a key, except those of `kept`.
+   * @returns all pairs that the key had.
+   */
   private deleteAllOf(key: string, { index }: Commit<unknown>, kept?: KeyTable<true>): string[] {
     const before = this.pairsOf(key)
     // Throws if the previous values are too large for an answer. This must happen before anything is changed.

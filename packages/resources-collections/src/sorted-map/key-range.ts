@@ -13,25 +13,46 @@ import { changesOfPages, type Selection } from '../map/map-selection.ts'
 import { prefixEnd, endsWithKey, type KeyBounds, ReadRange } from './sorted-map-operations.ts'
 import { levelsOf } from './sorted-map-state-machine.ts'
 
-/** Selects the keys of a sorted map by prefix. @inline */
+/**
+ * Selects the keys of a sorted map by prefix.
+ * @inline
+ */
 export interface KeyPrefix {
-  /** Only keys that start with this text. @default all keys */
+  /**
+   * Only keys that start with this text.
+   * @default all keys
+   */
   readonly prefix?: string | undefined
 }
 
-/** A range of the keys of a sorted map. A key must satisfy all options. @inline */
+/**
+ * A range of the keys of a sorted map. A key must satisfy all options.
+ * @inline
+ */
 export interface KeyRange extends KeyPrefix {
-  /** Only this key and higher ones, even with `reverse`. @default from the lowest key */
+  /**
+   * Only this key and higher ones, even with `reverse`.
+   * @default from the lowest key
+   */
   readonly from?: string | undefined
-  /** Only keys that are lower than this one, even with `reverse`. @default through the highest key */
+  /**
+   * Only keys that are lower than this one, even with `reverse`.
+   * @default through the highest key
+   */
   readonly to?: string | undefined
 }
 
 /** Options for iterating over a sorted map. */
 export interface RangeOptions extends KeyRange, IterationOptions {
-  /** Begins with the highest key of the range. @default false */
+  /**
+   * Begins with the highest key of the range.
+   * @default false
+   */
   readonly reverse?: boolean | undefined
-  /** Stops after this many entries, undecodable ones included. @default `Infinity` */
+  /**
+   * Stops after this many entries, undecodable ones included.
+   * @default `Infinity`
+   */
   readonly limit?: number | undefined
 }
 

@@ -15,7 +15,10 @@ export interface Leadership extends AsyncDisposable, Guard {
   resign(options?: CallOptions): Promise<void>
 }
 
-/** Does the job of a leader until the signal fires. It may return a promise, which settles when the job has ended. @inline */
+/**
+ * Does the job of a leader until the signal fires. It may return a promise, which settles when the job has ended.
+ * @inline
+ */
 export type ElectionListener = (epoch: LogIndex, signal: AbortSignal) => unknown
 
 /** Milliseconds between a listener's failure and the next campaign, so that a broken job does not cause a storm of elections. */

@@ -26,7 +26,10 @@ export const tryRules: OptionRules<AcquireOptions> = Object.freeze({
 
 /** Options of {@link PermitResource.obtain}. */
 export interface ObtainOptions extends AcquireOptions {
-  /** The name of the method, for errors. @default 'acquire' */
+  /**
+   * The name of the method, for errors.
+   * @default 'acquire'
+   */
   readonly operation?: string
   /** Called when the cluster has registered the request. */
   readonly onRegistered?: () => void

@@ -13,9 +13,15 @@ import { KeyTokens, type RateLimitResult, type TokenSource, type WaitingCall } f
 import { accountId, maxTextLength, tokensFreed } from './token-operations.ts'
 import { type RateLimitOptions, type Submit, TokenRequests } from './token-requests.ts'
 
-/** Options of {@link RateLimit.take}. @inline */
+/**
+ * Options of {@link RateLimit.take}.
+ * @inline
+ */
 export interface RateOptions extends CallOptions {
-  /** Tokens that the call spends, from 1 to the `max` of the limit. @default 1 */
+  /**
+   * Tokens that the call spends, from 1 to the `max` of the limit.
+   * @default 1
+   */
   readonly cost?: number | undefined
 }
 
@@ -52,7 +58,10 @@ const loneSurrogate = /\p{Surrogate}/u
  */
 const maxKeys = 100_000
 
-/** Checks a key, or the name of a limit. @throws {ConfigurationError} */
+/**
+ * Checks a key, or the name of a limit.
+ * @throws {ConfigurationError}
+ */
 export function checkText(option: string, value: unknown): void {
   if (typeof value !== 'string' || value.length > maxTextLength || loneSurrogate.test(value))
     throw new ConfigurationError(option, value, `must be a well-formed string of at most ${maxTextLength} characters`)

@@ -22,7 +22,8 @@ export interface RateLimitOptions {
   readonly onUnreachable?: 'local' | 'allow' | 'deny' | undefined
   /**
    * Milliseconds without a response after which the cluster counts as unreachable. From then on, calls are decided at once by
-   * `onUnreachable`, until the cluster responds again. A pause of this process uses up at most half of this time. @default 1,000
+   * `onUnreachable`, until the cluster responds again. A pause of this process uses up at most half of this time.
+   * @default 1,000
    */
   readonly unreachableTimeout?: number | undefined
 }

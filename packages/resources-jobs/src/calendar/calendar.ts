@@ -88,7 +88,10 @@ export function firstOccurrence(calendar: Calendar, from: number): number {
   return never
 }
 
-/** The last occurrence at or before `until`, by binary search. @param first a known occurrence at or before `until`. */
+/**
+ * The last occurrence at or before `until`, by binary search.
+ * @param first a known occurrence at or before `until`.
+ */
 export function lastOccurrence(calendar: Calendar, first: number, until: number): number {
   if (firstOccurrence(calendar, first + 1) > until) return first
 

@@ -198,7 +198,10 @@ export function selectorOf(method: string, job: JobReference): JobSelector {
   return { id: 0, key: job.key, position: 0 }
 }
 
-/** @param options checked by {@link jobRules}. @throws {ConfigurationError} when options contradict each other. */
+/**
+ * @param options checked by {@link jobRules}.
+ * @throws {ConfigurationError} when options contradict each other.
+ */
 export function specOf(data: string, options: JobOptions): JobSpec {
   const { name = '', group = '', key = '', keyTtl = 0, priority = 0, attemptTimeout = Infinity, atMostOnce = false } = options
   const { attempts = atMostOnce ? 1 : 15, maxInterruptions = 10, backoff, traceContext = '' } = options
@@ -226,7 +229,10 @@ export function specOf(data: string, options: JobOptions): JobSpec {
   }
 }
 
-/** @param options checked by {@link jobRules}. @throws {ConfigurationError} when options contradict each other. */
+/**
+ * @param options checked by {@link jobRules}.
+ * @throws {ConfigurationError} when options contradict each other.
+ */
 export function inputOf(data: string, options: JobOptions): JobInput {
   const { key, onDuplicate, delay, runAt } = options
   if (delay !== undefined && runAt !== undefined) throw new ConfigurationError('runAt', runAt, 'cannot be combined with delay')

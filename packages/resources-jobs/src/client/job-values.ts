@@ -30,7 +30,10 @@ export function decodeValue<T>({ serializer }: ResourceContext, encoded: string)
   return serializer.readObject<T>(encoded.length > maxBorrowedBytes ? opaqueBytes(encoded) : encodeBorrowed(rawField, encoded))
 }
 
-/** The value, or `undefined` if this program cannot decode it. @param failed receives the reason. */
+/**
+ * The value, or `undefined` if this program cannot decode it.
+ * @param failed receives the reason.
+ */
 export function readableValue<T>(context: ResourceContext, encoded: string, failed?: (error: unknown) => void): T | undefined {
   try {
     return decodeValue<T>(context, encoded)

@@ -26,7 +26,10 @@ const knownItem = /^(?:@[a-z]+|(?:\*|(?:\d+|[a-z]{3})(?:-(?:\d+|[a-z]{3}))?)(?:\
 /** The highest value of each of the six cron fields, from second to weekday. Among weekdays, 7 is Sunday. */
 const lastValues = [59, 59, 23, 31, 12, 7]
 
-/** Converts a schedule to its stored form, still without the time zone's UTC offsets. @throws {ConfigurationError} */
+/**
+ * Converts a schedule to its stored form, still without the time zone's UTC offsets.
+ * @throws {ConfigurationError}
+ */
 export function parseSchedule(schedule: Schedule): Omit<ScheduleSpec, 'name' | 'job'> {
   checkOptions(schedule ?? null, scheduleRules, 'schedule(schedule)')
   const { cron, every, timeZone = 'UTC', overlap = false, missed = 'last' } = schedule

@@ -18,7 +18,10 @@ export interface ScheduleCalls {
   write(spec: ScheduleSpec): Promise<void>
 }
 
-/** Writes a schedule unless the queue already has it. @throws (rejects) {ConfigurationError} */
+/**
+ * Writes a schedule unless the queue already has it.
+ * @throws (rejects) {ConfigurationError}
+ */
 export async function setSchedule(
   { logger, path }: ResourceContext,
   { name, schedule, job }: { readonly name: string; readonly schedule: Schedule; readonly job: JobSpec },

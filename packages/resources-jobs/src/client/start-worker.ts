@@ -16,7 +16,10 @@ const workersKey = Symbol.for('copycat.job-workers')
 
 type ClientWithWorkers = OperationClient & { [workersKey]?: Map<string, Set<JobWorker>> }
 
-/** Implements `DistributedJobQueue.work`. @param submit sends a command with the signal and timeout of that call. */
+/**
+ * Implements `DistributedJobQueue.work`.
+ * @param submit sends a command with the signal and timeout of that call.
+ */
 export async function startWorker<T, R>(
   resource: Resource,
   handler: JobHandler<T, R>,
@@ -53,7 +56,10 @@ export async function startWorker<T, R>(
   return worker
 }
 
-/** Tracks a new worker on its client until it closes. @returns whether the client has another open worker for this queue. */
+/**
+ * Tracks a new worker on its client until it closes.
+ * @returns whether the client has another open worker for this queue.
+ */
 function noteWorker<T, R>({ client, context: { path } }: QueueConnection, worker: Worker<T, R>): boolean {
   const owner = client as ClientWithWorkers
   owner[workersKey] ??= new Map()

@@ -23,7 +23,10 @@ export class Tracing {
     return this.channel.hasSubscribers
   }
 
-  /** Publishes an `add` event. @returns the jobs with their trace context, and `end`, to call when the `add` call has settled. */
+  /**
+   * Publishes an `add` event.
+   * @returns the jobs with their trace context, and `end`, to call when the `add` call has settled.
+   */
   add(inputs: readonly JobInput[]): { readonly inputs: readonly JobInput[]; readonly end: (end: AddEnd) => void } {
     const callbacks: ((end: AddEnd) => void)[] = []
     const event: JobsAddEvent = {

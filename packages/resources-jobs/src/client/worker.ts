@@ -220,7 +220,10 @@ export class Worker<T, R> implements JobWorker {
     this.checkClosing?.()
   }
 
-  /** Frees the attempt's `concurrency` slot. @returns false if it had none, because its handler was abandoned. */
+  /**
+   * Frees the attempt's `concurrency` slot.
+   * @returns false if it had none, because its handler was abandoned.
+   */
   private leavePlace(attempt: Attempt): boolean {
     this.running.get(attempt)?.cancel()
     return this.running.delete(attempt)
@@ -240,7 +243,10 @@ export class Worker<T, R> implements JobWorker {
     this.checkClosing?.()
   }
 
-  /** Calls `onCompleted` or `onFailed`. @param state the job's state after this attempt. */
+  /**
+   * Calls `onCompleted` or `onFailed`.
+   * @param state the job's state after this attempt.
+   */
   private notify(attempt: Attempt, state: ReportAnswer): void {
     const { onCompleted, onFailed } = this.settings
     const { failure, interruption, result } = attempt
@@ -368,7 +374,10 @@ export class Worker<T, R> implements JobWorker {
     this.startWaiting()
   }
 
-  /** @param known the worker's attempts before it sent `ReadAttempts`. @param held the attempts that the cluster returned. */
+  /**
+   * @param known the worker's attempts before it sent `ReadAttempts`.
+   * @param held the attempts that the cluster returned.
+   */
   private catchUp(known: readonly Attempt[], held: readonly HeldAttempt[]): void {
     const tokens = new Set(known.map(({ token }) => token))
     for (const one of held) {

@@ -30,13 +30,19 @@ export const limits = {
 /** How a limit of `Infinity` is stored. */
 export const unlimited: number = Number.MAX_SAFE_INTEGER
 
-/** Reads a text of at most so many bytes of UTF-8. @throws {RangeError} */
+/**
+ * Reads a text of at most so many bytes of UTF-8.
+ * @throws {RangeError}
+ */
 export function readText(input: OpaqueReader, maxBytes: number): string {
   const length = readAtMost(input, maxBytes)
   return length === 0 ? '' : utf8FromBytes(input.view(length))
 }
 
-/** Reads a varint. @throws {RangeError} when it is above `max`. */
+/**
+ * Reads a varint.
+ * @throws {RangeError} when it is above `max`.
+ */
 export function readAtMost(input: OpaqueReader, max: number): number {
   const value = input.varint()
   if (value > max) throw new RangeError(`${value} is greater than ${max}`)

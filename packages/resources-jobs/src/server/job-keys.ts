@@ -49,12 +49,18 @@ export class JobKeys {
     if (key !== '') this.change(key, { id, until: 0 })
   }
 
-  /** Frees a key at once, ignoring `keyTtl`. @param predecessor the id of the job that owned the key, if it is still active. */
+  /**
+   * Frees a key at once, ignoring `keyTtl`.
+   * @param predecessor the id of the job that owned the key, if it is still active.
+   */
   free(key: string, predecessor?: number): void {
     if (key !== '') this.change(key, predecessor === undefined ? { id: 0, until: 0 } : { id: 0, until: 0, predecessor })
   }
 
-  /** Frees the key of an ended job, or starts its `keyTtl`. @returns the id of the job that was blocked by this one, or 0. */
+  /**
+   * Frees the key of an ended job, or starts its `keyTtl`.
+   * @returns the id of the job that was blocked by this one, or 0.
+   */
   jobEnded({ id, state, spec: { key, keyTtl } }: JobRecord, time: number): number {
     const entry = this.entryOf(key)
     if (entry.predecessor === id) {

@@ -230,7 +230,10 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
     this.proceed({ index, time: time + lateness, timeOfDay: timeOfDay + lateness }, time)
   }
 
-  /** Does the follow-up work of any change. @param timerDue when the running timer was due; undefined for a command or hook. */
+  /**
+   * Does the follow-up work of any change.
+   * @param timerDue when the running timer was due; undefined for a command or hook.
+   */
   private proceed(at: DatedPosition, timerDue?: number): void {
     const { state, transitions, attempts, hasTime } = this
     const { jobs, keys, ready, window, waiters } = state

@@ -120,7 +120,10 @@ export class JobTable {
     return steps
   }
 
-  /** Stores a step. The caller must add the returned size to the job's `stepBytes`. @param number counts from 0, without gaps. */
+  /**
+   * Stores a step. The caller must add the returned size to the job's `stepBytes`.
+   * @param number counts from 0, without gaps.
+   */
   addStep(id: number, number: number, step: Step): number {
     this.steps.set(id, step, number)
     return sizeOfStep(step)

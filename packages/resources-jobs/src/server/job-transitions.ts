@@ -130,7 +130,10 @@ export class JobTransitions {
     jobs.set({ ...job, state, position: nextNumber(), since: at.timeOfDay, stop: '', due: dueAt })
   }
 
-  /** Moves a job to a final state. @param job must not be in the `ReadyQueue`, nor be counted as active in its group. */
+  /**
+   * Moves a job to a final state.
+   * @param job must not be in the `ReadyQueue`, nor be counted as active in its group.
+   */
   end(job: JobRecord, state: 'completed' | 'failed' | 'cancelled', { time, timeOfDay }: DatedPosition): void {
     const { jobs, keys, ready, waiters, executor, nextNumber } = this.state
     const mayRunAgain = state === 'failed'

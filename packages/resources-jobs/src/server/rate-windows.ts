@@ -78,7 +78,10 @@ export class RateWindows {
     return this.firstExpiry <= time || (limit.max !== unlimited && this.lastExpiry > expiryOf(limit, time))
   }
 
-  /** Removes a bucket that {@link hasObsolete} has found. @returns the name of its window. */
+  /**
+   * Removes a bucket that {@link hasObsolete} has found.
+   * @returns the name of its window.
+   */
   removeObsolete(time: number): string {
     const { key, subkey, value } = this.firstExpiry <= time ? this.buckets.ceiling()! : this.buckets.lower(Infinity)!
     const { name, count } = value

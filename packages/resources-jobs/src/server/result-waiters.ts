@@ -62,7 +62,10 @@ export class ResultWaiters {
     this.byJob.delete(waiter.id, waiter.number)
   }
 
-  /** Removes the waiters of an ended session. @returns false if the command's work budget ran out first. */
+  /**
+   * Removes the waiters of an ended session.
+   * @returns false if the command's work budget ran out first.
+   */
   removeAll(session: SessionId, hasTime: HasTime): boolean {
     for (const { request } of this.bySession.of(session)) {
       if (!hasTime()) return false

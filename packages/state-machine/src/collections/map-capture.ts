@@ -10,7 +10,10 @@ const chunkBytes = 64 * 1024
 /** Maps with fewer entries start with a small buffer: a server may have a million of them. */
 const smallMapSize = 256
 
-/** Encodes the values of a `VersionedMap` for its snapshots. @inline */
+/**
+ * Encodes the values of a `VersionedMap` for its snapshots.
+ * @inline
+ */
 export interface ValueCodec<V> {
   encode(value: V): Uint8Array
   /** `bytes` is a view: copy what the value keeps. */
@@ -143,7 +146,10 @@ export class MapCapture<V> {
     return iterator
   }
 
-  /** Reads a chunk that {@link chunks} made. @throws {BufferUnderflowError} when the chunk ends too early. */
+  /**
+   * Reads a chunk that {@link chunks} made.
+   * @throws {BufferUnderflowError} when the chunk ends too early.
+   */
   static read<V>(chunk: Uint8Array, codec: ValueCodec<V>, entry: (key: string, value: V) => void): void {
     const input = HeapBuffer.wrap(chunk)
     while (input.remaining > 0) entry(input.readString(), codec.decode(input.readView(input.readVarint())))

@@ -23,7 +23,10 @@ export class EncodedValue {
   }
 }
 
-/** Converts a value to the form in which the map stores it. @throws {UnstorableValueError} */
+/**
+ * Converts a value to the form in which the map stores it.
+ * @throws {UnstorableValueError}
+ */
 export function toStored(value: unknown, key: string): unknown {
   const copy = frozenCopy(value, 0)
   if (copy === unfreezable) return encoded(value, key)

@@ -209,7 +209,10 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
     return this.capture().chunks(this.codec)
   }
 
-  /** Replaces all entries by those of a snapshot. @throws {BufferUnderflowError} when a chunk ends too early. */
+  /**
+   * Replaces all entries by those of a snapshot.
+   * @throws {BufferUnderflowError} when a chunk ends too early.
+   */
   install(chunks: Iterable<Uint8Array>): void {
     runToEnd(this.installInSlices(chunks))
   }

@@ -18,7 +18,10 @@ export function withWriteBacks<Input, Result>(handler: (input: Input) => Result,
   }
 }
 
-/** Calls `action` when the running handler ends. @returns false, and never calls it, outside of {@link withWriteBacks}. */
+/**
+ * Calls `action` when the running handler ends.
+ * @returns false, and never calls it, outside of {@link withWriteBacks}.
+ */
 export function afterHandler(action: () => void): boolean {
   if (isInHandler) {
     pending ??= []

@@ -21,7 +21,10 @@ export interface SuiteCase<Setup, Capability extends string> {
   readonly run: (setup: Setup) => Promise<void>
 }
 
-/** What a suite runs its cases with. @inline */
+/**
+ * What a suite runs its cases with.
+ * @inline
+ */
 export interface SuiteOptions<Setup, Capability extends string> {
   readonly test: TestRunner
   /** Makes a new setup, isolated from all others. */

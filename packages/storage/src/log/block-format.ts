@@ -56,7 +56,10 @@ export function encodeBlockHeader(
   view.setUint32(at + 60, checksum(bytes.subarray(at, at + 60), seed), true)
 }
 
-/** Reads the header of a block at `at`. @returns undefined when there is no valid header of this segment. */
+/**
+ * Reads the header of a block at `at`.
+ * @returns undefined when there is no valid header of this segment.
+ */
 export function decodeBlockHeader(bytes: Uint8Array, at: number, seed: number, checksum: Checksum): StoredBlock | undefined {
   if (at + blockHeaderBytes > bytes.length || !isMagicAt(bytes, at)) return undefined
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)

@@ -188,7 +188,10 @@ async function openSegments(directory: StoredLog, opened: Segment[]): Promise<st
   return leftovers
 }
 
-/** Verifies the blocks of a segment from its start. @returns the offset after the last valid block. */
+/**
+ * Verifies the blocks of a segment from its start.
+ * @returns the offset after the last valid block.
+ */
 async function scanSegment(segment: Segment, progress: Progress, checksum: Checksum, visitor: LogVisitor): Promise<number> {
   const reader = new SegmentReader(segment.file)
   let offset = segmentHeaderBytes
@@ -302,7 +305,10 @@ class SegmentReader {
     return at < 0 || at + length > this.piece.length ? undefined : this.piece.subarray(at, at + length)
   }
 
-  /** Reads these bytes. @returns undefined when the file ends before them. */
+  /**
+   * Reads these bytes.
+   * @returns undefined when the file ends before them.
+   */
   async read(offset: number, length: number): Promise<Uint8Array | undefined> {
     this.piece = await this.file.read(offset, Math.max(buggify('log-recovery.short-read') ? 100 : readBytes, length))
     this.start = offset

@@ -95,7 +95,10 @@ export function segmentFileName(firstIndex: LogIndex, generation: number): strin
   return `${String(firstIndex).padStart(20, '0')}-${generation}.seg`
 }
 
-/** Reads a segment's file name. @returns undefined for other files. */
+/**
+ * Reads a segment's file name.
+ * @returns undefined for other files.
+ */
 export function parseSegmentFileName(name: string): { readonly firstIndex: LogIndex; readonly generation: number } | undefined {
   const match = /^(\d{20})-(\d+)\.seg$/.exec(name)
   return match === null ? undefined : { firstIndex: Number(match[1]), generation: Number(match[2]) }

@@ -46,7 +46,10 @@ export class SegmentWriter {
     this.isDirty = true
   }
 
-  /** Writes all buffered blocks to the file, without a sync. @throws if the write fails. */
+  /**
+   * Writes all buffered blocks to the file, without a sync.
+   * @throws if the write fails.
+   */
   flush(): void {
     const { last } = this.files
     if (this.buffer.write(last) && last.end > last.capacity / 4) this.files.prepareSpare()

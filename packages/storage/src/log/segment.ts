@@ -76,7 +76,10 @@ export class Segment {
     return this.end - (index <= this.firstIndex ? this.offsets[0]! : this.offsetOf(index))
   }
 
-  /** Reads all entries before `endIndex`. @throws (rejects) as {@link read}. */
+  /**
+   * Reads all entries before `endIndex`.
+   * @throws (rejects) as {@link read}.
+   */
   async readBefore(endIndex: LogIndex, checksum: Checksum): Promise<readonly Block[]> {
     const blocks: Block[] = []
     for (let index = this.firstIndex; index < endIndex;) {

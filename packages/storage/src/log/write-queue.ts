@@ -252,7 +252,10 @@ export class WriteQueue {
     })
   }
 
-  /** Writes a sync mark if one is needed. @returns whether a mark was written and must be synced. */
+  /**
+   * Writes a sync mark if one is needed.
+   * @returns whether a mark was written and must be synced.
+   */
   private mark(): boolean {
     if (!this.needsMark) return false
     try {

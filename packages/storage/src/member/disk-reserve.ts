@@ -139,7 +139,10 @@ export class DiskReserve {
     return file.size().finally(() => file.close())
   }
 
-  /** Grows one reserve file to `bytes`. @returns false if the disk turns out to be full. */
+  /**
+   * Grows one reserve file to `bytes`.
+   * @returns false if the disk turns out to be full.
+   */
   private async fillPart(part: number, bytes: number): Promise<boolean> {
     try {
       const file = await this.fileSystem.open(this.pathOf(part), { create: !this.held.has(part) })

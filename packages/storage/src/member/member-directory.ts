@@ -293,7 +293,10 @@ export class MemberDirectory implements MemberStorage {
     await log?.checkFiles()
   }
 
-  /** Deletes the quarantined files, to free their space. @returns whether there were any. */
+  /**
+   * Deletes the quarantined files, to free their space.
+   * @returns whether there were any.
+   */
   private async releaseQuarantine(): Promise<boolean> {
     const { fileSystem, directory, logger } = this.options
     const hadAny = await removeQuarantine(fileSystem, directory)

@@ -58,7 +58,8 @@ export interface MemberStorage {
   /** Sets the one listener that is called after each measurement of the free space. */
   onMeasured(listener: () => void): void
   /**
-   * Stores the bootstrap record. Durable when the promise resolves. @throws {InvariantError} when another one is stored already.
+   * Stores the bootstrap record. Durable when the promise resolves.
+   * @throws {InvariantError} when another one is stored already.
    */
   storeBootstrap(bootstrap: BootstrapRecord): Promise<void>
   /**

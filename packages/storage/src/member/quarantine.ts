@@ -95,7 +95,10 @@ async function makeMeta(options: MetaFileOptions): Promise<void> {
   await meta.close()
 }
 
-/** Deletes the quarantined files. @returns whether there were any. */
+/**
+ * Deletes the quarantined files.
+ * @returns whether there were any.
+ */
 export async function removeQuarantine(fileSystem: FileSystem, directory: string): Promise<boolean> {
   const path = quarantineFolder(directory)
   // `identity` is deleted last, so its presence shows that quarantined files remain, also after an interrupted removal.

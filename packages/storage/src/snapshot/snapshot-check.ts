@@ -76,7 +76,10 @@ export class SnapshotCheck {
     return new StorageCorruptionError(this.file.path, this.whole, 0, problem)
   }
 
-  /** Consumes bytes of a header or of the trailer. @returns how many bytes were consumed. */
+  /**
+   * Consumes bytes of a header or of the trailer.
+   * @returns how many bytes were consumed.
+   */
   private addHead(bytes: Uint8Array): number {
     const { size } = this.file
     const isEnd = this.whole === size - snapshotEndBytes
@@ -124,7 +127,10 @@ export class SnapshotCheck {
     this.whole = this.file.size
   }
 
-  /** Consumes bytes of a chunk's data. @returns how many bytes were consumed. */
+  /**
+   * Consumes bytes of a chunk's data.
+   * @returns how many bytes were consumed.
+   */
   private addData(bytes: Uint8Array, chunk: ChunkHeader): number {
     const data = bytes.subarray(0, chunk.length - this.dataBytes)
     this.dataChecksum = this.checksum(data, this.dataChecksum)

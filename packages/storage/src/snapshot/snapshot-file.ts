@@ -45,7 +45,10 @@ export class SnapshotFile implements StoredSnapshot {
     return this.readFile(offset, length)
   }
 
-  /** Reads all of the file. @throws (rejects) as {@link chunks}. */
+  /**
+   * Reads all of the file.
+   * @throws (rejects) as {@link chunks}.
+   */
   async verify(): Promise<void> {
     const chunks = this.chunks()[Symbol.asyncIterator]()
     while ((await chunks.next()).done !== true);

@@ -74,7 +74,10 @@ export interface ChunkHeader {
   readonly chain: number
 }
 
-/** Makes a chunk with its header. @param chain the `chain` of the previous chunk, or the seed for the first one. */
+/**
+ * Makes a chunk with its header.
+ * @param chain the `chain` of the previous chunk, or the seed for the first one.
+ */
 export function encodeChunk(data: Uint8Array, chain: number, checksum: Checksum): { bytes: Uint8Array; chain: number } {
   const bytes = new Uint8Array(chunkHeaderBytes + data.length)
   const view = new DataView(bytes.buffer)
@@ -114,7 +117,10 @@ export function encodeSnapshotEnd({ chunks, size, chain }: SnapshotEnd, seed: nu
   return bytes
 }
 
-/** Decodes the trailer of a snapshot file. @returns undefined when it is corrupt or missing. */
+/**
+ * Decodes the trailer of a snapshot file.
+ * @returns undefined when it is corrupt or missing.
+ */
 export function decodeSnapshotEnd(bytes: Uint8Array, seed: number, checksum: Checksum): SnapshotEnd | undefined {
   if (bytes.length < snapshotEndBytes) return undefined
   const view = new DataView(bytes.buffer, bytes.byteOffset, snapshotEndBytes)
@@ -127,7 +133,10 @@ export function snapshotFileName({ index, term }: LogPosition): string {
   return `${String(index).padStart(20, '0')}-${term}.snap`
 }
 
-/** Reads the name of a snapshot's file. @returns undefined for other files. */
+/**
+ * Reads the name of a snapshot's file.
+ * @returns undefined for other files.
+ */
 export function parseSnapshotFileName(name: string): LogPosition | undefined {
   const match = /^(\d{20})-(\d+)\.snap$/.exec(name)
   return match === null ? undefined : { index: Number(match[1]), term: Number(match[2]) }

@@ -16,7 +16,10 @@ export interface StoredSnapshot extends LogPosition {
    * @throws {StorageCorruptionError} {StorageFailedError}
    */
   chunks(): AsyncIterable<Uint8Array>
-  /** Reads and verifies the whole file. @throws (rejects) as {@link chunks}. */
+  /**
+   * Reads and verifies the whole file.
+   * @throws (rejects) as {@link chunks}.
+   */
   verify(): Promise<void>
 }
 
@@ -68,7 +71,10 @@ export interface SnapshotStore {
   readonly stored: readonly StoredSnapshot[]
   /** Size of all files in bytes, also of unfinished and corrupt ones. */
   readonly bytesOnDisk: number
-  /** Begins a snapshot with the effects of all entries up to `position`. @throws (rejects) {StorageFailedError} */
+  /**
+   * Begins a snapshot with the effects of all entries up to `position`.
+   * @throws (rejects) {StorageFailedError}
+   */
   create(position: LogPosition): Promise<SnapshotWriter>
   /**
    * Starts to receive a snapshot file of `size` bytes from another member, and resumes where an earlier attempt at the same file
@@ -76,6 +82,9 @@ export interface SnapshotStore {
    * @throws (rejects) {StorageFailedError}
    */
   receive(position: LogPosition, size: number): Promise<SnapshotReceiver>
-  /** Removes all snapshots but the newest `count`, and all corrupt snapshots. @throws (rejects) {StorageFailedError} */
+  /**
+   * Removes all snapshots but the newest `count`, and all corrupt snapshots.
+   * @throws (rejects) {StorageFailedError}
+   */
   retain(count: number): Promise<void>
 }

@@ -45,7 +45,10 @@ export class UnfinishedSnapshot {
     if (this.unsynced >= maxUnsyncedBytes && this.syncing === undefined) this.beginSync()
   }
 
-  /** Makes everything durable. @throws (rejects) {StorageFailedError} */
+  /**
+   * Makes everything durable.
+   * @throws (rejects) {StorageFailedError}
+   */
   async sync(): Promise<void> {
     await this.syncing
     if (this.failure === undefined) this.beginSync()

@@ -27,7 +27,10 @@ export class BatchTags {
     this.#key = key
   }
 
-  /** Returns the tag of the next batch. @param parts the batch without its tag. The first part has the first frame header. */
+  /**
+   * Returns the tag of the next batch.
+   * @param parts the batch without its tag. The first part has the first frame header.
+   */
   next(parts: readonly Uint8Array[]): Uint8Array {
     const number = parts[0]![kindOffset]! >= FrameKind.ping ? this.heartbeats++ : this.others++
     this.view.setUint32(0, number, true)

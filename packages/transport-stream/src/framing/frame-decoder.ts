@@ -90,7 +90,10 @@ export class FrameDecoder {
     this.paused = true
   }
 
-  /** Delivers what a pause has held back, up to the next pause. @throws {TransportError} like {@link decode}. */
+  /**
+   * Delivers what a pause has held back, up to the next pause.
+   * @throws {TransportError} like {@link decode}.
+   */
   resume(): void {
     const { undelivered, rest } = this
     this.paused = false
@@ -120,7 +123,10 @@ export class FrameDecoder {
     else this.continuePartial(chunk.subarray(at))
   }
 
-  /** Adds the bytes of `chunk` that the incomplete batch needs. @returns the number of these bytes. */
+  /**
+   * Adds the bytes of `chunk` that the incomplete batch needs.
+   * @returns the number of these bytes.
+   */
   private continuePartial(chunk: Uint8Array): number {
     let at = 0
     if (this.partialLength < this.headerBytes) {
@@ -159,7 +165,10 @@ export class FrameDecoder {
     this.deliver(batch, new DataView(batch.buffer, batch.byteOffset, batch.byteLength), 0, this.partialTotal)
   }
 
-  /** Checks the header of the batch at `at`. @returns the length of the batch, including the header. */
+  /**
+   * Checks the header of the batch at `at`.
+   * @returns the length of the batch, including the header.
+   */
   private checkBatchHeader(view: DataView, at: number): number {
     const length = view.getUint32(at + this.headerBytes - 4, true)
     if (length > this.maxBatchBytes) {
@@ -211,7 +220,10 @@ export class FrameDecoder {
     }
   }
 
-  /** Checks the header of the frame at `at`, which must end at or before `end`. @returns the length of its body. */
+  /**
+   * Checks the header of the frame at `at`, which must end at or before `end`.
+   * @returns the length of its body.
+   */
   private checkFrameHeader(view: DataView, at: number, end: number): number {
     const room = end - at - frameHeaderBytes
     const length = room < 0 ? 0 : view.getUint32(at, true)

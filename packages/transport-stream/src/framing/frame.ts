@@ -53,7 +53,10 @@ export type FailureReason = (typeof FailureReason)[keyof typeof FailureReason]
 /** Computes CRC-32 of bytes, continued from a seed: `Context.checksum`. */
 export type Checksum = (bytes: Uint8Array, seed?: number) => number
 
-/** Checks the type of a message. @returns the length of its body. */
+/**
+ * Checks the type of a message.
+ * @returns the length of its body.
+ */
 export function messageLength(type: number, parts: Parts): number {
   assert(
     Number.isInteger(type) && type >= 0 && type <= 0xffff,

@@ -178,7 +178,8 @@ export class OutgoingFrames {
 
   /**
    * Writes the header of a frame into the open batch, or into a new one.
-   * @param copiedBytes number of bytes of the body that the caller will write into the slab. @returns their position.
+   * @param copiedBytes number of bytes of the body that the caller will write into the slab.
+   * @returns their position.
    */
   private beginFrame(kind: FrameKind, type: number, correlation: number, bodyBytes: number, copiedBytes: number): number {
     if (
@@ -220,7 +221,10 @@ export class OutgoingFrames {
     this.cutRun(nextStartsBatch)
   }
 
-  /** Moves the queued bytes of the slab into `pieces`. @param nextStartsBatch whether the bytes after them begin a new batch. */
+  /**
+   * Moves the queued bytes of the slab into `pieces`.
+   * @param nextStartsBatch whether the bytes after them begin a new batch.
+   */
   private cutRun(nextStartsBatch: boolean): void {
     if (this.slabEnd > this.runStart) {
       this.pieces.push(this.slab.subarray(this.runStart, this.slabEnd))

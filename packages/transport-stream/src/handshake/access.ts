@@ -15,7 +15,8 @@ export interface AccessOptions {
   readonly secrets?: Secrets
   /**
    * Accepts connections from other machines without authentication. Anyone who can reach the port can then read, change and
-   * delete everything. It has no effect once there are secrets. @default false
+   * delete everything. It has no effect once there are secrets.
+   * @default false
    */
   readonly insecure?: boolean
 }
@@ -36,7 +37,10 @@ export class Access {
     this.mac = mac
   }
 
-  /** Uses these secrets for new connections. @throws {ConfigurationError} if they are invalid; nothing has changed then. */
+  /**
+   * Uses these secrets for new connections.
+   * @throws {ConfigurationError} if they are invalid; nothing has changed then.
+   */
   replaceSecrets(secrets: Secrets): void {
     this.#secrets = resolveSecrets(secrets)
   }
@@ -109,7 +113,10 @@ export class Access {
   }
 }
 
-/** Whether only this machine can use the address. @param host an address, not a name. */
+/**
+ * Whether only this machine can use the address.
+ * @param host an address, not a name.
+ */
 export function isLoopback(host: string): boolean {
   return /^(::ffff:)?127\.\d+\.\d+\.\d+$/i.test(host) || host === '::1'
 }

@@ -28,7 +28,10 @@ export type ConnectionRole = 'dialing' | 'accepting'
 export interface Authentication {
   /** The dialing side authenticates with the first secret. The accepting side accepts any of them. */
   readonly secrets: readonly KnownSecret[]
-  /** The identity of a peer that presents no secret. @default none: a secret is required */
+  /**
+   * The identity of a peer that presents no secret.
+   * @default none: a secret is required
+   */
   readonly withoutSecret?: PeerIdentity
   /** HMAC with SHA-256. Required unless `secrets` is empty. */
   readonly mac?: Mac
@@ -96,7 +99,10 @@ export function makeTags(
   return new BatchTags(macOf(authentication), digestOf(authentication, secret, sender === 'dialing' ? 3 : 4, input))
 }
 
-/** Computes an HMAC of the handshake. @param purpose a distinct number for each of a connection's two proofs and two keys. */
+/**
+ * Computes an HMAC of the handshake.
+ * @param purpose a distinct number for each of a connection's two proofs and two keys.
+ */
 function digestOf(authentication: Authentication, secret: Uint8Array, purpose: number, input: ProofInput): Uint8Array {
   const parts = [
     label,

@@ -4,18 +4,28 @@ import { ConfigurationError } from '@copycat/utils'
 
 /** Options to connect over WebSocket, in browsers and on Node.js. */
 export interface WebSocketDialOptions extends TransportOptions, StreamLimits {
-  /** Milliseconds that `connect` allows for opening the WebSocket, and then again for the handshake. @default 1000 */
+  /**
+   * Milliseconds that `connect` allows for opening the WebSocket, and then again for the handshake.
+   * @default 1000
+   */
   readonly connectTimeout?: number
-  /** Path of the URL. Both sides must use the same. @default '/copycat' */
+  /**
+   * Path of the URL. Both sides must use the same.
+   * @default '/copycat'
+   */
   readonly path?: string
   /**
    * The secret with which this side proves that it is a client, as `{ clients: { web: [secret] } }`. A secret in a web page is
-   * known to everyone who can load the page. @default none
+   * known to everyone who can load the page.
+   * @default none
    */
   readonly secrets?: Secrets
 }
 
-/** The option `path`, or its default. @throws {ConfigurationError} */
+/**
+ * The option `path`, or its default.
+ * @throws {ConfigurationError}
+ */
 export function resolvePath(path = '/copycat'): string {
   if (/^\/[\w\-./~%]*$/.test(path)) return path
   throw new ConfigurationError('path', path, 'must be a URL path that starts with / and has no query')

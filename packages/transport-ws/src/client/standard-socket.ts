@@ -60,7 +60,10 @@ export class StandardSocket implements ByteStream {
     return this.socket.bufferedAmount
   }
 
-  /** Resolves when the WebSocket is open. Call it right after the constructor. @param signal gives up the attempt. */
+  /**
+   * Resolves when the WebSocket is open. Call it right after the constructor.
+   * @param signal gives up the attempt.
+   */
   opened(signal: AbortSignal): Promise<ByteStream> {
     signal.addEventListener('abort', () => this.destroy())
     return new Promise((resolve, reject) => (this.opening = { resolve, reject }))

@@ -10,9 +10,15 @@ import { wsTransportName } from './transport-name.ts'
 
 /** Options of {@link WebSocketClient}. */
 export interface WebSocketClientOptions extends WebSocketDialOptions {
-  /** Whether to encrypt (`wss`). A page that was loaded over HTTPS must use this. @default false */
+  /**
+   * Whether to encrypt (`wss`). A page that was loaded over HTTPS must use this.
+   * @default false
+   */
   readonly secure?: boolean
-  /** The class for WebSockets. @default `globalThis.WebSocket` */
+  /**
+   * The class for WebSockets.
+   * @default `globalThis.WebSocket`
+   */
   readonly webSocket?: StandardWebSocketClass
 }
 
@@ -67,7 +73,10 @@ export class WebSocketClient implements Transport {
     return this.#dialer.connect(address, options, (signal) => this.#open(placeOf(address)).opened(signal))
   }
 
-  /** Always fails, because a browser cannot listen. @throws (rejects) `TransportError` `…_LISTEN_FAILED` */
+  /**
+   * Always fails, because a browser cannot listen.
+   * @throws (rejects) `TransportError` `…_LISTEN_FAILED`
+   */
   async listen(): Promise<TransportServer> {
     throw new TransportError(
       'COPYCAT_TRANSPORT_LISTEN_FAILED',

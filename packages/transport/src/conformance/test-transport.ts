@@ -25,7 +25,10 @@ export interface Unsupported {
   readonly reason: string
 }
 
-/** Options of {@link testTransport}. @inline */
+/**
+ * Options of {@link testTransport}.
+ * @inline
+ */
 export interface TransportSuiteOptions {
   readonly test: TestRunner
   readonly create: () => Promise<TransportSetup>

@@ -154,7 +154,10 @@ function withRelay(name: string, body: (pair: RelayedPair) => Promise<void>): Tr
   return { name, needs: 'wire', run: (setup) => relayed(setup, body) }
 }
 
-/** Runs `body` on a connection through a relay. @param shape transforms the relayed chunks, from the first byte on. */
+/**
+ * Runs `body` on a connection through a relay.
+ * @param shape transforms the relayed chunks, from the first byte on.
+ */
 async function relayed(setup: Pair['setup'], body: (pair: RelayedPair) => Promise<void>, shape?: Shape): Promise<void> {
   let relay: Relay | undefined
   const pair = await connectPair(

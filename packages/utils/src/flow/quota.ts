@@ -56,7 +56,10 @@ export class Quota<Client = string> {
     return own.count + count <= this.fairShare(client, 'count') && own.bytes + bytes <= this.fairShare(client, 'bytes')
   }
 
-  /** Adds usage without checking the limit. @param client if omitted, only the total changes. */
+  /**
+   * Adds usage without checking the limit.
+   * @param client if omitted, only the total changes.
+   */
   add(count: number, bytes: number, client?: Client): void {
     this.all.count += count
     this.all.bytes += bytes

@@ -28,7 +28,10 @@ export abstract class VirtualClock {
     }
   }
 
-  /** Jumps to the next timer that is due by `end`, and removes it. @returns undefined if there is none, and jumps to `end`. */
+  /**
+   * Jumps to the next timer that is due by `end`, and removes it.
+   * @returns undefined if there is none, and jumps to `end`.
+   */
   protected takeNext(end: number): VirtualTimer | undefined {
     const next = this.timers.length > 0 && this.timers[0]!.at <= end ? this.timers.shift() : undefined
     this.now = Math.max(this.now, next?.at ?? end)

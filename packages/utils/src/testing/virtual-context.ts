@@ -64,14 +64,20 @@ export class VirtualContext extends VirtualClock implements Context {
     this.runAll()
   }
 
-  /** Runs one pending callback. @returns false if there is none. */
+  /**
+   * Runs one pending callback.
+   * @returns false if there is none.
+   */
   protected runNext(): boolean {
     const task = this.tasks.shift() ?? this.turns.shift()
     task?.()
     return task !== undefined
   }
 
-  /** Jumps to the next timer that is due by `end`, and runs it. @returns false if there is none; then the clock is at `end`. */
+  /**
+   * Jumps to the next timer that is due by `end`, and runs it.
+   * @returns false if there is none; then the clock is at `end`.
+   */
   protected fireNext(end: number): boolean {
     const next = this.takeNext(end)
     next?.callback()

@@ -86,7 +86,10 @@ export class EventStreams {
     events.length = 0
   }
 
-  /** Removes a page of the oldest batches, but leaves at least `maxLength` events. @returns how many events it has removed. */
+  /**
+   * Removes a page of the oldest batches, but leaves at least `maxLength` events.
+   * @returns how many events it has removed.
+   */
   trim(queue: Queue, maxLength: number): number {
     const { record } = queue
     const before = record.eventCount
@@ -157,7 +160,10 @@ export class EventStreams {
     return record.eventCount === 0 ? undefined : this.batches.ceiling(record.stream)!.value
   }
 
-  /** Adds a batch to the counters, or subtracts it. @returns its size in bytes. */
+  /**
+   * Adds a batch to the counters, or subtracts it.
+   * @returns its size in bytes.
+   */
   private count({ record }: Queue, batch: EventBatch, sign: 1 | -1): number {
     const bytes = sizeOf(batch)
     record.eventCount += sign * batch.count

@@ -121,7 +121,10 @@ export class Queue {
     return Math.max(0, Math.ceil(this.record.limiterEnd - time))
   }
 
-  /** Emits an event when the command ends. @param event the event's name, then alternating field names and values. */
+  /**
+   * Emits an event when the command ends.
+   * @param event the event's name, then alternating field names and values.
+   */
   emit(...event: string[]): void {
     this.events.push(encodeEvent(event))
   }

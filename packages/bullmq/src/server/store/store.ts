@@ -85,7 +85,10 @@ export class Store {
     return queue
   }
 
-  /** Creates the queue if needed, for a command that is allowed over quota. @throws {QuotaError} for a new queue over quota. */
+  /**
+   * Creates the queue if needed, for a command that is allowed over quota.
+   * @throws {QuotaError} for a new queue over quota.
+   */
   createUnlessOverQuota(queue: Queue): void {
     if (!queue.exists && this.executor.isOverQuota) throw new QuotaError(`there is no room for the new queue ${queue.name}`)
     queue.exists = true
@@ -175,7 +178,10 @@ export class Store {
     this.jobs.delete(job)
   }
 
-  /** Moves a job to `waiting`, or to `prioritized` if it has a priority. @param previous its former state, for the event. */
+  /**
+   * Moves a job to `waiting`, or to `prioritized` if it has a priority.
+   * @param previous its former state, for the event.
+   */
   enqueue(job: StoredJob, previous: JobState, isFirst: boolean, changes?: Partial<StoredJob>): void {
     this.move(job, waitingPlace(job.priority, isFirst), changes)
     this.open(job.queue).emit('waiting', 'jobId', job.id, 'prev', previous)
