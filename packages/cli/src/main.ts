@@ -33,7 +33,8 @@ void runCli(process.argv.slice(2), {
   columns: columnsOf(process.stdout),
   isInteractive: process.stdin.isTTY && process.stderr.isTTY,
   get signal() {
-    return (ending ??= endOnSignals())
+    ending ??= endOnSignals()
+    return ending
   },
   write: (text) => void process.stdout.write(text),
   writeError: (text) => void process.stderr.write(text),

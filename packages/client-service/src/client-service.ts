@@ -88,7 +88,8 @@ export class ClientService {
    * @returns the object that the member must notify of its events.
    */
   attach(member: ServedMember): ClientRequests {
-    return (this.attached = new ClientRequests(member, this.options))
+    this.attached = new ClientRequests(member, this.options)
+    return this.attached
   }
 
   /** Called when the member drops its state and log to rejoin. Close the connections first: their session bindings are lost. */

@@ -348,10 +348,11 @@ export class ClientCore {
 
   private async start(): Promise<void> {
     const { context, openTimeout } = this.options
-    const opening = (this.opening = new Opening(context, this.options, {
+    const opening = new Opening(context, this.options, {
       timedOut: () => `no server registered a session within ${openTimeout} ms; ${this.connection.connectionErrors}`,
       aborted: () => `opening the client was aborted; ${this.connection.connectionErrors}`,
-    }))
+    })
+    this.opening = opening
     try {
       await opening.step(async () => this.connection.start())
       await opening.succeeded

@@ -139,7 +139,8 @@ export class Draining {
   /** Resolves when `isDone` says so, at the monotonic time `end`, or when the cluster does not answer. */
   private waitUntil(end: number, isDone: (now: number) => boolean): Promise<void> {
     const { context, isIdle, millisSinceLastAck } = this.ports
-    let [unanswered, lastAckAge] = [0, 0]
+    let unanswered = 0
+    let lastAckAge = 0
     this.deadline = Math.min(this.deadline, end)
     return new Promise((resolve) => {
       const check = (): void => {

@@ -155,9 +155,13 @@ export class EventReceiver {
     this.early = []
     this.binding = firstBinding
     this.isChained = false
-    this.received = this.delivered = this.acknowledged = this.expected = 0
+    this.received = 0
+    this.delivered = 0
+    this.acknowledged = 0
+    this.expected = 0
     this.gapTimeout = gapTimeout
-    this.unacknowledged = this.unacknowledgedBytes = 0
+    this.unacknowledged = 0
+    this.unacknowledgedBytes = 0
     this.batches = []
     this.eventsDone = 0
     this.isPaused = true
@@ -226,7 +230,8 @@ export class EventReceiver {
   acknowledging(index: LogIndex): void {
     this.acknowledged = index
     this.acknowledgedAt = this.options.context.monotonic()
-    this.unacknowledged = this.unacknowledgedBytes = 0
+    this.unacknowledged = 0
+    this.unacknowledgedBytes = 0
   }
 
   /** Called when a keep-alive that acknowledged events has failed, so that the next one acknowledges them again. */

@@ -204,7 +204,8 @@ export class ResourceCreator {
  * @throws {ResourceTypeError}
  */
 export function idOf(creation: Creation, path: string, type: ResourceType): ResourceId {
-  const [requested, actual] = [type.type, creation.type]
+  const requested = type.type
+  const actual = creation.type
   if (actual !== requested) throw new ResourceTypeError(path, requested, actual)
   return creation.id
 }

@@ -143,10 +143,12 @@ export class Subscription {
    */
   private startDelivery(): () => void {
     const { renewals } = this
-    let [hasBegun, isDeleted] = [false, false]
+    let hasBegun = false
+    let isDeleted = false
     const begin = (): void => {
       if (hasBegun || this.isClosed || renewals !== this.renewals) return
-      hasBegun = this.isKnown = true
+      hasBegun = true
+      this.isKnown = true
       this.attempts = 0
       const { isGap } = this
       this.isGap = false

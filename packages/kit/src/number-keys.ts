@@ -5,7 +5,10 @@ export const numberKeyLength = 8
 export function numberKey(number: number): string {
   const high = Math.floor(number / 2 ** 28)
   const low = number % 2 ** 28
-  const [a, b, c, d] = [high >>> 21, (high >>> 14) & 127, (high >>> 7) & 127, high & 127]
+  const a = high >>> 21
+  const b = (high >>> 14) & 127
+  const c = (high >>> 7) & 127
+  const d = high & 127
   return String.fromCharCode(a, b, c, d, low >>> 21, (low >>> 14) & 127, (low >>> 7) & 127, low & 127)
 }
 

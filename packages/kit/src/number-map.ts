@@ -170,7 +170,9 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
   /** Removes all entries. Takes the same short time whatever the size. */
   clear(): void {
     this.leaves = []
-    this.count = this.hash = this.bytes = 0
+    this.count = 0
+    this.hash = 0
+    this.bytes = 0
   }
 
   /** The first entry at or after (`key`, `subkey`). Without arguments: the first entry of the map. */

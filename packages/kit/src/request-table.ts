@@ -111,7 +111,8 @@ export class RequestTable<T extends SessionRequest> implements Snapshottable {
 
 /** Each number is prefixed with its digit count, so that the keys sort in numeric order. */
 function keyOf(session: SessionId, request: number): string {
-  const [first, second] = [String(session), String(request)]
+  const first = String(session)
+  const second = String(request)
   return String.fromCharCode(first.length) + first + String.fromCharCode(second.length) + second
 }
 

@@ -300,7 +300,11 @@ export class StoredValues implements Snapshottable {
 
   private own(key: string, owner: SessionId, ordinal: number): void {
     let keys = this.owned.get(owner)
-    if (keys === undefined) this.owned.set(owner, (keys = new KeySequence()))
+    if (keys === undefined) {
+      keys = new KeySequence()
+      this.owned.set(owner, keys)
+    }
+
     keys.insert(ordinal, key)
     this.ownedBytes += tableBytes + memoryOf(key)
   }
@@ -342,7 +346,10 @@ function hashStored(entry: Entry): number {
 
 function decodeStored(bytes: Uint8Array): Entry {
   const input = new OpaqueReader(bytes, 0, bytes.length)
-  const [version, ordinal, owner, sequence] = [input.varint(), input.varint(), input.varint(), input.varint()]
+  const version = input.varint()
+  const ordinal = input.varint()
+  const owner = input.varint()
+  const sequence = input.varint()
   const expiry = sequence === 0 ? undefined : { sequence, due: input.varint() }
   return entryOf({ value: input.rest(), version, ordinal, owner }, expiry)
 }

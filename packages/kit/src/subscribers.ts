@@ -138,7 +138,8 @@ export class Subscribers implements Snapshottable {
     for (const each of typeof topic === 'string' ? [topic] : topic)
       for (const id of this.sessions.get(each)?.keys() ?? []) receivers.add(id)
     const [name, value] = event
-    const [plain, named] = [new SharedEvent(event), new SharedEvent([name, value, topic] satisfies PublishedEvent<unknown>)]
+    const plain = new SharedEvent(event)
+    const named = new SharedEvent([name, value, topic] satisfies PublishedEvent<unknown>)
     // A session with a single subscription knows the topic, so the event can omit it.
     for (const id of [...receivers].sort((a, b) => a - b))
       open.get(id)?.publish(this.subscriptions.countOf(id) > 1 ? named : plain)
@@ -182,7 +183,11 @@ export class Subscribers implements Snapshottable {
   private index({ session, topic }: Subscription): void {
     this.sizes.set(session, (this.sizes.get(session) ?? 0) + sizeOf(topic))
     let counts = this.sessions.get(topic)
-    if (counts === undefined) this.sessions.set(topic, (counts = new Map<SessionId, number>()))
+    if (counts === undefined) {
+      counts = new Map<SessionId, number>()
+      this.sessions.set(topic, counts)
+    }
+
     counts.set(session, (counts.get(session) ?? 0) + 1)
   }
 

@@ -112,7 +112,8 @@ class Shutdown {
   }
 
   begin(): Promise<void> {
-    return (this.running ??= this.run())
+    this.running ??= this.run()
+    return this.running
   }
 
   failed(failure: Error): void {

@@ -13,7 +13,8 @@ const maxBatchBytes = 1 << 20
 export async function submitAll(resource: Resource, commands: Iterable<Command<unknown>>): Promise<number> {
   const context = resource['~context']
   let batch: Uint8Array[] = []
-  let [count, bytes] = [0, 0]
+  let count = 0
+  let bytes = 0
   const send = async (): Promise<void> => {
     const results = batch.map((command) =>
       context.submitCommand(

@@ -230,7 +230,9 @@ function readSession(input: HeapBuffer): Session {
     ...readOrigin(input),
     startedAt: input.readDouble(),
   })
-  const [acknowledgedSequence, lastRenewal, flags] = [input.readSafeInteger(), input.readSafeInteger(), input.readUint8()]
+  const acknowledgedSequence = input.readSafeInteger()
+  const lastRenewal = input.readSafeInteger()
+  const flags = input.readUint8()
   const position = { acknowledgedSequence, lastRenewal, isConnected: (flags & sessionFlags.isDisconnected) === 0 }
   const events = (flags & sessionFlags.hasEvents) === 0 ? undefined : new SessionEvents()
   if (events !== undefined) {
@@ -261,7 +263,8 @@ function readResult(input: HeapBuffer): OperationResult {
 }
 
 function readBatch(input: HeapBuffer): { index: LogIndex; previousIndex: LogIndex; events: Uint8Array[] } {
-  const [index, previousIndex] = [input.readSafeInteger(), input.readSafeInteger()]
+  const index = input.readSafeInteger()
+  const previousIndex = input.readSafeInteger()
   const events: Uint8Array[] = []
   for (let count = input.readUint32(); count > 0; count--) events.push(readBytes(input))
   return { index, previousIndex, events }

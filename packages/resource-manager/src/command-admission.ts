@@ -62,7 +62,8 @@ export class CommandAdmission {
 
   private operation(bytes: Uint8Array, start: number, end: number, host: Host, isPart: boolean): Admission {
     if (end - start < operationHeaderBytes) return undefined
-    const [id, at] = [operationResource(bytes, start), start + operationHeaderBytes]
+    const id = operationResource(bytes, start)
+    const at = start + operationHeaderBytes
     const resource = this.resources.get(id)
     if (resource === undefined) return undefined
     if (resource.isDefined && (isPart || needsHandler(resource, bytes, at, end))) return 'prepare'

@@ -152,7 +152,8 @@ export class DefinedResources {
    */
   query(bytes: Uint8Array, part: Part, position: Position, session: SessionId, meter: QueryMeter = { steps: 0 }): EncodedResult {
     const resource = this.addressed(bytes, part.start)
-    const [key, state] = [resource.type.type, this.machineOf(resource)]
+    const key = resource.type.type
+    const state = this.machineOf(resource)
     const own = this.types.definition(resource.type.type)
     // A newer release may have added the query without raising the version.
     const isUnknown = own?.has(nameAt(bytes, part.start + operationHeaderBytes, part.end)) === false
@@ -200,7 +201,8 @@ export class DefinedResources {
 
   /** Whether commands for this resource should wait, because this leader is about to hand over to one that can run them. */
   awaitsSuccessor(resource: ManagedResource): boolean {
-    const [own, { version }] = [this.types.definition(resource.type.type)?.version ?? 0, this.machineOf(resource)]
+    const own = this.types.definition(resource.type.type)?.version ?? 0
+    const { version } = this.machineOf(resource)
     return own < version && this.defers(resource.type.type, own, version)
   }
 

@@ -90,7 +90,8 @@ export class OutcomeChains {
 
   /** A stamp that this leader has not issued before, and that is above `base`. */
   stampAfter(base: number): number {
-    return (this.lastStamp = Math.max(this.lastStamp, base) + 1)
+    this.lastStamp = Math.max(this.lastStamp, base) + 1
+    return this.lastStamp
   }
 
   /**

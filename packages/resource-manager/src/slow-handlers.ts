@@ -128,7 +128,8 @@ export class SlowHandlers {
   }
 
   private countBlocking(run: Run, millis: number, now: number): void {
-    const [handler, call] = [handlerOf(run), callOf(run)]
+    const handler = handlerOf(run)
+    const call = callOf(run)
     const count = (key: string, tolerated: number): void => {
       const before = this.breakers.get(key)?.count ?? 0
       const openUntil = before < tolerated ? now : now + pauseAfter(millis, before - tolerated)

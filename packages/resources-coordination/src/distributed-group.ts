@@ -207,7 +207,8 @@ export class DistributedGroup<T> extends CoordinationResource {
     const request = this.nextRequest()
     const listeners: Listener[] = []
     let isMember = true
-    let [isJoined, isGone] = [false, false]
+    let isJoined = false
+    let isGone = false
     let pause: Timer | undefined
     const end = (): void => {
       isMember = false

@@ -52,7 +52,8 @@ export function groupSource<T>(
   return {
     topic: '',
     updateOf: (event) => {
-      const [joining, leaving] = [joined.match(event), left.match(event)]
+      const joining = joined.match(event)
+      const leaving = left.match(event)
       return joining === undefined ? leaving && update('delete', leaving.value) : update('set', joining.value)
     },
     async *state(options) {

@@ -127,7 +127,8 @@ export class CommitLog implements AsyncDisposable {
 
   /** Finishes all changes, closes the files and unlocks the directory. */
   close(): Promise<void> {
-    return (this.closing ??= this.compactions.then(() => this.member.close()))
+    this.closing ??= this.compactions.then(() => this.member.close())
+    return this.closing
   }
 
   [Symbol.asyncDispose](): Promise<void> {

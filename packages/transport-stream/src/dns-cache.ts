@@ -75,7 +75,8 @@ export class DnsCache {
     const name = names.get(host) ?? { host }
     names.delete(host)
     if (names.set(host, name).size > maxNames) names.delete(names.keys().next().value!)
-    const fresh = (name.pending ??= withoutAsyncContext(() => this.refresh(name)))
+    name.pending ??= withoutAsyncContext(() => this.refresh(name))
+    const fresh = name.pending
     const { addresses } = name
     if (addresses === undefined) return fresh
     return new Promise((resolve, reject) => {
@@ -91,7 +92,8 @@ export class DnsCache {
     else this.running += 1
     const startedAt = context.monotonic()
     try {
-      return (name.addresses = await this.resolve(name.host))
+      name.addresses = await this.resolve(name.host)
+      return name.addresses
     } catch (error) {
       // A name that no longer exists must not lead to its old address, which another machine may have by now.
       if ((error as { code?: unknown }).code === 'ENOTFOUND') name.addresses = undefined

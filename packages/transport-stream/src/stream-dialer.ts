@@ -74,7 +74,8 @@ export class StreamDialer {
         // The timeout of `connect` covers the handshake too.
         events.opened()
         const own = { role: 'dialing', handshakeTimeout: Infinity, authentication, memberId } as const
-        const opening = (connection = new TrackedConnection(opened, { ...this.options, ...own }, gone))
+        const opening = new TrackedConnection(opened, { ...this.options, ...own }, gone)
+        connection = opening
         opening.onOpen((error) => (error === undefined ? connected(opening) : failed(opened.explain?.(error) ?? error)))
       }
       new Promise<ByteStream | OpenedStream>((resolve) => resolve(dial(attempt.signal)))

@@ -68,7 +68,8 @@ export class StreamServer implements TransportServer {
   }
 
   close(): Promise<void> {
-    return (this.closing ??= Promise.all([this.listener.close(), this.connections.close()]).then(() => this.#owner.closed()))
+    this.closing ??= Promise.all([this.listener.close(), this.connections.close()]).then(() => this.#owner.closed())
+    return this.closing
   }
 
   private async bind(address: Address, failed: (error: Error) => void): Promise<BoundListener> {
@@ -123,7 +124,8 @@ export class StreamServer implements TransportServer {
         authentication: access.accepting(host, opened.identity),
         load: admitted.load,
       } as const
-      const opening = (connection = new TrackedConnection(opened, { ...options, ...own }, ended))
+      const opening = new TrackedConnection(opened, { ...options, ...own }, ended)
+      connection = opening
       opening.onOpen((error) => {
         if (error === undefined && admitted.opened(opening.identity)) this.#owner.onConnection(opening)
         if (opening.wasSoughtWithWrongSecret) this.#owner.onWrongSecret?.(host)

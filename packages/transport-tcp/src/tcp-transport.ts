@@ -126,7 +126,8 @@ export class TcpTransport extends StreamTransport {
   async #prepareTlsServer(): Promise<TlsServer> {
     if (this.#tlsServer !== undefined) return this.#tlsServer
     const tls = this.#tls ?? (await createThrowawayAccepting())
-    return (this.#tlsServer ??= createTlsServer(tls, this.#upgrades, this.context, this.logger))
+    this.#tlsServer ??= createTlsServer(tls, this.#upgrades, this.context, this.logger)
+    return this.#tlsServer
   }
 
   #pendingTls(socket: Socket): PendingStream {

@@ -108,7 +108,8 @@ export class TlsSettings implements DialingTls, AcceptingTls {
    */
   replace(credentials: TlsCredentials, isListening: boolean): void {
     if (isListening) checkListening(credentials, this.requestCert)
-    const [context, end] = [secureContext(credentials), endOf(credentials)]
+    const context = secureContext(credentials)
+    const end = endOf(credentials)
     const expiry = this.expiryAt(end)
     if (expiry !== undefined) throw new ConfigurationError('tls', '(hidden)', `must be valid, but ${expiry}`)
     this.context = context

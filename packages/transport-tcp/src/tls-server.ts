@@ -28,7 +28,8 @@ class AcceptedStream extends DuplexByteStream {
   }
 
   override destroy(error?: Error): void {
-    const [socket, context] = [this.#socket, this.#context]
+    const socket = this.#socket
+    const context = this.#context
     const isRejection =
       CopycatError.is(error, 'COPYCAT_TRANSPORT_AUTHENTICATION') || CopycatError.is(error, 'COPYCAT_TRANSPORT_HANDSHAKE')
     if (!isRejection || !socket.writable) return super.destroy(error)

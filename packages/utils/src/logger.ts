@@ -121,7 +121,8 @@ export function loggerOf(target: LoggerTarget, name: string, clock?: Pick<Contex
       }
     }
   }
-  const [debug, warn] = [write('debug'), write('warn')]
+  const debug = write('debug')
+  const warn = write('warn')
   const repeated = new RepeatedWarnings()
   return Object.freeze({
     trace: write('trace'),

@@ -127,7 +127,8 @@ export class ClusterConnection {
 
   /** Records the members and the leader that a server has reported. */
   learn(view: ClusterView): void {
-    const [before, now] = [this.view.clusterId, view.clusterId]
+    const before = this.view.clusterId
+    const now = view.clusterId
     if (before !== undefined && now !== undefined && before !== now)
       this.options.logger?.warn(
         `this client has reached two clusters: ${before} before, and now ${now} at ${this.connectedTo}. `

@@ -44,7 +44,8 @@ export class CallDeadlines {
     if (next === undefined) this.last = previous
     else next.previous = previous
     // Unlink the call. Otherwise a reference to it would keep all later calls from being garbage-collected.
-    operation.previous = operation.next = undefined
+    operation.previous = undefined
+    operation.next = undefined
   }
 
   /** Cancels the timer. Called when the client closes, after all calls have settled. */

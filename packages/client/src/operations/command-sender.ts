@@ -153,7 +153,8 @@ export class CommandSender extends Sender<Frame> {
       ...this.ready.flatMap((frame) => frame.operations.map(({ operation }) => operation)),
     ]
     while (this.sent.length > 0) this.remove(this.sent.at(-1)!)
-    this.ready.length = this.readyBytes = 0
+    this.ready.length = 0
+    this.readyBytes = 0
     for (const operation of operations) operation.fail(error)
   }
 

@@ -127,7 +127,8 @@ export class QuerySender extends Sender<QueryFrame> {
     this.closeFrames()
     const frames = [...this.sent, ...this.ready]
     this.sent.clear()
-    this.ready.length = this.readyBytes = 0
+    this.ready.length = 0
+    this.readyBytes = 0
     this.inFlight = { free: 0, ordered: 0 }
     for (const frame of frames) for (const { operation } of frame.operations) operation.reject(error('not-applied'))
   }

@@ -137,7 +137,8 @@ export class QueueLimit {
     if (this.max < this.options.maxQueueSize) this.maxLast = this.max
     this.max = this.options.maxQueueSize
     this.since = undefined
-    this.answers = this.lastRate = 0
+    this.answers = 0
+    this.lastRate = 0
   }
 }
 

@@ -144,6 +144,7 @@ export class ReadRounds {
     if (this.isOut || this.#waiting > 0) cover('read-rounds.lost-with-leadership')
     this.#waiting = 0
     this.#isUrgent = false
-    this.#out.length = this.#confirmed.length = 0
+    this.#out.length = 0
+    this.#confirmed.length = 0
   }
 }

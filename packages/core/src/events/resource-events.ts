@@ -52,7 +52,11 @@ export class ResourceEvents {
   onEvent(resource: ResourceId, callback: (event: unknown) => void, interest?: Interest): Listener {
     this.listen()
     let listeners = this.byResource.get(resource)
-    if (listeners === undefined) this.byResource.set(resource, (listeners = new ResourceListeners(this.logger)))
+    if (listeners === undefined) {
+      listeners = new ResourceListeners(this.logger)
+      this.byResource.set(resource, listeners)
+    }
+
     const listener = listeners.add(callback, interest)
     return listenerOf(() => {
       listener.close()

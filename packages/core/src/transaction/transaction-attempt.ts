@@ -78,7 +78,11 @@ export class TransactionAttempt implements Transaction {
     if (typeof resource[inTransaction] !== 'function')
       throw new ConfigurationError('on(resource)', resource.path, 'must be of a type that supports transactions')
     let parts = this.resources.get(context.id)
-    if (parts === undefined) this.resources.set(context.id, (parts = new ResourceParts(this, context)))
+    if (parts === undefined) {
+      parts = new ResourceParts(this, context)
+      this.resources.set(context.id, parts)
+    }
+
     return resource[inTransaction](parts)
   }
 

@@ -90,7 +90,8 @@ export class MemberFileUpdater {
    */
   update(secrets?: readonly string[]): Promise<void> {
     this.#secrets = secrets ?? this.#secrets
-    return (this.writing = this.writing.then(() => this.write()))
+    this.writing = this.writing.then(() => this.write())
+    return this.writing
   }
 
   /** Call it before the member closes. Resolves when the last write has finished, or the disk seems to hang. */

@@ -160,7 +160,8 @@ function copiedMember(directory: string, original: Address): IdentityError {
 
 /** A copy of a member's machine knows the secret and the peers, and would take that member's place while it is down. */
 function movedMember({ address, sources }: Settings, file: MemberFile, members: readonly Member[]): ConfigurationError {
-  const [before, now] = [formatAddress(ownEntryOf(file)), formatAddress(address!)]
+  const before = formatAddress(ownEntryOf(file))
+  const now = formatAddress(address!)
   const list = members.map((member) => `${member.id}=${formatAddress(member)}`).join()
   const message =
     `the data directory belongs to member ${file.memberId} at ${before}, but ${sources.address} is ${now}. If this machine is a `

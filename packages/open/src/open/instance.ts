@@ -189,12 +189,13 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
     let plan: Plan | undefined
     try {
       plan = await planOf(request)
-      return (this.runner = new RoleRunner(request, plan, logger, {
+      this.runner = new RoleRunner(request, plan, logger, {
         // The default logger shows only warnings, so write this informational line to the standard error directly.
         announce: (line) =>
           request.options.logger === undefined ? void process.stderr.write(`Copycat ${line}\n`) : logger.info(line),
         failed: (failure) => this.failed(failure),
-      }))
+      })
+      return this.runner
     } catch (error) {
       await plan?.transport.close()
       throw withSource(error, request.settings)

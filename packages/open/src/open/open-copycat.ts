@@ -100,7 +100,8 @@ async function requestOf(options: OpenCopycatOptions, defaultResources: readonly
 }
 
 function register(request: Request, registry: Map<string, Registered>, key: string): Instance {
-  const [options, code] = [optionFingerprints(request), comparableCode(request)]
+  const options = optionFingerprints(request)
+  const code = comparableCode(request)
   const instance = withoutAsyncContext(() => new Instance(request))
   registry.set(key, { version: copycatVersion, instance, options, code })
   return instance

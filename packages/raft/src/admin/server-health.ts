@@ -59,7 +59,9 @@ const certificateNotice = 14 * 86_400_000
 /** Reports a certificate that expires soon, or has expired. Both times are in milliseconds since 1970. */
 export function certificateProblems(end: number | undefined, now: number): HealthProblem[] {
   if (end === undefined || now < end - certificateNotice) return []
-  const [code, subject, date] = ['COPYCAT_CERTIFICATE', "this server's certificate or its authority", new Date(end).toISOString()]
+  const code = 'COPYCAT_CERTIFICATE'
+  const subject = "this server's certificate or its authority"
+  const date = new Date(end).toISOString()
   if (now >= end) return [{ code, message: `${subject} expired at ${date}, so new connections fail. Renew it`, since: end }]
   const message = `${subject} expires at ${date}. Renew it before then, or new connections will fail`
   return [{ code, message, since: end - certificateNotice }]

@@ -79,10 +79,13 @@ export class IdleTicks {
 
   /** Called when leadership is lost. */
   stop(): void {
-    this.isStarted = this.awaitsCount = false
+    this.isStarted = false
+    this.awaitsCount = false
     this.timer?.cancel()
     this.intervalTimer?.cancel()
-    this.intervalAt = this.tickAt = this.tickIndex = Infinity
+    this.intervalAt = Infinity
+    this.tickAt = Infinity
+    this.tickIndex = Infinity
   }
 
   /** Entries up to `index` were applied here. */

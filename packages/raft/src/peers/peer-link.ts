@@ -203,7 +203,8 @@ export class PeerLink {
 
   private async connect(address: Address): Promise<Connection> {
     const { connectTimeout, transport } = this.options
-    const attempt = (this.attempt = new ContextFreeAbortController())
+    const attempt = new ContextFreeAbortController()
+    this.attempt = attempt
     const options = { timeout: connectTimeout, signal: attempt.signal, memberId: this.member }
     const connection = await transport.connect(address, options).finally(() => {
       this.attempt = undefined

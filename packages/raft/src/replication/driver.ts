@@ -317,7 +317,8 @@ export class Driver {
     if (kind === 'noop') this.clock.start(this.handlers.lastTime)
     else if (kind !== 'configuration') return placeBlock(proposed!, firstIndex, term, this.configuredAt)
     const body = configuration === undefined ? new Uint8Array(0) : encodeConfiguration(configuration)
-    const time = (this.configuredAt = this.clock.now())
+    const time = this.clock.now()
+    this.configuredAt = time
     return { kind, firstIndex, count: 1, term, time, body, bodyCrc: this.context.checksum(body) }
   }
 
@@ -419,7 +420,8 @@ export class Driver {
 function answer(step: Step, outcome: LogIndex | ChangeRefusal): void {
   const { proposed, configured } = step
   if (proposed === undefined && configured === undefined) return
-  step.proposed = step.configured = undefined
+  step.proposed = undefined
+  step.configured = undefined
   proposed?.placed(typeof outcome === 'number' ? outcome : undefined)
   configured?.(outcome)
 }

@@ -39,7 +39,8 @@ export class PendingReads {
       this.lastRequest += 1
       this.context.nextTurn(() => {
         const mayWait = !this.isUrgent
-        this.scheduled = this.isUrgent = false
+        this.scheduled = false
+        this.isUrgent = false
         if (this.waiting.length > 0) this.driver.step({ type: 'readRequest', request: this.lastRequest, mayWait })
       })
     }

@@ -91,7 +91,9 @@ export function decodeHello(bytes: Uint8Array): Hello {
     }
     const capabilities = readCapabilities(input)
     const backup = input.readString()
-    const [wall, listsReceiver, processId] = [input.readSafeInteger(), input.readUint8() === 1, input.readUint32()]
+    const wall = input.readSafeInteger()
+    const listsReceiver = input.readUint8() === 1
+    const processId = input.readUint32()
     const initialMembers = Array.from({ length: input.readUint16() }, () => input.readUint32())
     const otherVotersAt = { index: input.readSafeInteger(), term: input.readSafeInteger() }
     const hello = { ...head, capabilities, backup, wall, listsReceiver, processId, initialMembers }

@@ -207,7 +207,8 @@ export class ServerThread implements ReplicaServer, HostedServer {
     if (this.failure !== undefined)
       return gone(CopycatError.is(this.failure) ? this.failure.code : 'COPYCAT_FAILED', this.failure.message, this.failedAt)
     if (this.hasEnded || this.isClosing) return gone('COPYCAT_CLOSED', 'the server was closed', Math.round(this.context.wall()))
-    const since = (this.unansweredSince ??= Math.round(this.context.wall()))
+    this.unansweredSince ??= Math.round(this.context.wall())
+    const since = this.unansweredSince
     // Clear `unansweredSince` whenever the thread answers, even after the timeout below.
     const answer = this.call('health', undefined).finally(() => {
       this.unansweredSince = undefined

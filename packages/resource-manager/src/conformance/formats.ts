@@ -73,7 +73,8 @@ export function testFormats(options: FormatSuiteOptions): void {
     test.it(`of operations ${unchanged}`, async () => {
       assert.deepEqual(mapped(operations, operationHex), golden.operations)
       const read = mapped(operations, (operation, name) => {
-        const [type, bytes] = [operationTypeOf(operation), unhex(golden.operations[name]!)]
+        const type = operationTypeOf(operation)
+        const bytes = unhex(golden.operations[name]!)
         return readOperation(type, bytes, 1 + type.operation.length, bytes.length, serializer)
       })
       assert.deepEqual(comparable(read), comparable(operations))

@@ -136,7 +136,9 @@ export function* readResources(
   let kind = input.next()
   while (kind === kinds.resource || kind === kinds.idle) {
     const { buffer } = input
-    const [id, path, type] = [buffer.readSafeInteger(), buffer.readString(), buffer.readString()]
+    const id = buffer.readSafeInteger()
+    const path = buffer.readString()
+    const type = buffer.readString()
     const isDefined = buffer.readUint8() === 1
     const oldestRevision = buffer.readVarint()
     const hash = buffer.readInt32()

@@ -216,7 +216,8 @@ export class ResourceTable {
    * @param isShort whether memory is low: idle resources are then passivated even if they are regularly used.
    */
   *countMemory(isShort: boolean, visit?: AccountVisitor): MemoryCount {
-    let [loadedBytes, tableBytes] = [0, 0]
+    let loadedBytes = 0
+    let tableBytes = 0
     for (const resource of this.byId.values()) {
       if (isShort && this.schedule.endRegularUse(resource)) this.passivate(resource)
       const { executor, path, passivated, users } = resource

@@ -8,7 +8,8 @@ export class RevisionCounts {
   private readonly versions = new Map<string, Map<number, number>>()
 
   count({ type, isDefined, oldestRevision }: ManagedResource, change: 1 | -1): void {
-    const [key, byType] = [type.type, isDefined ? this.versions : this.counts]
+    const key = type.type
+    const byType = isDefined ? this.versions : this.counts
     const counts = byType.get(key) ?? new Map<number, number>()
     byType.set(key, counts.set(oldestRevision, (counts.get(oldestRevision) ?? 0) + change))
   }

@@ -481,7 +481,8 @@ export abstract class MapResource<K, V> extends Resource {
     options?: ListenerOptions,
   ): Promise<Listener> {
     checkListening('onChange', listener, options)
-    const [counter, decoder] = [new ChangeCounter(), new ValueDecoder(this, options)]
+    const counter = new ChangeCounter()
+    const decoder = new ValueDecoder(this, options)
     const tell = (published: PublishedChange): void => {
       if (!includes(published)) return undefined
       const change = this.decodeChange(decoder, published, counter.count(published[1]))

@@ -72,7 +72,8 @@ export class SortedMapStateMachine extends MapStateMachine {
     maxCount: number,
   ): { entries: [string, StoredValue][]; hasMore: boolean } {
     const entries: [string, StoredValue][] = []
-    let [count, bytes] = [0, 0]
+    let count = 0
+    let bytes = 0
     for (const entry of this.values.inRange(from, to, reverse)) {
       if (count >= maxCount || entries.length >= maxStepEntries || bytes >= maxStepBytes) return { entries, hasMore: true }
       entries.push(entry)

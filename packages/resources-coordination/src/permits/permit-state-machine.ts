@@ -309,7 +309,11 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
   private index(request: Request): void {
     const key = this.keyOf(request.data)
     let queue = this.queues.get(key)
-    if (queue === undefined) this.queues.set(key, (queue = { holders: new Map(), waiters: new Map(), taken: 0 }))
+    if (queue === undefined) {
+      queue = { holders: new Map(), waiters: new Map(), taken: 0 }
+      this.queues.set(key, queue)
+    }
+
     if (request.isHeld) {
       this.held.set(request.token, request)
       queue.holders.set(request.token, request)

@@ -228,6 +228,7 @@ export class SegmentedLog implements Log {
   }
 
   close(): Promise<void> {
-    return (this.closing ??= this.queue.close().finally(() => this.files.close()))
+    this.closing ??= this.queue.close().finally(() => this.files.close())
+    return this.closing
   }
 }

@@ -35,7 +35,8 @@ export function readBootstrap(input: HeapBuffer): BootstrapRecord | undefined {
   const members: InitialMember[] = []
   for (let count = input.readUint16(); count > 0; count--)
     members.push({ id: input.readUint32(), incarnation: input.readString() })
-  const [bootstrappedAt, restoredAtIndex] = [input.readSafeInteger(), input.readSafeInteger()]
+  const bootstrappedAt = input.readSafeInteger()
+  const restoredAtIndex = input.readSafeInteger()
   if (clusterId === '') return undefined
   return {
     clusterId,

@@ -77,7 +77,8 @@ export class LockLease implements FileLease {
 
   /** Rewrites the first byte to change the modification time. Unlike `utimes`, that works on mounts that map file owners. */
   private async touch(): Promise<void> {
-    const [monotonic, wall] = [this.system.monotonic(), this.system.wall()]
+    const monotonic = this.system.monotonic()
+    const wall = this.system.wall()
     const file = await open(this.path, 'r+')
     try {
       const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(Buffer.byteLength(this.text) + 1), position: 0 })

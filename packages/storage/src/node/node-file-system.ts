@@ -25,7 +25,8 @@ const readAsync = promisify(readFile)
 const fillBytes = 1024 * 1024
 
 /** Permissions for new folders and files: only the user of this process has access. Existing ones keep their permissions. */
-const [directoryMode, fileMode] = [0o700, 0o600]
+const directoryMode = 0o700
+const fileMode = 0o600
 
 /** The file system of Node.js. Writes run on the event loop, into the system's cache. Everything else runs in the thread pool. */
 export class NodeFileSystem implements FileSystem {

@@ -16,7 +16,8 @@ export function encodeFailure(reason: FailureReason, text: string): Uint8Array {
  * that is too large has its own code, because a repeated request would fail again.
  */
 export function decodeFailure(body: Uint8Array): TransportError {
-  const [reason, text] = [body[0], new TextDecoder().decode(body.subarray(1))]
+  const reason = body[0]
+  const text = new TextDecoder().decode(body.subarray(1))
   return new TransportError(
     reason === FailureReason.responseTooLarge ? 'COPYCAT_TRANSPORT_FRAME_TOO_LARGE' : 'COPYCAT_TRANSPORT_REMOTE_FAILURE',
     `the request failed on the other side: ${text}`,

@@ -82,7 +82,8 @@ export class FrameDecoder {
     this.stopped = true
     this.partial = undefined
     this.partialLength = 0
-    this.undelivered = this.rest = undefined
+    this.undelivered = undefined
+    this.rest = undefined
   }
 
   /** Call this from the sink to hold back further frames until {@link resume}. Do not call {@link decode} meanwhile. */
@@ -97,7 +98,8 @@ export class FrameDecoder {
   resume(): void {
     const { undelivered, rest } = this
     this.paused = false
-    this.undelivered = this.rest = undefined
+    this.undelivered = undefined
+    this.rest = undefined
     if (undelivered !== undefined) this.deliverFrames(undelivered)
     if (rest === undefined || this.stopped) return
     if (this.paused) this.rest = rest

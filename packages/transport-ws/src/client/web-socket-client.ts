@@ -58,7 +58,8 @@ export class WebSocketClient implements Transport {
         'is required because this environment has no WebSocket. On Node.js 20, use WebSocketTransport instead',
       )
     }
-    const [scheme, urlPath] = [secure ? 'wss' : 'ws', resolvePath(path)]
+    const scheme = secure ? 'wss' : 'ws'
+    const urlPath = resolvePath(path)
     this.#dialer = new StreamDialer(wsTransportName, dialOptions, browserMac)
     const { context } = this.#dialer.options
     this.#open = (place) => new StandardSocket(new WebSocketClass(`${scheme}://${place}${urlPath}`), place, context)

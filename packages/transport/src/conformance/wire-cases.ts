@@ -45,7 +45,8 @@ export const wireCases: readonly TransportCase[] = [
     'garbage on an open connection ends it with a reason, and settles pending requests',
     async ({ client, server, relay }) => {
       server.handle(1, () => {})
-      const [closed, closedThere] = [closing(client), closing(server)]
+      const closed = closing(client)
+      const closedThere = closing(server)
       const open = rejectsWith(client.request(1, [], { timeout: Infinity }), 'COPYCAT_TRANSPORT_CONNECTION_CLOSED', 'unknown')
       relay.inject('to-server', garbage)
       await open

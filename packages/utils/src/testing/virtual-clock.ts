@@ -39,7 +39,8 @@ export abstract class VirtualClock {
   }
 
   protected countDueBy(time: number): number {
-    let [low, high] = [0, this.timers.length]
+    let low = 0
+    let high = this.timers.length
     while (low < high) {
       const middle = (low + high) >>> 1
       if (this.timers[middle]!.at <= time) low = middle + 1
