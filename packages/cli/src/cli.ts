@@ -101,6 +101,7 @@ export class Cli {
       return await this.wait(what, change)
     } catch (error) {
       if (!CopycatError.is(error) || error.outcome === 'not-applied') throw error
+
       const text = `${failureText(error)} The change may have taken effect.`
       throw new CommandFailure(text, ExitCode.unknown, { cause: error })
     }
@@ -109,9 +110,11 @@ export class Cli {
   /** Asks for confirmation before an irreversible action. */
   async confirm(warning: string, isConfirmed: boolean | undefined): Promise<void> {
     if (isConfirmed === true) return
+
     const { terminal } = this
     this.notify(warning)
     if (!terminal.isInteractive) throw new CommandFailure('Nothing was changed. Add --yes if this is what you want.')
+
     const answer = await terminal.ask('Type yes to continue: ')
     if (answer.trim().toLowerCase() !== 'yes') throw new CommandFailure('Nothing was changed.')
   }
@@ -120,11 +123,13 @@ export class Cli {
   async useClients<T>(use: (clients: ClusterClients) => Promise<T>): Promise<T> {
     await using clients = new ClusterClients(await openConnection(this.options, this.terminal.env), this.terminal.env)
     this.origin = clients.origin
+
     const reason = await clients.unreachableReason()
     if (reason !== undefined) {
       this.nameCluster()
       throw new CommandFailure(`The cluster cannot be reached because ${reason}.`)
     }
+
     try {
       return await use(clients)
     } catch (error) {
@@ -137,6 +142,7 @@ export class Cli {
   /** Says, once, which cluster the command is talking to and why. A cluster that does not answer is often the wrong one. */
   nameCluster(): void {
     if (this.origin === undefined || this.hasNamedCluster) return
+
     this.hasNamedCluster = true
     this.notify(`This command is using ${this.origin}.`)
   }

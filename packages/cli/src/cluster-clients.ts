@@ -30,6 +30,7 @@ export class ClusterClients implements AsyncDisposable {
     this.connection = connection
     this.secrets = secrets
     this.origin = origin
+
     const user = env['SUDO_USER'] ?? env['USER'] ?? env['USERNAME']
     this.name = claimedName(`copycat ${user === undefined ? '' : `${user}@`}${hostname()}/${process.pid}`)
   }

@@ -12,8 +12,10 @@ export function completionsOf(program: Command): Completions {
     const options = [...help.visibleOptions(command), ...(command === program ? [] : help.visibleOptions(program))]
     const flags = options.flatMap(({ long }) => (long === undefined || long === null ? [] : [long]))
     words.set(path, [...new Set([...commands.map((each) => each.name()), ...flags])])
+
     for (const each of commands) if (each.name() !== 'help') add(each, path === '' ? each.name() : `${path} ${each.name()}`)
   }
+
   add(program, '')
   return words
 }

@@ -88,15 +88,18 @@ export async function openConnection(options: ConnectionOptions, env: Environmen
   const path = given.dataDir === undefined ? findLocalDirectory() : resolve(given.dataDir)
   const local = given.members === undefined ? readLocalCluster(path) : undefined
   const directory = local && new SharedDirectory(path)
+
   const settings = { ...local, ...given }
   const { members = [directory === undefined ? defaultMember : localMember(directory.listening?.port)], clusterId } = settings
   const secrets = secretsOf(settings)
+
   const inner = await createTransport(await transportModule(options), {
     ...(secrets !== undefined && { secrets }),
     ...(options.tls === true && { tls: tlsOptions(options) }),
     logger: silentLogger,
   })
   const transport = directory === undefined ? inner : new LocalClusterTransport(directory, inner)
+
   const connection = { members, transport, ...(clusterId !== undefined && { clusterId }) }
   return { connection, secrets, origin: originOf(given, path, local !== undefined), directory }
 }
@@ -107,6 +110,7 @@ export async function openConnection(options: ConnectionOptions, env: Environmen
  */
 export async function transportModule({ transport }: ConnectionOptions): Promise<URL | undefined> {
   if (transport === undefined) return undefined
+
   const { resolve: resolveImport } = await import('import-meta-resolve')
   try {
     if (statSync(transport, { throwIfNoEntry: false })?.isFile() === true) return pathToFileURL(transport)
@@ -126,8 +130,10 @@ function originOf({ members, sources, dataDir, stored }: Settings, path: string,
     const source = sources.members === 'members' ? '--members' : sources.members
     return `the cluster at ${members.map(formatAddress).join(', ')}, as set by ${source}`
   }
+
   const unset = 'neither --members nor COPYCAT_MEMBERS is set'
   if (hasLocalCluster) return `the local cluster in ${path}, because ${unset}`
+
   const searched = dataDir === undefined ? path : `${path} (${sources.dataDir === 'dataDir' ? '--data-dir' : sources.dataDir})`
   return `the default address ${defaultMember}, because ${unset} and there is no local cluster in ${searched}`
 }

@@ -54,25 +54,30 @@ export interface ClusterStatus {
 /** Derives the status of the cluster from the members' reports, and from which members did not answer. */
 export function diagnose(asked: readonly MemberReportResult[]): ClusterStatus {
   if (asked.every(({ error }) => CopycatError.is(error, 'COPYCAT_TRANSPORT_CONNECT_FAILED'))) return noCluster(asked)
+
   // A member may have been asked at two addresses.
   const reports = new Map(asked.flatMap(({ report }) => (report === undefined ? [] : [[report.memberId, report] as const])))
   const newest = [...reports.values()].sort((a, b) => (a.term === b.term ? b.commitIndex - a.commitIndex : b.term - a.term))
   const members = newest.find((report) => report.members.length > 0)?.members ?? []
+
   const unreached = asked
     .filter(({ report }) => report === undefined)
     .map(({ address, error }) => ({ address, error, member: memberAt(address, members) }))
     .filter(({ member }) => member === undefined || !reports.has(member.id))
   // Unreachable addresses that belong to no current member: `--members` may still list a member that was removed.
   const outdated = unreached.filter(({ member }) => member === undefined && members.length > 0)
+
   const leadership = leadershipOf(newest)
   const silent = unreached
     .filter((one) => !outdated.includes(one))
     .map((one) => ({ ...one, ...clusterViewOf(one.member, newest, leadership) }))
   const votes = votesOf(members, reports, silent)
+
   const commitIndex = Math.max(0, ...newest.map((report) => report.commitIndex))
   const told = newest.flatMap(({ health }) => health.revisions ?? []).sort((a, b) => b.oldest - a.oldest)
   const revisions = [...new Map(told.map((status) => [status.type, status])).values()]
   const [clusterId, otherId] = new Set(asked.flatMap(({ report }) => report?.clusterId ?? []))
+
   return {
     ...leadership,
     ...(clusterId !== undefined && otherId === undefined && { clusterId }),
@@ -152,11 +157,13 @@ function summaryOf(
     const margin = answering === needed ? ' It cannot afford to lose a member.' : ''
     return `The cluster can accept writes. Member ${leader} is the leader in term ${term}.${margin}`
   }
+
   if (all === 0) return 'No member that knows the cluster is responding, so it is unknown whether the cluster can accept writes.'
   if (answering < needed)
     return `The cluster cannot accept writes: it needs ${needed} of its ${all} voters, but ${answering} of them can be reached.`
   if (leader === undefined)
     return `The cluster cannot accept writes: it has no leader, although ${answering} voters are responding.`
+
   const { health } = reports.find(({ memberId }) => memberId === leader) ?? {}
   const codes = new Set(health?.problems.map(({ code }) => code))
   if (health?.isReady === true && codes.has('COPYCAT_QUOTA') && !codes.has('COPYCAT_OVERLOADED'))
@@ -168,6 +175,7 @@ function summaryOf(
 function singleVoterNote(members: readonly ClusterMember[]): string {
   const [voter, other] = members.filter(({ type }) => type === 'voter')
   if (voter === undefined || other !== undefined || members.length === 1) return ''
+
   return (
     ` Member ${voter.id} is the only voter, since a second member doesn't vote until a third has caught up. Until then, losing `
     + 'its disk takes `copycat recover` on a learner, and can lose the last writes.'
@@ -233,6 +241,7 @@ function severalClusters(asked: readonly MemberReportResult[]): ClusterProblem[]
   for (const { address, report: { clusterId } = {} } of asked)
     if (clusterId !== undefined) clusters.set(clusterId, [...(clusters.get(clusterId) ?? []), formatAddress(address)])
   if (clusters.size < 2) return []
+
   const places = Array.from(clusters, ([id, addresses]) => `${id} at ${addresses.join(' and ')}`)
   const advice =
     'First check that all these addresses are meant to be one cluster. If they are, stop your applications and take a backup '
@@ -244,11 +253,13 @@ function silence({ address, error, member, isReached }: Silent): ClusterProblem 
   const code = CopycatError.is(error) ? error.code : 'COPYCAT_NO_RESPONSE'
   const who = member === undefined ? formatAddress(address) : `member ${member.id}`
   const reason = error?.message ?? 'reason unknown'
+
   if (isReached === undefined) return withAdvice({ code, message: `${who} is not responding: ${reason}` })
   if (!isReached) {
     const message = `neither this command nor the cluster can reach ${who}: ${reason}`
     return { ...withAdvice({ code: 'COPYCAT_MEMBER_MISSING', message }), code }
   }
+
   const advice = 'This is normal through a port forward. To see its health too, run the command on one of the members.'
   return { code, message: `this command cannot reach ${who}, but the cluster can: ${reason}`, advice }
 }
@@ -269,11 +280,13 @@ function reportedProblems(reports: readonly MemberReport[], silent: readonly Sil
       const { code, message } = problem
       if (code === 'COPYCAT_NO_LEADER' && votes.answering < votes.needed) continue
       if (silent.some(({ member, isReached }) => isReached !== true && isAboutMissing(problem, member))) continue
+
       const known = said.get(message)
       if (known === undefined) said.set(message, { problem, by: [memberId] })
       else known.by.push(memberId)
     }
   }
+
   return [...said.values()].map(({ problem, by }) => {
     const ids = new Intl.ListFormat('en-GB').format(by.sort((a, b) => a - b).map(String))
     const who = by.length === 1 ? `member ${ids} says` : `members ${ids} say`

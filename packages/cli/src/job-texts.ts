@@ -66,6 +66,7 @@ export function jobText(job: ListedJob): string {
     schedule: job.schedule?.name,
     trace: job.traceContext,
   }
+
   const value = (each: unknown): string[] => (each === undefined ? [] : formatValue(each, maxLength.value, 2).split('\n'))
   const sections = {
     Data: value(job.data),
@@ -77,6 +78,7 @@ export function jobText(job: ListedJob): string {
     Result: value(job.result),
     Error: errorChainOf(job.error).flatMap((each, depth) => `${depth > 0 ? 'Caused by ' : ''}${stackOf(each)}`.split('\n')),
   }
+
   return [
     ...Object.entries(facts).flatMap(([name, fact]) => (fact === undefined ? [] : [`${name.padEnd(10)}${fact}`])),
     ...Object.entries(sections).flatMap(([head, lines]) =>

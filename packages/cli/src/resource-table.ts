@@ -25,6 +25,7 @@ export function memoryText({ usedBytes, quotaBytes, isOverQuota, resources }: Me
   const alarm = isOverQuota ? ' All resources are over quota.' : ''
   const total = `The state uses ${bytesText(usedBytes)} of ${bytesText(quotaBytes)} (${percent(usedBytes)} %).${alarm}\n`
   if (resources.length === 0) return `${total}No resource uses 1 % or more.\n`
+
   const rows = resources.map((resource) => [
     resource.path === '' ? '(table of resources)' : resource.path,
     sizeText(resource),
@@ -57,6 +58,7 @@ function stateText({ counts, users = [], isOverQuota }: ResourceStatus): string 
       ? []
       : [`${verb} by ${names.slice(0, maxNamed).join(', ')}${names.length > maxNamed ? ', ...' : ''}`]
   }
+
   // `OVER QUOTA` comes first, because a narrow terminal cuts off the end of the cell.
   return [...(isOverQuota ? [overQuota] : []), ...state, ...named('holder', 'held'), ...named('worker', 'taken')].join(', ')
 }

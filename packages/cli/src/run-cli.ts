@@ -49,6 +49,7 @@ export async function runCli(args: readonly string[], rawTerminal: Terminal): Pr
   const terminal = escapingTerminal(rawTerminal)
   const program = new Command('copycat')
   const cli = new Cli(program, terminal)
+
   program
     .description('Administers a Copycat cluster.')
     .version(manifest.version)
@@ -68,16 +69,19 @@ export async function runCli(args: readonly string[], rawTerminal: Terminal): Pr
     .showHelpAfterError('Add --help for usage.')
     .addHelpText('after', exitCodesHelp)
     .exitOverride()
+
   addConnectionOptions(program)
   for (const [group, adders] of Object.entries(commands)) {
     program.commandsGroup(group)
     for (const add of adders) add(program, cli)
   }
+
   try {
     await program.parseAsync(withLimitedClient(args), { from: 'user' })
     return cli.exitCode
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? ExitCode.done : ExitCode.usage
+
     terminal.writeError(paragraph(failureText(error), 'copycat: ', terminal.columns))
     if (cli.options.verbose === true) terminal.writeError(`${inspect(error)}\n`)
     return error instanceof CommandFailure ? error.exitCode : ExitCode.failed

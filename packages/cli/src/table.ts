@@ -12,10 +12,12 @@ const quantity = /^(\d[\d.]*( \w+)?)?$/
  */
 export function table(head: readonly string[], rows: readonly (readonly (string | number)[])[], columns?: number): string {
   const texts = [head, ...rows].map((row) => row.map((text) => escapeControls(String(text))))
+
   // No spread into `Math.max`: very many rows would overflow the stack.
   const widths = head.map((_, at) => texts.reduce((widest, row) => Math.max(widest, row[at]!.length), 0))
   const isNumeric = head.map((_, at) => rows.length > 0 && rows.every((row) => quantity.test(String(row[at]))))
   if (columns !== undefined) shrink(widths, isNumeric, columns)
+
   return texts
     .map((row) => row.map((text, at) => cell(text, widths[at]!, isNumeric[at]!)).join(gap))
     .map((line) => `${line.trimEnd()}\n`)

@@ -13,6 +13,7 @@ function placeholder(error: unknown, bytes: Uint8Array): object {
 export class TolerantSerializer extends Serializer {
   override readObject<T = unknown>(input: Uint8Array | Parameters<Serializer['readObject']>[0], start?: number, end?: number): T {
     if (!(input instanceof Uint8Array)) return super.readObject(input)
+
     try {
       return super.readObject(input, start, end)
     } catch (error) {

@@ -9,6 +9,7 @@ import { CommandFailure } from './failure.ts'
  */
 export function parseValue(text: string, isJson: boolean | undefined): unknown {
   if (isJson !== true) return text
+
   try {
     return JSON.parse(text)
   } catch (error) {

@@ -110,12 +110,15 @@ export class AdminClient extends ClusterAdmin implements AsyncDisposable {
       { members: true, transport: true, clusterId: checkClusterId, name: true, context: true, timeout: true },
       'new AdminClient(options)',
     )
+
     const { members, transport, context = new SystemContext(), timeout = 5_000 } = options
     if (!Array.isArray(members) || members.length === 0)
       throw new ConfigurationError('members', members, 'must list at least one address')
     checkDuration('timeout', timeout)
+
     this.name = options.name ?? claimedName(context.processName?.() ?? '')
     checkClientName(this.name)
+
     this.configured = members.map((member) => parseAddress(member as MemberAddress))
     this.transport = transport
     this.clusterId = options.clusterId
@@ -177,6 +180,7 @@ export class AdminClient extends ClusterAdmin implements AsyncDisposable {
     for (;;) {
       const next = this.addresses.filter((address) => !asked.has(formatAddress(address)))
       if (next.length === 0) return Promise.all(asked.values())
+
       for (const address of next) asked.set(formatAddress(address), this.reportOf(address, dialTimeout))
       await Promise.all(asked.values())
     }
@@ -226,6 +230,7 @@ export class AdminClient extends ClusterAdmin implements AsyncDisposable {
     for (;;) {
       if (this.members.length === 0 || reasons.size > 0) await this.collectReports()
       const leader = this.members.find(({ id }) => id === this.leader)
+
       const ordered = [...this.addresses].sort((a, b) => Number(isSameAddress(b, leader)) - Number(isSameAddress(a, leader)))
       for (const address of ordered) {
         try {
@@ -237,18 +242,22 @@ export class AdminClient extends ClusterAdmin implements AsyncDisposable {
         } catch (error) {
           const isElsewhere = CopycatError.is(error) && /^COPYCAT_(NOT_LEADER|TRANSPORT_.*)$/.test(error.code)
           if (!isElsewhere || this.isClosed) throw error
+
           if (error.outcome !== 'not-applied') outcome = 'unknown'
           reasons.set(formatAddress(address), error)
         }
       }
+
       const isUnauthenticated = [...reasons.values()].every(({ code }) => code === 'COPYCAT_TRANSPORT_AUTHENTICATION')
       if (isUnauthenticated) throw [...reasons.values()][0]!
+
       if (this.context.monotonic() >= end) {
         const each = [...reasons].map(([address, { message }]) => `${address}: ${message}`).join('; ')
         const hasNoLeader = [...reasons.values()].some(({ code }) => code === 'COPYCAT_NOT_LEADER')
         const advice = hasNoLeader ? '. If a majority is gone for good, "Lost majority" in the manual says how to recover' : ''
         throw new TimeoutError(`no member completed the request within ${timeout} ms: ${each}${advice}`, { outcome })
       }
+
       await new Promise<void>((resolve) => void this.context.timer(this.context.monotonic() + askAgainMillis, resolve))
     }
   }
@@ -269,12 +278,15 @@ export class AdminClient extends ClusterAdmin implements AsyncDisposable {
 
   private async connect(address: Address, timeout: number = Math.min(this.timeout, quickDialMillis)): Promise<Connection> {
     if (this.isClosed) throw new ClosedError('the admin client was closed', { outcome: 'not-applied' })
+
     const key = formatAddress(address)
     const connected = this.connections.get(key)
     const known = await connected
     if (known?.isOpen === true) return known
+
     // Another call may have begun to connect meanwhile.
     if (this.connections.get(key) !== connected) return this.connect(address, timeout)
+
     const connecting = withoutAsyncContext(() => this.dial(address, timeout))
     this.connections.set(key, connecting)
     connecting.catch(() => this.connections.delete(key))
@@ -298,5 +310,6 @@ export class AdminClient extends ClusterAdmin implements AsyncDisposable {
 function checkFinite(name: string, value: unknown): void {
   if (typeof value === 'number' && !Number.isFinite(value)) throw new ConfigurationError(name, value, 'must be a finite number')
   if (typeof value !== 'object' || value === null) return
+
   for (const [key, part] of Object.entries(value)) checkFinite(Array.isArray(value) ? name : key, part)
 }

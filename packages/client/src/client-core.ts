@@ -83,6 +83,7 @@ export class ClientCore {
       interrupted: (connection, error) => this.connection.retry(connection, error),
       lost: (error) => this.expire(error),
     }
+
     this.limits = {
       context,
       aborts: new AbortListeners(logger),
@@ -99,6 +100,7 @@ export class ClientCore {
       isIdle: () => this.commands.isIdle && this.queries.isIdle,
       millisSinceLastAck: () => this.millisSinceLastAck,
     })
+
     this.commands = new CommandSender(this.senderOptions, this.senderEvents)
     this.queries = new QuerySender(this.senderOptions, this.senderEvents, this.commands)
     this.receiver = new EventReceiver(this.options, {
@@ -109,6 +111,7 @@ export class ClientCore {
       acknowledge: () => void this.sessionManager.renewNow(false),
       ended: (error) => this.expire(error),
     })
+
     this.connection = new ClusterConnection(this.options, {
       handshake: (connection) => this.handshake(connection),
       ready: (connection) => this.resume(connection),
@@ -354,6 +357,7 @@ export class ClientCore {
     })
     this.opening = opening
     try {
+
       await opening.step(async () => this.connection.start())
       await opening.succeeded
     } catch (error) {
@@ -374,10 +378,12 @@ export class ClientCore {
     const { current, unregistration } = this
     const { logger } = this.options
     if (unregistration !== undefined) return unregistration.send(connection)
+
     this.receiver.listen(connection, (error) => {
       logger.warn(`server ${connection.remoteAddress} sent events that cannot be decoded`, error)
       connection.close()
     })
+
     if (current === undefined || current.hasEnded) await this.sessionManager.register(connection)
     else await this.sessionManager.renew(connection, true)
   }
@@ -393,6 +399,7 @@ export class ClientCore {
     // The client was closed during the handshake.
     if (this.unregistration !== undefined) return this.unregistration.sendOrRetry(connection)
     if (current === undefined) return
+
     this.serving = connection
     // The client is closing: `stop` is about to unregister the session over this connection.
     if (this.isStopping && !this.isFinishingWrites) return
@@ -401,6 +408,7 @@ export class ClientCore {
       this.connection.retry(connection, new SessionExpiredError(`session ${current.id} has ended`))
       return
     }
+
     this.commands.resume(current.id, connection)
     this.queries.resume(current.id, connection)
     this.opening?.succeed()
@@ -417,10 +425,12 @@ export class ClientCore {
     const { current, serving, commands, queries } = this
     this.unregistration?.finish()
     if (current === undefined || current.hasEnded) return
+
     cover('raft-client.session-expired')
     // Settles the answers that wait for events.
     this.receiver.end()
     this.draining.forgetWork()
+
     const action = decideRecovery(this.options, { session: current.view, error })
     this.pause()
     if (action === 'close') {
@@ -434,11 +444,13 @@ export class ClientCore {
       this.commands = new CommandSender(this.senderOptions, this.senderEvents)
       this.queries = new QuerySender(this.senderOptions, this.senderEvents, this.commands, queries.seen)
     }
+
     current.end('EXPIRED')
     const reason = (outcome: 'unknown' | 'not-applied'): CopycatError =>
       new SessionExpiredError(error.message, { outcome, cause: error })
     queries.failAll(reason)
     commands.failAll(reason)
+
     if (action === 'close') {
       this.limits.deadlines.stop()
       this.draining.end()
@@ -457,22 +469,27 @@ export class ClientCore {
   private async stop(failure: Error | undefined): Promise<void> {
     if (this.isFinishingWrites) await this.draining.finishWrites(() => !this.isFinishingWrites || !this.commands.hasUnsettled)
     this.isFinishingWrites = false
+
     const { serving, current } = this
     this.sessionManager.stop()
     this.receiver.end()
     this.pause()
+
     this.failure = failure
     for (const sender of [this.commands, this.queries]) sender.failAll((outcome) => closedError(failure, outcome))
     this.limits.deadlines.stop()
+
     const isRegistered = current !== undefined && !current.hasEnded
     // Signal handlers and listeners before unregistering, which lets the cluster give the session's locks to other clients.
     this.draining.end()
     current?.end('CLOSED')
+
     if (isRegistered) {
       this.unregistration = new Unregistration(this.options, this.sessionManager, this.connection)
       if (serving !== undefined) this.unregistration.sendOrRetry(serving)
       await this.unregistration.done
     }
+
     this.connection.stop()
   }
 }

@@ -94,10 +94,12 @@ export class Draining {
     let isDone = false
     const end = (): void => {
       if (isDone) return
+
       isDone = true
       work.count -= 1
       if (this.channel.hasSubscribers) this.channel.publish({ work: end, isDone } satisfies WorkEvent)
     }
+
     work.count += 1
     if (this.channel.hasSubscribers) this.channel.publish({ work: end, isDone } satisfies WorkEvent)
     return end
@@ -117,8 +119,10 @@ export class Draining {
     const { context, logger, isOpen, isIdle, drainTimeout } = this.ports
     const { timeout = drainTimeout } = options
     checkDuration('timeout', timeout, { allowZero: true })
+
     const end = context.monotonic() + timeout
     this.begin()
+
     await this.waitUntil(end, (now) => {
       if (now >= end - Math.min(stopNotice, timeout / 2)) this.stop.abort()
       const hasWork = this.work.count + this.lastingWork.count > 0
@@ -142,16 +146,19 @@ export class Draining {
     let unanswered = 0
     let lastAckAge = 0
     this.deadline = Math.min(this.deadline, end)
+
     return new Promise((resolve) => {
       const check = (): void => {
         const now = context.monotonic()
         const present = millisSinceLastAck()
         unanswered = isIdle() || present < lastAckAge ? 0 : unanswered + 1
         lastAckAge = present
+
         if (unanswered > maxUnanswered) this.deadline = now
         if (isDone(now) || now >= this.deadline) resolve()
         else context.timer(now + drainInterval, check)
       }
+
       check()
     })
   }

@@ -9,6 +9,7 @@ export function errorForCaller(error: unknown, call: string): unknown {
   // Overload errors come by the thousand, just when the process can least afford to capture stack traces.
   if (!CopycatError.is(error) || error.code === 'COPYCAT_OVERLOADED') return error
   if (error.code !== 'COPYCAT_TIMEOUT') return copyError(error)
+
   // Calls may be nested. Replace the inner call's name in the message with the outer one, which the application knows.
   const reason = reasons.get(error) ?? error.message
   const named = copyError(error, { message: `${call}: ${reason}` })

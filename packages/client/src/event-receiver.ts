@@ -151,6 +151,7 @@ export class EventReceiver {
   start(session: SessionId, gapTimeout: number): void {
     const isAnother = this.binding > 0
     const { early } = this
+
     this.session = this.lastSession = session
     this.early = []
     this.binding = firstBinding
@@ -165,6 +166,7 @@ export class EventReceiver {
     this.batches = []
     this.eventsDone = 0
     this.isPaused = true
+
     if (isAnother) this.gapListeners.notify()
     for (const bytes of early) this.receive(bytes)
   }
@@ -198,6 +200,7 @@ export class EventReceiver {
           malformed(error)
         }
       })
+
     handle(MessageType.events, (bytes) => this.receive(bytes))
     handle(MessageType.sessionEnded, (bytes) => {
       const { session, error } = decodeSessionEnded(bytes)
@@ -253,12 +256,15 @@ export class EventReceiver {
     const session = eventsSession(bytes)
     if (this.session === 0 && session > this.lastSession && this.early.length < maxEarly) this.early.push(retainBytes(bytes))
     if (session !== 0 && session !== this.session) return
+
     const { binding, batches } = decodeEvents(retainBytes(bytes))
     if (binding !== this.binding) {
       cover('event-receiver.of-an-earlier-binding')
       return
     }
+
     for (const batch of batches) if (!this.take(batch)) break
+
     // With no request in flight, no response can precede these events, so deliver them in this turn of the event loop. This saves
     // one turn per lock handover.
     this.schedule(!this.ports.isAwaitingAnswers())
@@ -275,6 +281,7 @@ export class EventReceiver {
       this.isChained = true
       return true
     }
+
     if (events.length > 0 && previousIndex !== this.received) {
       if (this.isChained) {
         cover('event-receiver.hole')
@@ -284,8 +291,10 @@ export class EventReceiver {
       // Report a gap: the server knew this client's position and still skipped events, so it has dropped them.
       this.batches.push({ index: previousIndex, previousIndex: this.received, events: [] })
     }
+
     // Fault injection for the simulator: drops a single batch, which no real transport does.
     if (buggify('event-receiver.batch-is-lost') && this.isChained) return true
+
     this.isChained = true
     this.received = Math.max(index, this.received)
     this.batches.push(batch)
@@ -295,6 +304,7 @@ export class EventReceiver {
   /** Delivers in a later turn: by then the answers that arrived earlier are settled, and the code after their `await` has run. */
   private schedule(isSoon = false): void {
     if (this.isScheduled || this.isPaused || this.batches.length === 0) return
+
     this.isScheduled = true
     const begin = (): void => this.begin()
     if (isSoon) this.options.context.execute(begin)
@@ -310,6 +320,7 @@ export class EventReceiver {
     this.isScheduled = false
     const batch = this.batches[0]
     if (batch === undefined || this.isPaused) return
+
     const event = batch.events[this.eventsDone]
     this.ports.delivering(batch.index)
     if (event === undefined) {
@@ -322,6 +333,7 @@ export class EventReceiver {
       if (this.batches[0] !== batch) return
       this.eventsDone += 1
     }
+
     if (this.eventsDone < batch.events.length) this.deliverNext()
     else this.finish(batch)
   }
@@ -337,6 +349,7 @@ export class EventReceiver {
     this.batches.shift()
     this.eventsDone = 0
     this.delivered = Math.max(batch.index, this.delivered)
+
     const isSettled = this.release(this.delivered)
     if (this.batches.length === 0) this.acknowledgeIfDue()
     else if (isSettled) this.schedule()
@@ -350,6 +363,7 @@ export class EventReceiver {
       this.schedule()
       return
     }
+
     this.isScheduled = true
     this.hop(hops)
   }
@@ -368,6 +382,7 @@ export class EventReceiver {
   private release(index: LogIndex): boolean {
     const { held } = this
     if (held.length === 0) return false
+
     this.held = held.filter(({ eventIndex }) => eventIndex > index)
     for (const { eventIndex, settle } of held) if (eventIndex <= index) settle()
     return this.held.length < held.length
@@ -379,6 +394,7 @@ export class EventReceiver {
       || this.unacknowledgedBytes >= maxUnacknowledgedBytes
       || buggify('event-receiver.acknowledges-early')
     if (!isMuch || this.options.context.monotonic() - this.acknowledgedAt < acknowledgeInterval) return
+
     cover('event-receiver.acknowledges-early')
     this.ports.acknowledge()
   }
@@ -390,6 +406,7 @@ export class EventReceiver {
     this.timer = context.timer(context.monotonic() + this.gapTimeout, () => {
       this.timer = undefined
       if (this.expected <= this.received) return
+
       if (this.received === received) {
         cover('event-receiver.waits-for-long')
         this.ports.leave()

@@ -91,6 +91,7 @@ export class KeepAlive {
     this.timer?.cancel()
     // The next keep-alive is scheduled when this one is answered.
     if (this.isStopped || this.isSending) return
+
     this.timerAt = this.dueAt
     this.timer = this.context.timer(this.timerAt, () => {
       if (this.ports.age() >= this.interval || this.ports.hasUnacknowledged() || buggify('keep-alive.early')) this.now()
@@ -101,6 +102,7 @@ export class KeepAlive {
   /** Sends a keep-alive now, unless one is in flight. */
   now(): void {
     if (this.isStopped || this.isSending) return
+
     cover('keep-alive.sent')
     this.isSending = true
     void this.ports.send().then(() => {

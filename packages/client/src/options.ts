@@ -156,6 +156,7 @@ const table: OptionTable<RaftClientOptions> = {
  */
 export function resolveRaftClientOptions(options: RaftClientOptions): ResolvedRaftClientOptions {
   checkOptions(options, rulesOf(table), 'open(options)')
+
   const { context = new SystemContext() } = options
   const resolved = {
     ...defaultsOf(table),
@@ -166,6 +167,7 @@ export function resolveRaftClientOptions(options: RaftClientOptions): ResolvedRa
     ...definedOptions(options),
     logger: loggerOf(options.logger ?? warningLogger(), 'client', context),
   } as ResolvedRaftClientOptions
+
   const { members, transport, name, recovery, strategy, logger } = resolved
   if (!Array.isArray(members) || members.length === 0)
     throw new ConfigurationError('members', members, 'must list at least one server')
@@ -173,6 +175,7 @@ export function resolveRaftClientOptions(options: RaftClientOptions): ResolvedRa
   if (typeof transport !== 'object' || transport === null)
     throw new ConfigurationError('transport', transport, 'must be a Transport')
   checkClientName(name)
+
   return Object.freeze({
     ...resolved,
     recovery: typeof recovery === 'function' ? bindAsyncContext(recovery) : recovery,

@@ -169,6 +169,7 @@ export class SessionTracker implements RaftSessionSource {
     this.context = context
     this.listeners = listeners
     this.addHold = options.addHold
+
     this.suspendedBefore = context.suspended?.() ?? 0
     this.currentLease = this.newLease()
     this.watch()
@@ -215,6 +216,7 @@ export class SessionTracker implements RaftSessionSource {
   assess(): void {
     const suspensionReason = this.current === 'CONNECTED' ? this.suspensionReason() : undefined
     if (suspensionReason === undefined) return
+
     cover('raft-session.suspended')
     this.change('SUSPENDED', new SessionSuspendedError(`the cluster may have ended session ${this.id}: ${suspensionReason}`))
   }
@@ -223,8 +225,10 @@ export class SessionTracker implements RaftSessionSource {
   renew(sentAt: ClockReading): void {
     this.assess()
     if (this.hasEnded || sentAt.monotonic <= this.renewedAt.monotonic) return
+
     this.renewedAt = sentAt
     if (this.current !== 'SUSPENDED' || this.suspensionReason() !== undefined) return
+
     cover('raft-session.connected-again')
     this.currentLease = this.newLease()
     this.change('CONNECTED', undefined)
@@ -236,6 +240,7 @@ export class SessionTracker implements RaftSessionSource {
     // Listeners get `SUSPENDED`, if it is due, before the final state.
     this.assess()
     if (this.hasEnded) return
+
     this.timer?.cancel()
     this.change(
       state,
@@ -256,14 +261,18 @@ export class SessionTracker implements RaftSessionSource {
   private suspensionReason(): string | undefined {
     const now = instantOf(this.context)
     if (now.monotonic >= this.validUntil) return 'it was not renewed in time'
+
     const jump = now.wall - this.renewedAt.wall - (now.monotonic - this.renewedAt.monotonic)
     if (jump <= this.timeout * margin) return undefined
+
     const suspended = this.context.suspended?.()
     if (suspended === undefined)
       return `the wall clock jumped by ${Math.round(jump)} ms, which may mean that the machine was suspended`
+
     const sinceLast = suspended - this.suspendedBefore
     this.suspendedBefore = suspended
     if (sinceLast > (this.timeout * margin) / 2) return `the machine was suspended for ${Math.round(sinceLast)} ms`
+
     // The wall clock was adjusted, and the machine was not suspended. Shift the renewal time by the same amount.
     this.renewedAt = { monotonic: this.renewedAt.monotonic, wall: this.renewedAt.wall + jump }
     return undefined
@@ -277,6 +286,7 @@ export class SessionTracker implements RaftSessionSource {
     this.timer?.cancel()
     this.timer = this.context.timer(this.validUntil, () => {
       if (this.current !== 'CONNECTED') return
+
       this.assess()
       if (this.current === 'CONNECTED') this.watch()
     })
@@ -285,8 +295,10 @@ export class SessionTracker implements RaftSessionSource {
   private change(state: SessionState, reason: CopycatError | undefined): void {
     this.current = state
     if (reason !== undefined) this.currentLease.end(reason)
+
     this.pendingStates.push(state)
     if (this.isNotifying) return
+
     this.isNotifying = true
     for (let next = this.pendingStates.shift(); next !== undefined; next = this.pendingStates.shift()) this.listeners.notify(next)
     this.isNotifying = false

@@ -47,14 +47,17 @@ export function decideRecovery(
   loss: SessionLoss,
 ): RecoveryAction {
   if (typeof recovery !== 'function') return recovery
+
   try {
     const action: unknown = recovery(loss)
     if (action === 'close' || action === 'recover') return action
+
     logger.error("the recovery strategy returned neither 'close' nor 'recover'", action)
     // The strategy was an async function by mistake. Prevent an unhandled rejection of its promise.
     if (action instanceof Promise) action.catch(() => undefined)
   } catch (error) {
     logger.error('the recovery strategy threw an error', error)
   }
+
   return 'close'
 }

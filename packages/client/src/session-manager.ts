@@ -68,14 +68,17 @@ export class SessionManager {
     this.connection = connection
     this.receiver = receiver
     this.ports = ports
+
     this.stalls = new Listeners(listenerLogger(logger, context))
     this.states = new Listeners(listenerLogger(logger, context))
     this.states.add((state) => {
       if (state === 'SUSPENDED') this.keepAlive?.now()
     })
+
     // Rare checks are enough, and cheaper with thousands of clients.
     const stallInterval = Math.max(minStallInterval, stallThreshold / 4)
     this.stallWatch = new StallWatch(context, stallInterval, stallThreshold, (milliseconds) => this.stalled(milliseconds))
+
     this.nextKey = this.newKey()
   }
 
@@ -104,15 +107,18 @@ export class SessionManager {
       replacedKey: this.key,
       name: this.options.name,
     })
+
     const response = decodeRegisterResponse(
       decodeResponse(await connection.request(MessageType.register, [request], { timeout: requestTimeout })),
     )
     if (this.ports.isStopping()) return
+
     this.connection.learn(response)
     const events = {
       onReceive: (callback: (event: unknown) => void) => this.receiver.onEvent((bytes) => callback(serializer.readObject(bytes))),
       onGap: (callback: () => void) => this.receiver.onGap(callback),
     }
+
     const session = new SessionTracker({ id: response.session, timeout: response.timeout, sentAt }, events, {
       ...this.options,
       listeners: this.states,
@@ -121,6 +127,7 @@ export class SessionManager {
     this.current = session
     this.key = key
     if (previous === undefined && stallThreshold !== Infinity) this.stallWatch.start()
+
     const keepAlive: KeepAlive = new KeepAlive(context, session.timeout, {
       age: () => session.age,
       hasUnacknowledged: () => this.receiver.hasUnacknowledged,
@@ -128,8 +135,10 @@ export class SessionManager {
     })
     this.keepAlive = keepAlive
     keepAlive.start()
+
     this.receiver.start(response.session, this.responseTimeoutFor(session))
     if (previous === undefined) return
+
     this.ports.recovered(previous, session)
     // If the process was paused while the response was in flight, the session is already suspended and the listeners know it.
     if (session.isValid) this.states.notify('CONNECTED')
@@ -156,11 +165,13 @@ export class SessionManager {
       binding,
       key: this.key,
     }
+
     receiver.acknowledging(eventIndex)
     try {
       const { answer, sentAt } = await renewSession(connection, request, this.responseTimeoutFor(session, !binds), context)
       this.connection.learn(answer)
       if (session !== this.current) return
+
       this.renewed(sentAt)
       receiver.expect(answer.eventIndex)
     } catch (error) {
@@ -174,6 +185,7 @@ export class SessionManager {
   async renewNow(binds: boolean): Promise<void> {
     const serving = this.ports.serving()
     if (serving === undefined) return
+
     try {
       await this.renew(serving, binds)
     } catch (error) {
@@ -223,11 +235,13 @@ export class SessionManager {
   private stalled(milliseconds: number): void {
     const { current } = this
     if (current === undefined || current.hasEnded) return
+
     const { context, logger } = this.options
     const stall: ClientStall = { type: 'stalled', session: current.id, milliseconds, isValid: current.isValid }
     const fate = stall.isValid ? 'is still alive' : 'may have ended'
     const advice = 'Move blocking work to a worker thread, give the process more CPU, or raise sessionTimeout'
     logger.warn(`the event loop was blocked for ${Math.round(milliseconds)} ms; session ${current.id} ${fate}. ${advice}`)
+
     context.channel(clientChannel).publish(stall)
     this.stalls.notify(stall)
   }

@@ -55,8 +55,10 @@ export class StallWatch {
       const late = now - this.tickedAt - this.interval
       this.tickedAt = now
       this.wait()
+
       if (late >= this.threshold) this.longest = Math.max(this.longest, late)
       if (this.longest === 0 || now - this.reportedAt < reportInterval) return
+
       const { longest } = this
       this.longest = 0
       this.reportedAt = now

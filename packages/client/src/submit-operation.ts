@@ -23,9 +23,11 @@ export function submitOperation<R>(
   } catch (error) {
     return Promise.reject(error instanceof Error ? error : new Error(String(error)))
   }
+
   const type = operationTypeOf(operation as Operation<R>)
   const write = (out: BufferOutput): void => writeOperation(operation as Operation<R>, out, serializer)
   const decode = (bytes: Uint8Array | undefined): R => decodeResult<Operation<R>>(type, bytes, serializer)
+
   const call =
     operation instanceof Query
       ? client.submitQuery(write, decode, optionsOfQuery(operation, options))

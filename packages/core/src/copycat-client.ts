@@ -112,10 +112,12 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
    */
   async health(): Promise<Health> {
     if (this.parts === undefined || this.closing !== undefined) return this.healthWhileNotOpen()
+
     const problems: HealthProblem[] = []
     const failure = await this.resources
       .ping({ consistency: 'LINEARIZABLE', timeout: healthTimeout })
       .then(() => undefined, errorOf)
+
     const { session } = this
     // Date the problem from when the last acknowledged message was sent.
     const since = Math.floor(this.options.context.wall() - session.age)
@@ -124,6 +126,7 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
     if (isLive && session.state !== 'CONNECTED')
       problems.push({ code: `COPYCAT_SESSION_${session.state}`, message: `the session is ${session.state}`, since })
     const isReady = problems.length === 0
+
     // Resource types that some members still lack must not affect readiness: a rolling update continues only once this
     // process is ready.
     const { context } = this.options
@@ -131,6 +134,7 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
       const began = Math.floor(context.wall() - (context.monotonic() - wait.since))
       problems.push({ code: 'COPYCAT_UNKNOWN_RESOURCE', message: wait.message, since: began })
     }
+
     return { isLive, isReady, canWrite: isReady, problems }
   }
 
@@ -146,6 +150,7 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
   drain(options?: ClientDrainOptions): Promise<void> {
     if (this.closing !== undefined) return this.closing
     if (this.parts === undefined) return this.close()
+
     const draining: Promise<void> = withoutAsyncContext(() =>
       this.client.drain(options).catch((error: unknown) => {
         // `drain` rejected its options as invalid, so the client is still open.
@@ -153,6 +158,7 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
         throw error
       }),
     )
+
     this.closing = draining
     this.changedAt = Math.floor(this.options.context.wall())
     return draining
@@ -162,6 +168,7 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
   close(failure?: Error): Promise<void> {
     if (this.closing === undefined) this.changedAt = Math.floor(this.options.context.wall())
     this.opening.abort()
+
     // The opening may still succeed, if the answer of the server has arrived already.
     this.closing = this.parts?.client.close(failure) ?? this.lifecycle.close(async () => this.parts?.client.close(failure))
     return this.closing
@@ -191,7 +198,9 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
       if (this.closing === undefined) throw cause
       throw new ClosedError('the client was closed before it finished opening', { outcome: 'not-applied', cause })
     })
+
     this.parts = { client, resources: new ResourceClient(client, serializer, listenerLogger(logger, context)) }
+
     client.onStateChange((state) => {
       const hasFailed = state === 'EXPIRED' && this.closing === undefined && !client.closing.aborted && !client.isOpen
       this.states.notify(state)
@@ -200,6 +209,7 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
           new SessionExpiredError("the session has ended, and the recovery option is 'close': open a new client"),
         )
     })
+
     this.states.notify(client.session.state)
   }
 
@@ -210,6 +220,7 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
     const problem = isStarting
       ? { code: 'COPYCAT_STARTING', message: 'the client is not open yet' }
       : { code: 'COPYCAT_CLOSED', message: isDraining ? 'the client is draining' : 'the client is closed' }
+
     return {
       isLive: isStarting || isDraining,
       isReady: false,

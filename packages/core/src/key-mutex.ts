@@ -20,10 +20,12 @@ export class KeyMutex {
     const begins = this.queues.get(key)
     let end!: () => void
     const ended = new Promise<void>((resolve) => (end = resolve))
+
     const line: Promise<void> = Promise.all([begins, ended]).then(() => {
       if (this.queues.get(key) === line) this.queues.delete(key)
     })
     this.queues.set(key, line)
+
     return { begins, end }
   }
 }

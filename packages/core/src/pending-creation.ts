@@ -55,8 +55,10 @@ export class PendingCreation {
   /** Does nothing if the creation has settled already. */
   settle(result: ResourceId | CopycatError): void {
     if (!this.isPending) return
+
     if (typeof result === 'number') this.id = result
     else this.failure = result
+
     this.listeners.notify()
     this.listeners.clear()
   }
@@ -77,12 +79,15 @@ export class PendingCreation {
   /** Resolves when the resource was created. Rejects as `waitUntilCreated` of `Resource` does. */
   async wait({ signal, timeout = Infinity }: CallOptions): Promise<void> {
     checkDuration('timeout', timeout, { allowInfinity: true })
+
     let stop = (): void => {}
     const settled = new Promise<void>((resolve, reject) => {
       const abort = (): void => reject(new AbortedError(this.reason, { outcome: 'not-applied', cause: signal?.reason }))
       const giveUp = (): void => reject(new TimeoutError(this.reason, { outcome: 'not-applied' }))
+
       if (!this.isPending) return resolve()
       if (signal?.aborted === true) return abort()
+
       const settling = this.listeners.add(resolve)
       const aborting = signal === undefined ? undefined : this.events.onAbort(signal, abort)
       const timer = timeout === Infinity ? undefined : this.client.after(timeout, giveUp)
@@ -92,6 +97,7 @@ export class PendingCreation {
         timer?.cancel()
       }
     })
+
     await settled.finally(stop)
     if (this.failure !== undefined) throw this.failure
   }

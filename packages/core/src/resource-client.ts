@@ -50,6 +50,7 @@ export class ResourceClient {
   async exists(path: string, options?: ReadOptions): Promise<boolean> {
     checkResourcePath(path)
     checkOptions(options, readRules, 'exists(options)')
+
     const call = this.client.submitQuery(
       (out) => out.writeUint8(ManagerTag.exists).writeString(path),
       isTrue,
@@ -67,6 +68,7 @@ export class ResourceClient {
   async get<R extends Resource>(path: string, type: ResourceType<R>, options?: ReadOptions): Promise<R | undefined> {
     checkOptions(options, readRules, 'get(options)')
     checkResourceType(type, 'type')
+
     const creation = await namingCall('get', path, this.creationAt(path, options))
     return creation === undefined ? undefined : this.instance(path, type, idOf(creation, path, type))
   }
@@ -75,6 +77,7 @@ export class ResourceClient {
     checkResourcePath(path)
     checkOptions(options, callRules, 'create(options)')
     checkResourceType(type, 'type')
+
     return this.instance(path, type, await namingCall('create', path, this.creator.create(path, type, options ?? {})))
   }
 
@@ -86,6 +89,7 @@ export class ResourceClient {
   async delete(path: string, options?: DeleteOptions): Promise<boolean> {
     checkResourcePath(path)
     checkOptions(options, deleteRules, 'delete(options)')
+
     this.creator.cancel(path)
     const send = (): Promise<boolean> =>
       this.client.submitCommand(
@@ -102,6 +106,7 @@ export class ResourceClient {
   async keys(prefix = '', options?: ReadOptions): Promise<string[]> {
     checkPathPrefix(prefix)
     checkOptions(options, readRules, 'keys(options)')
+
     // The timeout is for all pages together.
     const all = withinLimit(limiterOf(this.client, this.events), options ?? {}, async (limited) => {
       const keys: string[] = []
@@ -113,10 +118,12 @@ export class ResourceClient {
           limited,
           pathsScope,
         )
+
         for (const key of page) keys.push(key)
         if (page.length < keysPerQuery) return keys
       }
     })
+
     return namingCall('keys', prefix === '' ? '/' : prefix, all)
   }
 

@@ -132,6 +132,7 @@ export class ResourceContext {
   ): Promise<R> {
     const { refusal } = this
     if (refusal !== undefined) return Promise.reject(refusal)
+
     const limits = this.callOptions(options)
     return this.events.copies.write([this.id], () => this.send(ManagerTag.command, write, decode, limits, operation, key), limits)
   }
@@ -174,6 +175,7 @@ export class ResourceContext {
         // quota frees up when the client acknowledges them, so retry.
         const isPassing = CopycatError.is(error, 'COPYCAT_QUOTA') && whileDraining && !isQuery
         if (!isPassing && !CopycatError.is(error, 'COPYCAT_OVERLOADED')) throw error
+
         await this.client.backoff()
         if (!isWanted()) throw error
       }
@@ -190,6 +192,7 @@ export class ResourceContext {
   async release(write: (out: BufferOutput) => void, options: CallOptions = {}): Promise<void> {
     // The resource was never created, so no request was sent and there is nothing to release.
     if (this.uncreated !== undefined) return
+
     const { signal, timeout = this.callTimeout } = options
     // Retries may continue long after the call has returned, so they must not keep its async context.
     const released = withoutAsyncContext(
@@ -204,6 +207,7 @@ export class ResourceContext {
             const message = `${this.unavailableReason} (no result within ${timeout} ms); the client keeps retrying`
             settle(() => reject(new TimeoutError(message, { outcome: 'unknown' })))
           }
+
           const aborting = signal === undefined || signal.aborted ? undefined : this.onAbort(signal, abort)
           const timer = timeout === Infinity ? undefined : this.after(timeout, giveUp)
           const settle = (how: () => void): void => {
@@ -212,6 +216,7 @@ export class ResourceContext {
             timer?.cancel()
             how()
           }
+
           if (signal?.aborted === true) abort()
           this.submitWithRetry(false, write, () => undefined, always, true).then(
             () => settle(resolve),
@@ -219,6 +224,7 @@ export class ResourceContext {
           )
         }),
     )
+
     await namingCall('release', this.path, released)
   }
 
@@ -304,6 +310,7 @@ export class ResourceContext {
   onGap(callback: () => void): Listener {
     const { uncreated, client } = this
     if (uncreated?.isPending !== true) return client.onGap(callback)
+
     const listeners = [uncreated.onSettled(() => client.onGap(callback)), uncreated.onSettled(() => void callback())]
     return listenerOf(() => listeners.forEach((listener) => listener.close()))
   }
@@ -331,10 +338,12 @@ export class ResourceContext {
   ): Promise<R> {
     const { refusal } = this
     if (refusal !== undefined) return Promise.reject(refusal)
+
     const writeAll = (out: BufferOutput): void => {
       writeOperationHeader(out, tag, this.id)
       write(out)
     }
+
     const { client } = this
     const scope = { resource: this.id, key }
     return namingCall(

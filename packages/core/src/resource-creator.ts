@@ -64,16 +64,19 @@ export class ResourceCreator {
     const key = type.type
     const deadline = client.monotonic() + (options.timeout ?? client.callTimeout)
     const inTimeLeft = (): CallOptions => ({ ...options, timeout: Math.max(1, deadline - client.monotonic()) })
+
     let result = await this.attempt(path, type, options)
     // All members have the type, and the leader is about to activate it in the log. That takes only one commit, so retry here.
     while (result === notActiveYet(key) && client.monotonic() < deadline) {
       await client.backoff()
       result = await this.attempt(path, type, inTimeLeft())
     }
+
     if (typeof result === 'number') {
       this.settle(key, path, result)
       return result
     }
+
     // Only a cluster answers this query. Elsewhere it rejects, and so does `create`, because no rolling update can add the type.
     await this.unavailableReasonFor(path, type, inTimeLeft())
     return this.postpone(path, type, result)
@@ -98,9 +101,11 @@ export class ResourceCreator {
       // An existing resource can still be opened by a read-only client, and while the cluster is over quota.
       const isRefused = CopycatError.is(error) && ['COPYCAT_FORBIDDEN', 'COPYCAT_QUOTA'].includes(error.code)
       if (isUnknown || isRefused) creation = await this.find(path, options)
+
       if (creation === undefined && isUnknown) return error.message
       if (creation === undefined) throw error
     }
+
     return idOf(creation, path, type)
   }
 
@@ -116,6 +121,7 @@ export class ResourceCreator {
   private postpone(path: string, type: ResourceType, unavailableReason: string): PendingCreation {
     const { client, events } = this
     if (!client.isOpen) throw closedBefore(path)
+
     cover('resource-creator.postponed')
     const key = type.type
     const known = this.pendingTypes.get(key)
@@ -125,10 +131,12 @@ export class ResourceCreator {
       since: client.monotonic(),
       unavailableReason,
     }
+
     const pending =
       pendingType.creations.get(path) ?? new PendingCreation(path, client, events, () => pendingType.unavailableReason)
     pendingType.creations.set(path, pending)
     this.pendingTypes.set(key, pendingType)
+
     if (known === undefined) void withoutAsyncContext(() => this.createWhenKnown(key, pendingType))
     return pending
   }
@@ -137,6 +145,7 @@ export class ResourceCreator {
   private async createWhenKnown(key: string, pendingType: PendingType): Promise<void> {
     const { client, events } = this
     const { creations } = pendingType
+
     for (let warnAt = 0; creations.size > 0 && client.isOpen;) {
       // Warn periodically: a type that is missing from `resources` by mistake never arrives, and an application that only listens
       // would see no error.
@@ -144,9 +153,11 @@ export class ResourceCreator {
         warnAt = client.monotonic() + warningInterval
         events.logger.warn([...creations.values()][0]!.reason)
       }
+
       await this.pause()
       for (const pending of creations.values()) if (!client.isOpen || !(await this.tryToCreate(key, pendingType, pending))) break
     }
+
     for (const path of creations.keys()) this.settle(key, path, closedBefore(path))
     this.pendingTypes.delete(key)
   }
@@ -157,6 +168,7 @@ export class ResourceCreator {
     try {
       const unavailableReason = await this.unavailableReasonFor(path, pendingType.type, {})
       if (!pending.isPending) return true
+
       const result = unavailableReason === '' ? await this.attempt(path, pendingType.type, {}) : unavailableReason
       if (typeof result === 'string') pendingType.unavailableReason = result
       else if (pending.isPending) {
@@ -175,6 +187,7 @@ export class ResourceCreator {
         this.settle(key, path, error)
       }
     }
+
     return !pending.isPending
   }
 
@@ -193,6 +206,7 @@ export class ResourceCreator {
         closing.close()
         resolve()
       }
+
       const timer = this.client.after(askInterval, end)
       const closing = this.events.onAbort(this.client.closing, end)
     })

@@ -51,6 +51,7 @@ export function lacksDefinition(type: ResourceType): boolean {
  */
 export function checkResourceType(type: unknown, option: string): asserts type is ResourceType {
   if (typeof type !== 'function') throw new ConfigurationError(option, type, 'must be a resource class, such as DistributedMap')
+
   const { name, type: wireName, stateMachine } = type as Partial<ResourceType>
   if (!isWireName(wireName)) {
     throw new ConfigurationError(`${option} ${name}.type`, wireName, 'must be 1 to 64 characters from a-z A-Z 0-9 . _ -')

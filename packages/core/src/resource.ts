@@ -249,6 +249,7 @@ export abstract class Resource {
     const context = this.#context
     const limits = { ...options, signal: options.signal ?? this.callDefaults.signal }
     if (request.isForWork !== true || !context.isCreationPending) return new EventWait(context, request, limits).run()
+
     // A call that waits for work, such as `take`, also waits for the resource to be created.
     const deadline = context.client.monotonic() + (limits.timeout ?? Infinity)
     return context.waitUntilCreated(definedOptions(limits) as CallOptions).then(() => {
@@ -391,6 +392,7 @@ function requirementsOf(
   inAdvance: Consistency | undefined,
 ): QueryRequirements | undefined {
   if (own === undefined && maxStaleness === undefined) return options
+
   const consistency = options?.consistency ?? strongestFirst.find((level) => level === own || level === inAdvance)
   if (consistency === undefined) return options
   return { ...options, consistency, ...(consistency === 'SERIALIZABLE' && maxStaleness !== undefined ? { maxStaleness } : {}) }

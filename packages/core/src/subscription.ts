@@ -73,11 +73,13 @@ export class Subscription {
   ): Promise<Listener> {
     checkOptions(options, listenerRules)
     const { onGap, onDelete, signal, timeout = Infinity } = options
+
     const subscription = new Subscription(ports, topic, bindAsyncContext(callback), {
       onGap: onGap && bindAsyncContext(onGap),
       onDelete: onDelete && bindAsyncContext(onDelete),
     })
     subscription.gaps = ports.context.onGap(() => subscription.renew())
+
     try {
       await subscription.subscribe({ timeout, ...(signal === undefined ? {} : { signal }) })
       return listenerOf(() => subscription.abandon(false))
@@ -96,6 +98,7 @@ export class Subscription {
       this.isKnown = true
       return Promise.resolve()
     }
+
     return this.ports.send(new Subscribe({ id: this.id, topic: this.topic }), this.startDelivery(), options)
   }
 
@@ -107,9 +110,11 @@ export class Subscription {
     this.isGap = true
     // The first `subscribe` is still in flight. It fails if it was sent in a session that has ended.
     if (!this.isKnown || this.pause !== undefined) return
+
     this.renewals += 1
     this.attempts += 1
     if (this.attempts <= quickRenewals) return this.subscribeAgain()
+
     // The cluster is over quota for the subscription, or for the event that confirms it. That may last, so call `onGap` now, and
     // again once the subscription is restored.
     const backoff = backoffDelay(this.attempts - quickRenewals - 1, minPause, maxPause)
@@ -117,6 +122,7 @@ export class Subscription {
       this.pause = undefined
       this.subscribeAgain()
     })
+
     if (this.attempts === quickRenewals + 1) this.notify(this.options.onGap)
   }
 
@@ -145,16 +151,20 @@ export class Subscription {
     const { renewals } = this
     let hasBegun = false
     let isDeleted = false
+
     const begin = (): void => {
       if (hasBegun || this.isClosed || renewals !== this.renewals) return
+
       hasBegun = true
       this.isKnown = true
       this.attempts = 0
+
       const { isGap } = this
       this.isGap = false
       if (isGap) this.notify(this.options.onGap)
       if (isDeleted) this.deleted()
     }
+
     const interest = { id: this.id, topic: this.topic }
     this.events?.close()
     this.events = this.ports.context.onEvent((event) => {
@@ -165,17 +175,21 @@ export class Subscription {
         isDeleted = true
         return hasBegun ? this.deleted() : undefined
       }
+
       // A listener may have closed this subscription.
       if (!hasBegun || this.isClosed) return undefined
       if (skipped.match(event) !== undefined) return this.notify(this.options.onGap)
+
       // Return the callback's result, so that the caller can handle a rejection if it is a promise.
       return isOnTopic(event, this.topic) ? this.callback(event) : undefined
     }, interest)
+
     return begin
   }
 
   private deleted(): void {
     if (this.isClosed) return
+
     // The cluster has removed the subscription with the resource.
     this.abandon(true)
     this.notify(this.options.onDelete)
@@ -187,6 +201,7 @@ export class Subscription {
    */
   private forbidden(): void {
     if (this.isClosed) return
+
     const { logger, path } = this.ports.context
     logger.warn(`a listener on '${path}' was closed because this client is no longer allowed to read the resource`)
     this.abandon(false)
@@ -196,6 +211,7 @@ export class Subscription {
   /** Calls the application's callback and logs what it throws. */
   private notify(callback: (() => void) | undefined): void {
     if (callback === undefined) return
+
     const listeners = new Listeners<void>(this.ports.context.logger)
     listeners.add(callback)
     listeners.notify()
@@ -203,10 +219,12 @@ export class Subscription {
 
   private abandon(isNone: boolean): void {
     if (this.isClosed) return
+
     this.isClosed = true
     this.events?.close()
     this.gaps?.close()
     this.pause?.cancel()
+
     // If this fails, the session has ended, and the subscription with it.
     if (!isNone) this.ports.submitWithRetry(new Unsubscribe(this.id), () => undefined).catch(() => undefined)
   }

@@ -136,11 +136,13 @@ export class CopiedEntries<K, V> {
     const before = this.byId.get(id)
     if (isStored(update)) this.versions.set(id, version)
     else this.versions.delete(id)
+
     if (after !== undefined) {
       this.byId.set(id, after)
       this.tableOf(after.lookupKey)?.set(String(after.lookupKey), after)
       return { type: before === undefined ? 'set' : 'update', before, after }
     }
+
     if (before === undefined) return undefined
     this.byId.delete(id)
     this.tableOf(before.lookupKey)?.delete(String(before.lookupKey))

@@ -129,6 +129,7 @@ export class CopySync<K, V> implements GroupedCopy {
     this.deletions = new Listeners(context.logger)
     if (onDelete !== undefined) this.deletions.add(onDelete)
     this.listeners = new Listeners(context.logger)
+
     this.attachments = withoutAsyncContext(() => [
       context.onGap(() => this.dropFeed()),
       context.onceCreated((id) => context.events.copies.add(id, this)),
@@ -141,6 +142,7 @@ export class CopySync<K, V> implements GroupedCopy {
    */
   static async open<K, V>(resource: Resource, source: CopySource<K, V>, options: LocalOptions = {}): Promise<CopySync<K, V>> {
     checkOptions(options, localRules, 'local(options)')
+
     const context = resource['~context']
     const sync = new CopySync(context, source, options)
     try {
@@ -150,6 +152,7 @@ export class CopySync<K, V> implements GroupedCopy {
       sync.close()
       throw error
     }
+
     sync.isOpen = true
     void withoutAsyncContext(() => sync.keepFresh())
     return sync
@@ -170,18 +173,22 @@ export class CopySync<K, V> implements GroupedCopy {
   refresh(options: CallOptions = {}): Promise<void> {
     const { client, path, callDefaults } = this.context
     const { signal, timeout = callDefaults.timeout ?? client.callTimeout } = options
+
     return withinLimit(this.context, { timeout, ...(signal && { signal }) }, async (limits, meanwhile) => {
       for (;;) {
         const failure = this.end ?? this.context.refusal
         if (failure !== undefined) throw failure
+
         if (this.feed?.isLoaded !== true)
           await meanwhile((this.loading ??= withoutAsyncContext(() => this.load().finally(() => (this.loading = undefined)))))
         if (this.isHeld) await meanwhile(new Promise<void>((resolve) => this.held.push(resolve)))
+
         const sentAt = client.monotonic()
         // Any linearizable query proves freshness. `exists` is the cheapest one that also checks the read permission.
         const scope = { resource: this.context.id }
         await client.submitQuery((out) => out.writeUint8(ManagerTag.exists).writeString(path), ignore, limits, scope)
         if (this.confirm(sentAt)) return
+
         await meanwhile(client.backoff())
       }
     })
@@ -199,6 +206,7 @@ export class CopySync<K, V> implements GroupedCopy {
     // Ignore events from before the subscription began: the state that is read afterwards includes them.
     if (feed?.subscription === undefined) return
     if (skipped.match(event) !== undefined) return this.dropFeed()
+
     const update = this.source.updateOf(event)
     if (update !== undefined) feed.pending.add(update)
   }
@@ -206,13 +214,16 @@ export class CopySync<K, V> implements GroupedCopy {
   prepare(): PreparedUpdates | undefined {
     const { feed, content } = this
     if (feed === undefined || !this.isHeld) return undefined
+
     const { state, pending } = feed
     feed.state = undefined
     feed.pending = new LatestUpdates()
+
     // The pages were read at different times. That is safe, because every key that changed meanwhile has its latest value in
     // `pending`.
     if (state !== undefined) for (const update of pending.all) state.add(update)
     const decoded = content.decode(state === undefined ? pending.all : content.differencesTo(state))
+
     let changes: EntryChange<K, V>[] = []
     return {
       apply: () => {
@@ -245,6 +256,7 @@ export class CopySync<K, V> implements GroupedCopy {
    */
   private confirm(sentAt: number): boolean {
     if (this.feed?.isLoaded !== true || this.isHeld || this.context.lease.signal.aborted) return false
+
     this.confirmedAt = Math.max(this.confirmedAt, sentAt)
     return true
   }
@@ -257,8 +269,10 @@ export class CopySync<K, V> implements GroupedCopy {
     const { copies } = this.context.events
     const feed: Feed<K, V> = { isLoaded: false, pending: new LatestUpdates() }
     this.feed = feed
+
     try {
       feed.subscription = await this.subscribe()
+
       const state = new LatestUpdates<K, V>()
       for await (const update of this.source.state(upToDate)) {
         if (this.feed !== feed) return
@@ -268,6 +282,7 @@ export class CopySync<K, V> implements GroupedCopy {
         if (!this.isOpen) this.content.apply(this.content.decode([update]))
       }
       if (this.feed !== feed || this.context.lease.signal.aborted) return
+
       if (feed.pending.all.length > 0) cover('copy-sync.changed-while-read')
       if (this.confirmedAt > -Infinity) cover('copy-sync.read-again')
       feed.state = state
@@ -312,6 +327,7 @@ export class CopySync<K, V> implements GroupedCopy {
 
   private deleted(): void {
     if (this.end !== undefined) return
+
     this.close(new ResourceDeletedError(this.context.path))
     this.deletions.notify()
   }
@@ -320,6 +336,7 @@ export class CopySync<K, V> implements GroupedCopy {
   private async keepFresh(): Promise<void> {
     const interval = Math.min(confirmationInterval, this.maxAge / 4)
     if (!this.hasState) await this.context.waitUntilCreated().catch((error: CopycatError) => this.notCreated(error))
+
     for (let wait = this.hasState ? interval : 0; this.end === undefined;) {
       await this.pause(wait)
       wait = await this.refresh({ timeout: Infinity }).then(
@@ -336,9 +353,11 @@ export class CopySync<K, V> implements GroupedCopy {
     const over = new Promise<void>((resolve) => {
       this.wake = resolve
     })
+
     const wake = (): void => this.wake?.()
     const timer = milliseconds === Infinity ? undefined : context.after(milliseconds, wake)
     const leaseEnd = context.lease.signal.aborted ? undefined : context.onLeaseEnd(wake)
+
     await over
     timer?.cancel()
     leaseEnd?.close()

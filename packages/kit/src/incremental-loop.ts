@@ -39,6 +39,7 @@ export class IncrementalLoop {
   /** Whether the loop must stop because its budget of steps is used up. If so, a timer resumes the loop with `session`. */
   shouldYield(session: SessionId = 0): boolean {
     if (this.executor!.consumeStep()) return false
+
     this.executor!.schedule(1, new this.type(session))
     return true
   }

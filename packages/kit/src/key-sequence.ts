@@ -31,6 +31,7 @@ export class KeySequence {
   get(ordinal: number): string | undefined {
     const chunk = this.chunks[this.chunkOf(ordinal)]
     if (chunk === undefined) return undefined
+
     const place = firstAbove(chunk.ordinals, ordinal - 1)
     return chunk.ordinals[place] === ordinal ? chunk.keys[place] : undefined
   }
@@ -42,6 +43,7 @@ export class KeySequence {
   append(ordinal: number, key: string): void {
     let last = this.chunks.at(-1)
     if (last === undefined || last.keys.length === maxChunkKeys) this.chunks.push((last = { ordinals: [], keys: [] }))
+
     last.ordinals.push(ordinal)
     last.keys.push(key)
     this.count += 1
@@ -52,11 +54,13 @@ export class KeySequence {
     const at = this.chunkOf(ordinal)
     const chunk = this.chunks[at]
     if (chunk === undefined) return this.append(ordinal, key)
+
     const { ordinals, keys } = chunk
     const place = firstAbove(ordinals, ordinal)
     ordinals.splice(place, 0, ordinal)
     keys.splice(place, 0, key)
     this.count += 1
+
     if (keys.length <= maxChunkKeys) return
     this.chunks.splice(at + 1, 0, { ordinals: ordinals.splice(maxChunkKeys / 2), keys: keys.splice(maxChunkKeys / 2) })
   }
@@ -66,8 +70,10 @@ export class KeySequence {
     const at = this.chunkOf(ordinal)
     const chunk = this.chunks[at]
     if (chunk === undefined) return
+
     const place = firstAbove(chunk.ordinals, ordinal - 1)
     if (chunk.ordinals[place] !== ordinal) return
+
     chunk.ordinals.splice(place, 1)
     chunk.keys.splice(place, 1)
     this.count -= 1

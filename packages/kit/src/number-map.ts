@@ -106,6 +106,7 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
 
   get(key: number, subkey: number = 0): V | undefined {
     if (this.count === 0) return undefined
+
     const leaf = this.leaves[this.leafIndex(key, subkey)]!
     const at = lowerBound(leaf, key, subkey)
     return isAt(leaf, at, key, subkey) ? leaf.values[at] : undefined
@@ -117,17 +118,21 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
    */
   set(key: number, value: V, subkey: number = 0): V | undefined {
     if (Number.isNaN(key) || Number.isNaN(subkey)) throw new RangeError('a key of a NumberMap must not be NaN')
+
     this.account(key, subkey, value, 1)
     if (this.leaves.length === 0) this.leaves.push({ keys: [], subkeys: [], values: [], epoch: this.epoch })
+
     const index = this.leafIndex(key, subkey)
     const leaf = this.writable(index)
     const at = lowerBound(leaf, key, subkey)
+
     if (isAt(leaf, at, key, subkey)) {
       const previous = leaf.values[at] as V
       this.account(key, subkey, previous, -1)
       leaf.values[at] = value
       return previous
     }
+
     // Adding 0 turns -0 into 0, so that the key is the same after a snapshot is restored.
     if (at === leaf.keys.length) {
       leaf.keys.push(key + 0)
@@ -138,6 +143,7 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
       leaf.subkeys.splice(at, 0, subkey + 0)
       leaf.values.splice(at, 0, value)
     }
+
     // Ascending keys are the common case: on an append, split off only the new entry, so that the old leaf stays full.
     if (leaf.keys.length > maxLeafLength)
       this.split(index, at === maxLeafLength && index === this.leaves.length - 1 ? at : maxLeafLength / 2)
@@ -147,12 +153,15 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
   /** @returns the value that was deleted, or undefined. */
   delete(key: number, subkey: number = 0): V | undefined {
     if (this.count === 0) return undefined
+
     const index = this.leafIndex(key, subkey)
     const at = lowerBound(this.leaves[index]!, key, subkey)
     if (!isAt(this.leaves[index]!, at, key, subkey)) return undefined
+
     const { keys, subkeys, values } = this.writable(index)
     const value = values[at] as V
     this.account(key, subkey, value, -1)
+
     if (at === 0) {
       keys.shift()
       subkeys.shift()
@@ -162,6 +171,7 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
       subkeys.splice(at, 1)
       values.splice(at, 1)
     }
+
     if (keys.length === 0) this.leaves.splice(index, 1)
     else if (!this.merge(index)) this.merge(index - 1)
     return value
@@ -185,6 +195,7 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
   /** The first entry after (`key`, `subkey`). */
   higher(key: number, subkey: number = Infinity): NumberEntry<V> | undefined {
     if (this.count === 0) return undefined
+
     const index = this.leafIndex(key, subkey)
     const leaf = this.leaves[index]!
     const at = lowerBound(leaf, key, subkey)
@@ -194,6 +205,7 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
   /** The last entry before (`key`, `subkey`). */
   lower(key: number, subkey: number = -Infinity): NumberEntry<V> | undefined {
     if (this.count === 0) return undefined
+
     const index = this.leafIndex(key, subkey)
     const at = lowerBound(this.leaves[index]!, key, subkey)
     if (at > 0) return this.entryAt(index, at - 1)
@@ -203,6 +215,7 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
   /** How many entries come before (`key`, `subkey`). It counts whole leaves, so it does not visit the entries. */
   countBefore(key: number, subkey: number = -Infinity): number {
     if (this.count === 0) return 0
+
     const index = this.leafIndex(key, subkey)
     let count = lowerBound(this.leaves[index]!, key, subkey)
     for (let before = 0; before < index; before++) count += this.leaves[before]!.keys.length
@@ -261,9 +274,11 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
   private leafIndex(key: number, subkey: number): number {
     const { leaves } = this
     let high = leaves.length - 1
+
     // Check the last and the first leaf before the binary search: queues are written at their end and read at their start.
     if (high === 0 || !beginsAfter(leaves[high]!, key, subkey)) return high
     if (beginsAfter(leaves[1]!, key, subkey)) return 0
+
     let low = 1
     while (low < high) {
       const middle = (low + high + 1) >>> 1
@@ -288,6 +303,7 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
     const leaf = this.leaves[index]!
     const { epoch } = this
     if (leaf.epoch === epoch) return leaf
+
     return (this.leaves[index] = { keys: leaf.keys.slice(), subkeys: leaf.subkeys.slice(), values: leaf.values.slice(), epoch })
   }
 
@@ -302,8 +318,10 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
    */
   private merge(index: number): boolean {
     if (index < 0 || index + 1 >= this.leaves.length) return false
+
     const next = this.leaves[index + 1]!
     if (this.leaves[index]!.keys.length + next.keys.length > mergeLength) return false
+
     const { keys, subkeys, values } = this.writable(index)
     keys.push(...next.keys)
     subkeys.push(...next.subkeys)
@@ -333,6 +351,7 @@ function lowerBound({ keys, subkeys }: Leaf<unknown>, key: number, subkey: numbe
   let low = 0
   let high = keys.length
   if (high === 0 || keys[high - 1]! < key) return high
+
   while (low < high) {
     const middle = (low + high) >>> 1
     if (keys[middle]! < key || (keys[middle] === key && subkeys[middle]! < subkey)) low = middle + 1
@@ -351,10 +370,12 @@ function* chunksOf<V>(leaves: readonly Leaf<V>[], field: FieldCodec<V>): Generat
       writeKey(out, subkeys[at]!)
       field.write(out, values[at] as V)
       if (out.position < chunkBytes) continue
+
       yield out.flip().readBytes(out.remaining)
       out = undefined
     }
   }
+
   if (out !== undefined) yield out.flip().readBytes(out.remaining)
 }
 

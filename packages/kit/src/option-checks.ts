@@ -15,6 +15,7 @@ export function checkClearOptions(
   const rules = { ...callRules, ...narrowing }
   checkOptions(options, rules, 'clear(options)')
   if (options === undefined) return
+
   for (const option of [...Object.keys(options), ...Object.keys(narrowing)]) {
     if (Object.hasOwn(callRules, option) || !(option in options) || Reflect.get(options, option) !== undefined) continue
     throw new ConfigurationError(

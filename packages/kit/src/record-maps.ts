@@ -19,6 +19,7 @@ export function versionedMapOf<T>(field: FieldCodec<T>, codec: Partial<ValueCode
 export function hashRecord(value: unknown): number {
   if (typeof value === 'string') return hashText(value, 8)
   if (typeof value !== 'object') return value === undefined ? 0 : hashNumber(Number(value))
+
   let hash = 0
   for (const name in value) {
     const part = hashRecord(value[name as never])

@@ -150,12 +150,15 @@ export class StoredValues implements Snapshottable {
       this.expire(key, commit)
       previous = undefined
     }
+
     const keepsTtl = previous !== undefined && retention.keepsTtl === true
     const previousExpiry = previous?.due === undefined ? undefined : previous
     const newExpiry = retention.ttl > 0 && !keepsTtl ? this.expiries.after(retention.ttl) : undefined
     const keptOwner = retention.keepsOwner === true ? previous?.owner : undefined
+
     if (previous !== undefined) this.disown(key, previous)
     if (previousExpiry !== undefined && !keepsTtl) this.expiries.remove(previousExpiry)
+
     const owner = keptOwner ?? (retention.isEphemeral ? session.id : 0)
     const ordinal = previous?.ordinal ?? this.append(key)
     this.values.set(key, entryOf({ value, version: index, ordinal, owner }, keepsTtl ? previousExpiry : newExpiry))
@@ -180,6 +183,7 @@ export class StoredValues implements Snapshottable {
   expire(key: string, position: Position): void {
     const stored = this.values.get(key)
     if (stored === undefined) return
+
     this.remove(key, stored)
     this.ended(key, stored, position)
   }
@@ -203,6 +207,7 @@ export class StoredValues implements Snapshottable {
     const keys = this.owned.get(id)
     if (keys?.size === 1) this.expire(keys.first!, position)
     else this.removeOrphans(id, position)
+
     if (this.owned.has(id)) this.endedOwners.add(id)
     return this.owned.has(id)
   }
@@ -263,6 +268,7 @@ export class StoredValues implements Snapshottable {
   *installInSlices(chunks: Iterable<Uint8Array>): SnapshotInstallation {
     for (const index of [this.owned, this.endedOwners, this.ordered, this.expiries]) index.clear()
     this.ownedBytes = 0
+
     yield* this.parts.installInSlices(chunks)
     yield* forEachInSlices(this.values, ([key, entry]) => {
       const { owner, ordinal } = entry
@@ -270,6 +276,7 @@ export class StoredValues implements Snapshottable {
       if (entry.due !== undefined) this.expiries.restore(ordinal, entry)
       if (owner !== 0) this.own(key, owner, ordinal)
     })
+
     for (const owner of this.owned.keys()) if (this.hasEnded(owner)) this.endedOwners.add(owner)
     yield* forEachInSlices(this.executor!.eachScheduled(), (timer) => {
       if (timer.operation instanceof Expire) this.expiries.timer = timer
@@ -311,11 +318,14 @@ export class StoredValues implements Snapshottable {
 
   private disown(key: string, { owner, ordinal }: StoredValue): void {
     if (owner === 0) return
+
     const keys = this.owned.get(owner)
     if (keys === undefined) return
+
     keys.remove(ordinal)
     this.ownedBytes -= tableBytes + memoryOf(key)
     if (keys.size > 0) return
+
     this.owned.delete(owner)
     this.endedOwners.delete(owner)
   }

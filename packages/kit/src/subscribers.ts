@@ -61,6 +61,7 @@ export class Subscribers implements Snapshottable {
   configure(executor: Executor, added: (index: LogIndex) => void = () => undefined): void {
     this.executor = executor
     this.loop.configure(executor)
+
     executor.register(Subscribe, ({ operation, session, index }) => {
       const { id, topic } = operation.input
       this.checkLimit(session.id, topic)
@@ -68,6 +69,7 @@ export class Subscribers implements Snapshottable {
       session.publish(subscribed.of(id))
       added(index)
     })
+
     executor.register(Unsubscribe, ({ operation, session }) => this.remove(session.id, operation.input))
   }
 
@@ -98,6 +100,7 @@ export class Subscribers implements Snapshottable {
   /** Adds the sessions that listen, and their number, to a summary. For `summarize` of the state machine. */
   summarize(summary: StateSummary = { counts: {} }): StateSummary {
     if (this.sizes.size === 0) return summary
+
     const { counts, users = [] } = summary
     return { counts: { ...counts, watchers: this.sizes.size }, users: [...users, ...usersOf('watcher', this.sizes.keys())] }
   }
@@ -120,8 +123,10 @@ export class Subscribers implements Snapshottable {
    */
   admits(topic: string | readonly string[] = ''): boolean {
     if (!this.has(topic)) return false
+
     const index = this.executor!.eventLimitReachedAt
     if (index === undefined) return true
+
     if (index !== this.gapIndex) this.publishGap()
     this.gapIndex = index
     return false
@@ -133,10 +138,12 @@ export class Subscribers implements Snapshottable {
    */
   publish(event: PublishedEvent<unknown>, topic: string | readonly string[] = ''): void {
     if (!this.admits(topic)) return
+
     const open = this.executor!.context.sessions
     const receivers = new Set(this.sessions.get('')?.keys())
     for (const each of typeof topic === 'string' ? [topic] : topic)
       for (const id of this.sessions.get(each)?.keys() ?? []) receivers.add(id)
+
     const [name, value] = event
     const plain = new SharedEvent(event)
     const named = new SharedEvent([name, value, topic] satisfies PublishedEvent<unknown>)
@@ -162,6 +169,7 @@ export class Subscribers implements Snapshottable {
   *installInSlices(chunks: Iterable<Uint8Array>): SnapshotInstallation {
     this.sizes.clear()
     this.sessions.clear()
+
     yield* this.subscriptions.installInSlices(chunks)
     yield* forEachInSlices(this.subscriptions.all(), (subscription) => this.index(subscription))
   }
@@ -194,10 +202,12 @@ export class Subscribers implements Snapshottable {
   private remove(session: SessionId, id: number): void {
     const subscription = this.subscriptions.get(session, id)
     if (subscription === undefined) return
+
     const { topic } = subscription
     this.subscriptions.delete(subscription)
     if (this.subscriptions.countOf(session) === 0) this.sizes.delete(session)
     else this.sizes.set(session, this.sizes.get(session)! - sizeOf(topic))
+
     const counts = this.sessions.get(topic)!
     const count = counts.get(session)! - 1
     if (count > 0) counts.set(session, count)

@@ -74,6 +74,7 @@ export class ValueDecoder {
     this.count += 1
     this.limit ??= new LogLimit(warningRate)
     if (this.limit.admit(this.origin.client.monotonic()) === undefined) return
+
     const name = typeof key === 'string' || typeof key === 'number' ? ` under ${formatValue(key, 100)}` : ''
     const what = `'${path}' has an undecodable ${bytes.length}-byte value${name}`
     this.origin.logger.warn(`${what}, which was skipped (${this.count} so far; see the onDecodeError option)`, error)

@@ -92,9 +92,11 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
     super()
     const defined = definedOptions(options)
     checkReplicaOptions(defined)
+
     this.context = defined.context ?? new SystemContext()
     this.changedAt = Math.round(this.context.wall())
     this.logger = loggerOf(defined.logger ?? warningLogger(), `member ${defined.memberId}`, this.context)
+
     const { recovery } = defined
     const named = {
       ...defined,
@@ -103,6 +105,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
     }
     this.#options = Object.freeze(named)
     this.startServer = named.thread === 'worker' ? inWorker(named, this.context, this.logger) : inThisThread(named)
+
     this.states = new Listeners(listenerLogger(this.logger, this.context))
     this.failures = new Listeners(listenerLogger(this.logger, this.context))
     this.lifecycle = new Lifecycle(`replica ${defined.memberId}`)
@@ -161,6 +164,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
       const isClosed = this.lifecycle.state === 'closed' || this.lifecycle.state === 'closing'
       if (!isClosed && this.openingServer !== undefined)
         return { ...(await this.openingServer.health()), isReady: false, canWrite: false }
+
       const isDraining = this.draining !== undefined && this.lifecycle.state === 'closing'
       const problem = isClosed
         ? { code: 'COPYCAT_CLOSED', message: isDraining ? 'the replica is draining' : 'the replica was closed' }
@@ -172,10 +176,13 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
         problems: [{ ...problem, since: this.changedAt }],
       }
     }
+
     const ofServer = await host.health()
     if (running === undefined) return ofServer
+
     const ended = this.sessionProblem(running.client)
     if (ended === undefined) return ofServer
+
     // With `recovery: 'close'`, an expired session makes the replica unusable for the application, so it must be restarted.
     const isLive = ofServer.isLive && running.client.isOpen
     return { ...ofServer, isLive, isReady: false, canWrite: false, problems: [ended, ...ofServer.problems] }
@@ -234,9 +241,11 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
     checkDuration('timeout', timeout, { allowZero: true })
     const transfer = Math.min(timeout / 2, transferTimeout)
     const leave = (client: CopycatClient): Promise<void> => client.drain({ timeout: timeout - transfer })
+
     this.draining ??= this.running?.client
     // Start the client's drain at once, before the lifecycle runs `stop`, so that workers fetch no more jobs.
     const left = this.draining === undefined ? undefined : leave(this.draining)
+
     this.opening.abort()
     await this.lifecycle.close(() => this.stop((client) => left ?? leave(client), { timeout: transfer }))
   }
@@ -265,6 +274,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
 
   private sessionProblem({ session }: CopycatClient): HealthProblem | undefined {
     if (session.state === 'CONNECTED') return undefined
+
     const message = `the replica's own session is ${session.state}`
     // Date the problem from when the last acknowledged message was sent.
     return { code: `COPYCAT_SESSION_${session.state}`, message, since: Math.floor(this.context.wall() - session.age) }
@@ -275,6 +285,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
     const abort = (): void => this.opening.abort(given?.reason)
     given?.addEventListener('abort', abort, { once: true })
     if (given?.aborted === true) abort()
+
     try {
       await this.run(this.opening.signal, begun)
     } catch (error) {
@@ -292,9 +303,11 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
       this.openingServer = server
       begun?.()
     })
+
     host.server.onStateChange((state) => {
       if (state === 'failed') this.failed()
     })
+
     try {
       if (host.server.state === 'failed') this.failed()
       const client = await CopycatClient.open({
@@ -318,6 +331,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
           'name',
         ),
       })
+
       this.running = { host, client }
       this.host = host
       client.onStateChange((state) => this.states.notify(state))
@@ -335,6 +349,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
   private failed(): void {
     this.opening.abort()
     if (this.host === undefined) return
+
     const failure = this.host.server.status.failure ?? new Error("the replica's server failed")
     const wasOpen = this.lifecycle.isOpen
     this.end(failure).catch((error: unknown) =>
@@ -361,6 +376,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
     this.changedAt = Math.round(this.context.wall())
     const { running } = this
     if (running === undefined) return
+
     this.running = undefined
     try {
       await leave(running.client)
@@ -383,8 +399,10 @@ function inThisThread(options: CopycatReplicaOptions): StartServer {
       ...(options.logger === undefined ? {} : { logger: options.logger }),
       ...(determinismGuard && { determinismGuard }),
     })
+
   // Construct it once here, so that invalid resource types make the replica's constructor throw.
   make()
+
   return async (signal, begun) => {
     const server = await RaftServer.open({ ...serverOptionsOf(options), signal, stateMachine: make() }, (opening) =>
       begun({ server: opening, health: () => Promise.resolve(opening.health) }),

@@ -81,11 +81,13 @@ export function drainOnSignals(
   options: SignalDrainOptions = {},
 ): Listener {
   checkOptions(options, optionRules, 'drainOnSignals(options)')
+
   const shutdown = new Shutdown(copycat, { ...options, ...(options.before && { before: bindAsyncContext(options.before) }) })
   const removeListeners = handleStopSignals({ isRequested: true, drain: () => shutdown.begin() })
   const failures = withoutAsyncContext(() =>
     options.exit === false ? undefined : copycat.onFailure?.((failure) => shutdown.failed(failure)),
   )
+
   const close = (): void => {
     removeListeners()
     failures?.close()
@@ -119,6 +121,7 @@ class Shutdown {
   failed(failure: Error): void {
     // Do not exit after a removal: a supervisor would restart the member, which would then rejoin or crash in a loop.
     if (CopycatError.is(failure, 'COPYCAT_REMOVED')) return
+
     this.report('Copycat has failed and cannot recover, so the process is exiting', failure)
     void this.begin()
   }
@@ -133,10 +136,12 @@ class Shutdown {
     const { timeout } = this.options
     drainsInFlight += 1
     const closing = setInterval(() => this.idleConnections.close(), idleInterval).unref()
+
     await this.before().catch((error: unknown) => this.report('the `before` function failed', error))
     await this.copycat
       .drain(timeout === undefined ? {} : { timeout })
       .catch((error: unknown) => this.report('the drain failed', error))
+
     // This timer fires only if something else keeps the process alive.
     setTimeout(() => {
       clearInterval(closing)
@@ -154,6 +159,7 @@ class Shutdown {
         resolve()
       })
     })
+
     try {
       await Promise.race([before?.(), late])
     } finally {

@@ -31,8 +31,10 @@ export class IdleConnections {
     const { server } = socket
     // Only HTTP servers have this method. Ignore other servers, such as the replica's own TCP server.
     if (typeof server?.closeIdleConnections !== 'function') return
+
     this.watch(socket, server)
     if (this.servers.has(server)) return
+
     this.servers.add(server)
     // With HTTPS, also watch the TLS socket: `bytesRead` of the raw socket includes the handshake, so it is never 0.
     server.on('secureConnection', (secure: Socket) => this.watch(secure, server))

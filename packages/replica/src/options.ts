@@ -113,6 +113,7 @@ const optionRules: OptionRules<CopycatReplicaOptions> = Object.freeze({
  */
 export function checkReplicaOptions(options: AnyReplicaOptions): void {
   checkOptions(options, optionRules, 'open(options)')
+
   const { thread, resources, storage, transport, callTimeout, drainTimeout, name } = options
   if (name !== undefined) checkClientName(name)
   if (drainTimeout !== undefined) checkDuration('drainTimeout', drainTimeout, { allowZero: true })
@@ -120,6 +121,7 @@ export function checkReplicaOptions(options: AnyReplicaOptions): void {
   if (!Array.isArray(resources) || resources.length === 0) {
     throw new ConfigurationError('resources', resources, 'must list the resource types that the replica can run')
   }
+
   if (thread === 'worker') return
   if (thread !== undefined && thread !== 'main') throw new ConfigurationError('thread', thread, "must be 'main' or 'worker'")
   if (!hasMethods(storage, 'open')) throw new ConfigurationError('storage', storage, 'must be a Storage')
@@ -138,6 +140,7 @@ export function checkIsListed(wanted: ResourceType, options: AnyReplicaOptions):
   // A restore creates a defined resource without its definition.
   if (lacksDefinition(wanted)) return
   if (options.resources.some(({ type }) => type === wanted.type)) return
+
   throw new UnknownResourceError(`this replica cannot run ${wanted.type}: add ${wanted.name} to its \`resources\``)
 }
 
@@ -168,6 +171,7 @@ export function threadStart(options: WorkerReplicaOptions): Omit<ThreadStart, 'p
       'cannot be used with thread: worker, which always uses the system clock',
     )
   for (const [option, value] of Object.entries(plain)) plainData(value, option)
+
   return {
     options: plain,
     transport: plainReference(transport, 'transport'),
@@ -180,8 +184,10 @@ export function threadStart(options: WorkerReplicaOptions): Omit<ThreadStart, 'p
 function threadResource(resource: ResourceType | URL | ModuleReference, option: string): ThreadResource {
   if (resource instanceof URL) return { url: resource.href }
   if (typeof resource !== 'function') return plainReference(resource, option)
+
   // Built-in state machine classes declare `deterministic`. Only an own property counts, so that a subclass is not taken for one.
   if (Object.hasOwn(resource.stateMachine().constructor, 'deterministic')) return { builtIn: resource.type }
+
   const rule = "must be the URL of its module for thread: 'worker', such as new URL('./resources.js', import.meta.url)"
   throw new ConfigurationError(option, resource.type, rule)
 }

@@ -48,6 +48,7 @@ export async function hostInThisThread(
 ): Promise<HostedServer> {
   const transport = new LocalTransport({ network: new LocalNetwork(), ...options })
   await transport.listen(ownAddress, (connection) => server.accept(connection))
+
   return {
     server,
     transport,

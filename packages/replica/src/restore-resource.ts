@@ -64,11 +64,14 @@ export async function restoreResource(copycat: Copycat, options: RestoreResource
     'restoreResource(options)',
   )
   const { file, path, resources, to = path, merge = false, serializer, context = new SystemContext() } = options
+
   const single = new SingleResource(path, resources, serializer === undefined ? {} : { serializer })
   const { time, timeOfDay } = await readBackup({ file, stateMachine: single, context })
+
   const { type } = single
   if (type === undefined)
     throw new ConfigurationError('path', path, 'must name a resource in the backup', `the backup has no resource at '${path}'`)
+
   const commands = single.recreate(time + Math.max(0, context.wall() - timeOfDay))
   if (commands === undefined)
     throw new ConfigurationError(
@@ -77,6 +80,7 @@ export async function restoreResource(copycat: Copycat, options: RestoreResource
       'must name a resource that holds data',
       `'${path}' is a ${type.type}, which has no data that can be restored on its own`,
     )
+
   if (lacksDefinition(type) && (await copycat.exists(to)))
     throw new ConfigurationError(
       'to',
@@ -91,6 +95,7 @@ export async function restoreResource(copycat: Copycat, options: RestoreResource
       'must be true',
       `'${to}' already exists: pass merge: true to add to it, or choose another path with the \`to\` option`,
     )
+
   const resource = await copycat.create(to, type)
   return { type: type.type, commands: await submitAll(resource, commands), timeOfDay }
 }

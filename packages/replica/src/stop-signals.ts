@@ -46,13 +46,17 @@ export function handleStopSignals(target: StopTarget): () => void {
   const remove = (): void => {
     for (const signal of signals) process.removeListener(signal, listener)
   }
+
   const listener: OwnListener = (signal) => {
     const isHandled = applicationListeners(signal) > 0
     if (isHandled && sharedSignals.includes(signal)) return
+
     if (signal === 'SIGHUP') ignoreClosedTerminal()
     if (drainingSince !== undefined) return performance.now() - drainingSince < sameSignal ? undefined : exitAs(signal)
+
     target.quiesce?.()
     if (!target.isRequested && (isHandled || ownListeners(signal).includes('requested'))) return
+
     drainingSince = performance.now()
     if (!process.listeners('uncaughtException').some((other) => 'copycat' in other)) process.on('uncaughtException', ignoreClosed)
     void target.drain().then(() => {
@@ -63,10 +67,12 @@ export function handleStopSignals(target: StopTarget): () => void {
     })
   }
   listener.copycat = target.isRequested ? 'requested' : 'default'
+
   // Prepend, so that `applicationListeners` still sees listeners added by `once`, which are removed when they run.
   withoutAsyncContext(() => {
     for (const signal of signals) process.prependListener(signal, listener)
   })
+
   return () => {
     if (drainingSince !== undefined && !target.isRequested) return
     remove()
@@ -92,6 +98,7 @@ function applicationListeners(signal: NodeJS.Signals): number {
 /** Swallows `ClosedError`s of calls that the drain cuts off: the program was asked to stop, and has not crashed. */
 function ignoreClosed(error: Error): void {
   if (CopycatError.is(error, 'COPYCAT_CLOSED') || process.listenerCount('uncaughtException') > 1) return
+
   process.removeListener('uncaughtException', ignoreClosed)
   process.nextTick(() => {
     throw error

@@ -15,6 +15,7 @@ export async function submitAll(resource: Resource, commands: Iterable<Command<u
   let batch: Uint8Array[] = []
   let count = 0
   let bytes = 0
+
   const send = async (): Promise<void> => {
     const results = batch.map((command) =>
       context.submitCommand(
@@ -25,14 +26,17 @@ export async function submitAll(resource: Resource, commands: Iterable<Command<u
     ;[batch, bytes] = [[], 0]
     await Promise.all(results)
   }
+
   for (const command of commands) {
     const out = HeapBuffer.allocate(128)
     writeOperation(command, out, context.serializer)
+
     count += 1
     bytes += out.position
     batch.push(out.flip().readBytes(out.remaining))
     if (batch.length === maxBatch || bytes >= maxBatchBytes) await send()
   }
+
   await send()
   return count
 }

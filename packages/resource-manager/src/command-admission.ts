@@ -29,6 +29,7 @@ export class CommandAdmission {
     const tag = start < end ? bytes[start] : undefined
     if (tag === ManagerTag.command) return this.operation(bytes, start, end, host, false)
     if (tag === ManagerTag.delete) return undefined
+
     try {
       if (tag === ManagerTag.transaction) return this.transaction(bytes, partsOf(bytes, start, end), host)
       if (tag === ManagerTag.create) return this.create(bytes, start, end, host)
@@ -36,6 +37,7 @@ export class CommandAdmission {
       if (CopycatError.is(error)) return error
       throw error
     }
+
     // This includes the tags of outcomes and verdicts, which only a leader may write.
     return new UnknownOperationError(`the resource manager has no command ${tag}`)
   }
@@ -43,10 +45,12 @@ export class CommandAdmission {
   private create(bytes: Uint8Array, start: number, end: number, host: Host): Admission {
     const { path, type, isForRestore } = readCreate(bytes, start, end)
     if (isForRestore || this.types.definition(type) !== undefined) return 'prepare'
+
     if (!this.types.hasClass(type) && this.resources.at(path) === undefined) {
       this.defined.want(type)
       if (this.defined.defers(type, 0, 1)) return 'prepare'
     }
+
     return this.types.refusal(type, host?.unavailableReasons?.())
   }
 
@@ -62,10 +66,12 @@ export class CommandAdmission {
 
   private operation(bytes: Uint8Array, start: number, end: number, host: Host, isPart: boolean): Admission {
     if (end - start < operationHeaderBytes) return undefined
+
     const id = operationResource(bytes, start)
     const at = start + operationHeaderBytes
     const resource = this.resources.get(id)
     if (resource === undefined) return undefined
+
     if (resource.isDefined && (isPart || needsHandler(resource, bytes, at, end))) return 'prepare'
     return this.types.revisionsOf(resource.type).refusal(host?.unavailableReasons?.(), bytes, at, end, isPart)
   }

@@ -42,6 +42,7 @@ function growthOfOperation(
   const resource = end - start < operationHeaderBytes ? undefined : resources.get(operationResource(bytes, start))
   // A command for a deleted resource only fails, so it adds no memory.
   if (resource === undefined) return []
+
   const at = start + operationHeaderBytes
   const allowed = needsHandler(resource, bytes, at, end)
     ? defined.isAllowedOverQuota(resource, bytes, at, end)

@@ -63,6 +63,7 @@ export class CommandNames {
 
   private resourceCommand(command: Uint8Array): string {
     if (command[0] === ManagerTag.outcome) return `outcome ${this.pathOf(operationResource(command, 0))}`
+
     const name = command[0] === ManagerTag.command ? nameAt(command, operationHeaderBytes) : undefined
     if (name === undefined) throw new RangeError('this is not a resource command')
     return `${name} ${this.pathOf(operationResource(command, 0))}`

@@ -103,6 +103,7 @@ export class DefinedResources {
     const resource = this.addressed(bytes, start)
     const outcome = readOutcome(bytes, start + operationHeaderBytes, end)
     if (outcome.base !== this.machineOf(resource).stamp) throw new VoidEntryError()
+
     if (outcome.writes.size + outcome.events.length > 0) this.change(resource, outcome, position, session)
     if (outcome.hasFailed) throw errorOf(outcome)
     return outcome.result
@@ -119,6 +120,7 @@ export class DefinedResources {
     if (existing !== undefined) return existing
     // The leader left out the initial values because it knew a resource here, which has been deleted since.
     if (outcomeStart === end) throw new VoidEntryError()
+
     const resource = this.resources.create(position.index, path, this.types.definedType(type))
     this.change(resource, readOutcome(bytes, outcomeStart, end), position, 0)
     return resource
@@ -132,6 +134,7 @@ export class DefinedResources {
   checkPart(bytes: Uint8Array, { start, end }: Part): CheckedPart | undefined {
     const resource = this.addressed(bytes, start)
     if (!resource.isDefined) return undefined
+
     const { stamp } = this.machineOf(resource)
     const at = start + operationHeaderBytes
     if (bytes[start] === ManagerTag.verdict) {
@@ -141,6 +144,7 @@ export class DefinedResources {
       const outcome = readOutcome(bytes, at, end)
       if (outcome.base === stamp) return { isMet: true, error: outcome.hasFailed ? errorOf(outcome) : undefined }
     }
+
     // A plain part gets here if the leader logged it before it had applied the creation of the resource.
     throw new VoidEntryError()
   }
@@ -154,10 +158,12 @@ export class DefinedResources {
     const resource = this.addressed(bytes, part.start)
     const key = resource.type.type
     const state = this.machineOf(resource)
+
     const own = this.types.definition(resource.type.type)
     // A newer release may have added the query without raising the version.
     const isUnknown = own?.has(nameAt(bytes, part.start + operationHeaderBytes, part.end)) === false
     if (this.defers(key, own?.version ?? 0, isUnknown ? Infinity : state.version)) throw new DeferredQueryError()
+
     const definition = this.definitionFor(resource, state.version)
     const timeLimit = this.slowHandlers.limitOf((meter.request ??= timedRequestOf(bytes, part)), resource)
     const call = this.callOf({ definition, timeLimit }, bytes, part, true)
@@ -170,6 +176,7 @@ export class DefinedResources {
       maxBytes: Infinity,
       timeLimit,
     })
+
     try {
       return draft.query(call)
     } finally {
@@ -190,6 +197,7 @@ export class DefinedResources {
   definitionFor(resource: ManagedResource, version: number): DefinitionCode {
     const definition = this.usableDefinition(resource, version)
     if (definition !== undefined) return definition
+
     if (version === 0)
       throw new UnknownResourceError('this resource is being restored. If its restore was interrupted, delete it and start over')
     throw new UnknownResourceError(
@@ -213,12 +221,14 @@ export class DefinedResources {
   callOf({ definition, timeLimit }: LimitedCode, bytes: Uint8Array, { start, end }: Part, isQuery: boolean): Call {
     const name = nameAt(bytes, start + operationHeaderBytes, end)
     if (!isWireName(name)) throw new UnknownOperationError('the name of the operation is malformed')
+
     let fields: unknown
     try {
       fields = this.surroundings.serializer.readOperation(bytes, start + operationHeaderBytes + 1 + name.length, end)
     } catch (cause) {
       throw new UnknownOperationError(`the fields of operation '${name}' cannot be read`, { cause })
     }
+
     return timeLimit.run(`the schema for ${name}`, () => definition.callOf(name, fields, isQuery))
   }
 
@@ -226,6 +236,7 @@ export class DefinedResources {
   accessOf(bytes: Uint8Array, at: number, end: number, isQuery: boolean): Pick<AccessNeeded, 'access' | 'needsAdmin'> {
     const name = nameAt(bytes, at, end)
     if (name === Restore.operation) return { access: 'write', needsAdmin: true }
+
     // A query that runs commands on trial could reveal more than any plain query does.
     const onlyReads = isQuery ? !name.endsWith(afterCommands) : name === migrateOperation
     return { access: onlyReads ? 'read' : 'write' }
@@ -261,6 +272,7 @@ export class DefinedResources {
     const executor = this.resources.forChange(resource)
     const machine = executor.machine as DefinedStateMachine
     executor.runHook('an outcome', position, () => machine.apply(outcome, outcome.stamp))
+
     if (machine.version !== resource.oldestRevision) this.resources.upgraded(resource, machine.version)
     if (resource.users?.has(session) !== true && machine.awaitsEndOf(session)) this.resources.usedBy(resource, session)
   }
@@ -275,6 +287,7 @@ export class DefinedResources {
 /** Whether the operation at `at` is for the definition of a defined resource. Only subscriptions are logged as they are. */
 export function needsHandler(resource: ManagedResource, bytes: Uint8Array, at: number, end: number): boolean {
   if (!resource.isDefined) return false
+
   const name = nameAt(bytes, at, end)
   return name !== Subscribe.operation && name !== Unsubscribe.operation
 }

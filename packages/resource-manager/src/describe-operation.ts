@@ -7,8 +7,10 @@ export function describeOperation(resources: ResourceTable, bytes: Uint8Array, s
   if (hasParts(tag)) return 'a transaction'
   if (tag !== ManagerTag.command && tag !== ManagerTag.query && tag !== ManagerTag.outcome)
     return 'an operation of the resource manager'
+
   const resource = end - start < operationHeaderBytes ? undefined : resources.get(operationResource(bytes, start))
   if (resource === undefined) return 'an operation of a resource that was deleted'
+
   const { executor, path, type } = resource
   const operation =
     tag === ManagerTag.outcome ? 'an outcome' : (executor?.describe(bytes, start + operationHeaderBytes, end) ?? 'an operation')

@@ -30,6 +30,7 @@ export function fireLateTimers(
   const tag = start < end ? bytes[start] : undefined
   const isSingle = tag === ManagerTag.command || tag === ManagerTag.outcome
   if (!isSingle && tag !== ManagerTag.transaction && tag !== ManagerTag.preparedTransaction) return
+
   const parts = isSingle ? [{ start, end }] : partsOf(bytes, start, end)
   for (const part of parts) {
     const length = part.end - part.start

@@ -78,6 +78,7 @@ export class OutcomeChains {
   endOf(resource: ResourceId, machine: DefinedStateMachine): ChainEnd {
     const chain = this.chains.get(resource)
     if (chain === undefined) return { state: machine, stamp: machine.stamp }
+
     // The resource may have been passivated and loaded again since the last handler.
     chain.overlay.below = machine
     return { state: chain.overlay, stamp: chain.head }
@@ -108,6 +109,7 @@ export class OutcomeChains {
       fence: undefined,
     }
     if (chain.length++ === 0) this.chains.set(resource, chain)
+
     if (stamp !== base) {
       chain.head = stamp
       for (const [key, value] of writes) {
@@ -116,20 +118,24 @@ export class OutcomeChains {
       }
       if (link.isUndecided && this.isCautious(link)) chain.fence = stamp
     }
+
     return () => this.settle(chain, link)
   }
 
   private settle(chain: Chain, { resource, base, stamp, writes, now }: Link): void {
     if (this.chains.get(resource) !== chain) return
+
     chain.length -= 1
     if (chain.fence === stamp) chain.fence = undefined
     // Later outcomes of the chain may have been applied as well, but only if this one took effect.
     if (stamp !== base && (this.stampOf(resource) ?? 0) < stamp) this.lost(resource, chain, now)
+
     if (chain.length === 0) {
       this.chains.delete(resource)
       this.isDraining &&= this.chains.size > 0
       return
     }
+
     if (stamp === base) return
     for (const key of writes.keys()) {
       if (chain.writers.get(key) !== stamp) continue
@@ -142,6 +148,7 @@ export class OutcomeChains {
     this.lostAt.delete(resource)
     this.lostAt.set(resource, now)
     if (this.lostAt.size > maxCautious) this.lostAt.delete(this.lostAt.keys().next().value!)
+
     if (chain.length === 0) return
     cover('outcome-chains.draining')
     this.isDraining = true

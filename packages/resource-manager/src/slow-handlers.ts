@@ -76,11 +76,13 @@ export class SlowHandlers {
   limitOf(request: TimedRequest, resource: ManagedResource): TimeLimit {
     const clock = this.host()?.handlerClock
     if (clock === undefined) return noTimeLimit
+
     const limit = clock.electionTimeout
     let deadline = Infinity
     const check = (): void => {
       if (clock.monotonic() > deadline) throw new RangeError('the handler has exceeded its time limit')
     }
+
     return {
       check,
       isSliceOver: () => clock.monotonic() > deadline - limit + limit * sliceShare,
@@ -94,6 +96,7 @@ export class SlowHandlers {
         const start = clock.monotonic()
         if (!isMigration) request.handlerCount += 1
         this.admit(run, start)
+
         deadline = start + limit - request[spent]
         try {
           return code()
@@ -101,6 +104,7 @@ export class SlowHandlers {
           const now = clock.monotonic()
           const millis = now - start
           request[spent] += millis
+
           // The last of many fast handlers in a transaction is not to blame, nor is one that was only slow to store. But any
           // call can start a migration again, so that needs a breaker in case its outcome is lost.
           if (millis > limit && (now > deadline || isMigration)) this.countBlocking(run, millis, now)
@@ -114,12 +118,15 @@ export class SlowHandlers {
   /** @throws {HandlerTimeoutError} if the code must not run now. */
   private admit(run: Run, now: number): void {
     if (this.overruns.size + this.breakers.size === 0) return
+
     const { id } = run.request
     const overrun = id && this.overruns.get(keyOf(id))
     if (overrun?.handler === handlerOf(run)) throw overrun.error
+
     if (this.breakers.size === 0) return
     const left = Math.max(...[handlerOf(run), callOf(run)].map((key) => this.breakers.get(key)?.openUntil ?? now)) - now
     if (left <= 0) return
+
     const message =
       `${handlerOf(run)} was not run, because it has been blocking this member. `
       + `Try again in ${Math.ceil(left / 1_000)} s, and make the handler faster`
@@ -135,6 +142,7 @@ export class SlowHandlers {
       const openUntil = before < tolerated ? now : now + pauseAfter(millis, before - tolerated)
       remember(this.breakers, key, { count: before + 1, lastCall: call, openUntil })
     }
+
     // A single overrun may be a paused process, and must not fail other calls. But those would wait for a migration anyway.
     count(call, run.isMigration ? 0 : 1)
     // One slow input says nothing about the others, however often it comes.
@@ -150,6 +158,7 @@ export class SlowHandlers {
       + `Unless the process was paused, ${advice}`
     const error = new HandlerTimeoutError(message, pauseAfter(millis, attemptsOf(run)), true)
     if (request.id !== undefined) remember(this.overruns, keyOf(request.id), { handler: handlerOf(run), error })
+
     if (!hasFailed) return
     this.host()?.warn?.(`'${resource.path}': ${message}`)
     throw error

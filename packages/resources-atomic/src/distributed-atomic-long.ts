@@ -92,6 +92,7 @@ export class DistributedAtomicLong extends Resource {
 function long(option: string, value: bigint | number): bigint {
   if (typeof value !== 'bigint' && !Number.isSafeInteger(value))
     throw new ConfigurationError(option, value, 'must be a bigint or a safe integer')
+
   const digits = BigInt(value)
   if (BigInt.asIntN(64, digits) !== digits) throw new ConfigurationError(option, value, 'must fit in 64 bits')
   return digits

@@ -88,6 +88,7 @@ export class ValueStateMachine extends StateMachine implements Snapshottable {
     const { expected, acceptsNone } = commit.operation.input
     const present = this.values.get(key)?.value
     if (present === undefined ? !acceptsNone : present !== opaqueText(expected)) return false
+
     this.write(commit)
     return true
   }

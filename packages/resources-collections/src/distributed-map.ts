@@ -40,6 +40,7 @@ export class DistributedMap<K, V> extends MapResource<K, V> {
   watch(options: WatchOptions<K> = {}): AsyncGenerator<MapChange<K, V> | MapGap, void, undefined> {
     checkWatchArguments(options, arguments.length)
     checkOptions(options, watchRules, 'watch(options)')
+
     return this.changesOf(options.key === undefined ? allKeys : oneKey(this.encodeKey(options.key)), options)
   }
 

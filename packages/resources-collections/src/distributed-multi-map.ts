@@ -67,6 +67,7 @@ export class DistributedMultiMap<K, V> extends Resource {
   async add(key: K, value: V, options?: WriteOptions): Promise<boolean> {
     checkArgumentCount('add(key, value)', arguments.length, 2)
     checkOptions(options, writeRules, 'add(options)')
+
     return this.submit(
       new SetIfAbsent({ key: this.pair(key, value), value: '', retention: retentionOf(this.callDefaults, options) }),
       options,
@@ -77,6 +78,7 @@ export class DistributedMultiMap<K, V> extends Resource {
   async get(key: K, options?: ReadOptions): Promise<V[]> {
     checkArgumentCount('get(key)', arguments.length, 1)
     checkOptions(options, readRules, 'get(options)')
+
     return this.submitDecoded(new PairsOf(this.keyBytes(key)), this.decodeValues, options)
   }
 
@@ -84,6 +86,7 @@ export class DistributedMultiMap<K, V> extends Resource {
   async delete(key: K, value: V, options?: CallOptions): Promise<boolean> {
     checkArgumentCount('delete(key, value) or deleteAll(key)', arguments.length, 2)
     checkOptions(options, callRules, 'delete(options)')
+
     return this.submit(new Delete(this.pair(key, value)), options)
   }
 
@@ -94,6 +97,7 @@ export class DistributedMultiMap<K, V> extends Resource {
   async deleteAll(key: K, options?: CallOptions): Promise<V[]> {
     checkArgumentCount('deleteAll(key)', arguments.length, 1)
     checkOptions(options, callRules, 'deleteAll(options)')
+
     return this.submitDecoded(new DeleteAllOf(this.keyBytes(key)), this.decodeValues, options)
   }
 
@@ -106,6 +110,7 @@ export class DistributedMultiMap<K, V> extends Resource {
   async replaceValues(key: K, values: Iterable<V>, options?: WriteOptions): Promise<V[]> {
     checkOptions(options, writeRules, 'replaceValues(options)')
     checkIterable('replaceValues(values)', values)
+
     const bytes = this.keyBytes(key)
     const pairs = Array.from(values, (value) => pairOf(bytes, this.serializer.encode(value)))
     return this.submitDecoded(
@@ -118,6 +123,7 @@ export class DistributedMultiMap<K, V> extends Resource {
   async has(key: K, options?: ReadOptions): Promise<boolean> {
     checkArgumentCount('has(key)', arguments.length, 1)
     checkOptions(options, readRules, 'has(options)')
+
     return (await this.count(key, options)) > 0
   }
 
@@ -125,6 +131,7 @@ export class DistributedMultiMap<K, V> extends Resource {
   async hasEntry(key: K, value: V, options?: ReadOptions): Promise<boolean> {
     checkArgumentCount('hasEntry(key, value)', arguments.length, 2)
     checkOptions(options, readRules, 'hasEntry(options)')
+
     return this.submit(new Has(this.pair(key, value)), options)
   }
 
@@ -132,6 +139,7 @@ export class DistributedMultiMap<K, V> extends Resource {
   async count(key: K, options?: ReadOptions): Promise<number> {
     checkArgumentCount('count(key)', arguments.length, 1)
     checkOptions(options, readRules, 'count(options)')
+
     return this.submit(new CountOf(this.keyBytes(key)), options)
   }
 
@@ -169,6 +177,7 @@ export class DistributedMultiMap<K, V> extends Resource {
   /** Iterates over the keys, each once, with the guarantees of {@link entries}. */
   async *keys(options?: IterationOptions): AsyncGenerator<K, void, undefined> {
     checkOptions(options, iterationRules, 'keys(options)')
+
     const seen = new KeyTable<true>()
     const decoder = new ValueDecoder(this, options)
     for await (const pairs of this.pages(options))
@@ -177,6 +186,7 @@ export class DistributedMultiMap<K, V> extends Resource {
         const text = opaqueText(bytes)
         if (seen.has(text)) continue
         seen.set(text, true)
+
         const key = decoder.decode<K>(bytes)
         if (key !== undecodable) yield key
       }
@@ -215,12 +225,14 @@ export class DistributedMultiMap<K, V> extends Resource {
   /** @param topic the encoded key to listen to, which is the prefix of its stored key-value pairs; `''`: all keys. */
   private listen(topic: string, listener: (change: MultiMapChange<K, V>) => void, options?: ListenerOptions): Promise<Listener> {
     checkListening('onChange', listener, options)
+
     const decoder = new ValueDecoder(this, options)
     const tell = ([type, version, bytes]: PublishedChange): void => {
       if (type === 'update' || opaqueText(bytes.subarray(0, topic.length)) !== topic) return undefined
       const pair = decodePair<K, V>(decoder, bytes)
       return pair === undecodable ? undefined : listener({ type, key: pair[0], value: pair[1], version })
     }
+
     return this.subscribe(changed, topic, tell, options)
   }
 
@@ -243,6 +255,7 @@ export class DistributedMultiMap<K, V> extends Resource {
 function decodePair<K, V>(decoder: ValueDecoder, pair: Uint8Array): Decoded<[K, V]> {
   const key = decoder.decode<K>(pair.subarray(keyStart(pair), keyEnd(pair)))
   if (key === undecodable) return undecodable
+
   const value = decoder.decode<V>(pair.subarray(keyEnd(pair)), key)
   return value === undecodable ? undecodable : [key, value]
 }

@@ -36,6 +36,7 @@ export class DistributedQueue<T> extends Resource {
   async add(item: T, options?: CallOptions): Promise<void> {
     checkArgumentCount('add(item, options?)', arguments.length, 1, 2)
     checkOptions(options, callRules, 'add(options)')
+
     return this.submitDecoded(new Add(this.serializer.encode(item)), () => undefined, options)
   }
 
@@ -63,6 +64,7 @@ export class DistributedQueue<T> extends Resource {
    */
   async take(options: WaitOptions = {}): Promise<T> {
     checkOptions(options, callRules, 'take(options)')
+
     const { client } = this['~context']
     const end = client.monotonic() + (options.timeout ?? Infinity)
     for (let limits = options; ;) {
@@ -110,6 +112,7 @@ export class DistributedQueue<T> extends Resource {
     const request = this.nextRequest()
     const withdraw = (): Promise<void> => this.submitRelease(new StopWaiting(request))
     let refusal: CopycatError | undefined
+
     try {
       await this.awaitEvent<{ readonly request: number }, void>(
         {
@@ -132,6 +135,7 @@ export class DistributedQueue<T> extends Resource {
       // The cluster is over quota and refuses to store a waiting request. Still try to take an item, because that frees space.
       refusal = error
     }
+
     const decode = (bytes: Uint8Array | undefined): { readonly item: T } | undefined =>
       bytes === undefined ? undefined : { item: this.serializer.readObject<T>(bytes) }
     try {

@@ -53,6 +53,7 @@ export class DistributedSet<T> extends Resource {
   async add(value: T, options?: WriteOptions): Promise<boolean> {
     checkArgumentCount('add(value)', arguments.length, 1)
     checkOptions(options, writeRules, 'add(options)')
+
     const retention = retentionOf(this.callDefaults, options)
     return this.submit(new SetIfAbsent({ key: this.bytesOf(value), value: '', retention }), options)
   }
@@ -61,12 +62,14 @@ export class DistributedSet<T> extends Resource {
   async delete(value: T, options?: CallOptions): Promise<boolean> {
     checkArgumentCount('delete(value)', arguments.length, 1)
     checkOptions(options, callRules, 'delete(options)')
+
     return this.submit(new Delete(this.bytesOf(value)), options)
   }
 
   async has(value: T, options?: ReadOptions): Promise<boolean> {
     checkArgumentCount('has(value)', arguments.length, 1)
     checkOptions(options, readRules, 'has(options)')
+
     return this.submit(new Has(this.bytesOf(value)), options)
   }
 
@@ -107,6 +110,7 @@ export class DistributedSet<T> extends Resource {
   /** Calls `listener` with every value that is added later. Resolves when the cluster has registered the listener. */
   async onAdd(listener: (value: T) => void, options?: ListenerOptions): Promise<Listener> {
     checkListening('onAdd', listener, options)
+
     const decoder = new ValueDecoder(this, options)
     return this.subscribe(
       changed,
@@ -122,6 +126,7 @@ export class DistributedSet<T> extends Resource {
    */
   async onRemove(listener: (value: T) => void, options?: ListenerOptions): Promise<Listener> {
     checkListening('onRemove', listener, options)
+
     const decoder = new ValueDecoder(this, options)
     return this.subscribe(
       changed,
@@ -138,6 +143,7 @@ export class DistributedSet<T> extends Resource {
       const value = decoder.decode<T>(bytes)
       return value === undecodable ? undecodable : [value, value]
     })
+
     return new LocalSet(await CopySync.open(this, source, options), (value) => this.bytesOf(value))
   }
 

@@ -67,6 +67,7 @@ export class DistributedSortedMap<V> extends MapResource<string, V> {
   watch(options: WatchOptions<string> & KeyPrefix = {}): AsyncGenerator<MapChange<string, V> | MapGap, void, undefined> {
     checkWatchArguments(options, arguments.length)
     checkOptions(options, { ...watchRules, ...prefixRules }, 'watch(options)')
+
     const { key, prefix } = options
     if (key !== undefined && prefix !== undefined) throw new ConfigurationError('prefix', prefix, 'cannot be combined with key')
     return this.changesOf(key === undefined ? keysWithPrefix(prefix) : oneKey(this.encodeKey(key)), options)
@@ -96,6 +97,7 @@ export class DistributedSortedMap<V> extends MapResource<string, V> {
         'must be a range',
         'clear() was called with undefined: pass a range, or no argument to remove all keys',
       )
+
     checkClearOptions(options, keyRangeRules)
     if (options.prefix === '')
       throw new ConfigurationError(
@@ -104,6 +106,7 @@ export class DistributedSortedMap<V> extends MapResource<string, V> {
         'must not be empty',
         'option prefix must not be empty: leave it out to remove all keys',
       )
+
     const step = new DeleteRange(boundsOf(options))
     await this.withinLimit({ ...options, operation: 'clear' }, async (limits) => {
       for (let hasMore = true; hasMore;) hasMore = await this.submit(step, limits)

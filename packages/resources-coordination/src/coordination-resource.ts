@@ -39,6 +39,7 @@ export abstract class CoordinationResource extends Resource {
   protected warnIfDifferent(what: string, numbers: { readonly stored: number; readonly given: number }, setter: string): void {
     const { stored, given } = numbers
     if (stored === given) return
+
     this.logger.warn(
       `'${this.path}' has ${stored} ${what}, so initialize(${given}) has no effect: call ${setter}(${given}) to change it`,
     )
@@ -47,6 +48,7 @@ export abstract class CoordinationResource extends Resource {
   /** Calls the `onDelete` option, if there is one. An error that it throws is logged. */
   protected notifyDeleted(callback: ListenerOptions['onDelete']): void {
     if (callback === undefined) return
+
     const listeners = new Listeners<void>(this.logger)
     listeners.add(callback)
     listeners.notify()

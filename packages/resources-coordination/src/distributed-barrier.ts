@@ -86,8 +86,10 @@ export class BarrierStateMachine extends StateMachine implements Snapshottable {
   configure(executor: Executor): void {
     this.executor = executor
     this.arrived.configure(executor)
+
     executor.register(SetParties, ({ operation: { input } }) => {
       if (input.parties < 1) throw new RangeError('a barrier needs at least one party')
+
       if (this.parties === 0 || !input.ifUnset) this.parties = input.parties
       if (this.arrived.size >= this.parties) this.endRound(undefined)
       return this.parties
@@ -96,6 +98,7 @@ export class BarrierStateMachine extends StateMachine implements Snapshottable {
     executor.register(LeaveBarrier, ({ operation, session }) => {
       if (this.arrived.isWaiting(session.id, operation.input)) this.endRound(`a party of session ${session.id} stopped waiting`)
     })
+
     executor.register(HasArrived, ({ operation, session }) => this.arrived.has(session.id, operation.input))
     executor.register(BarrierState, () => [this.parties, this.arrived.size] as const)
   }
@@ -131,10 +134,12 @@ export class BarrierStateMachine extends StateMachine implements Snapshottable {
   private arrive(session: SessionId, request: number, index: LogIndex): number | undefined {
     if (this.parties === 0) throw new RangeError('the barrier has no number of parties yet: call initialize() first')
     if (this.arrived.has(session, request)) return undefined
+
     if (this.arrived.size + 1 < this.parties) {
       this.arrived.add(session, request, index)
       return undefined
     }
+
     const { round } = this.arrived
     this.endRound(undefined)
     return round
@@ -165,6 +170,7 @@ export class DistributedBarrier extends CoordinationResource {
   async initialize(parties: number, options?: CallOptions): Promise<number> {
     checkOptions(options, callRules, 'initialize(options)')
     checkInteger('initialize(parties)', parties, 1)
+
     const stored = await this.submit(new SetParties({ parties, ifUnset: true }), options)
     this.warnIfDifferent('parties', { stored, given: parties }, 'setParties')
     return stored
@@ -188,6 +194,7 @@ export class DistributedBarrier extends CoordinationResource {
    */
   async await(options: AcquireOptions = {}): Promise<number> {
     checkOptions(options, callRules, 'await(options)')
+
     const request = this.nextRequest()
     return this.awaitEvent<RoundEnd, number>(
       {

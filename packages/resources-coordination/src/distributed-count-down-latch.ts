@@ -68,9 +68,11 @@ export class LatchStateMachine extends StateMachine implements Snapshottable {
   configure(executor: Executor): void {
     this.executor = executor
     this.waiting.configure(executor)
+
     executor.register(TrySetCount, ({ operation: { input: count } }) => {
       if (count < 1) throw new RangeError('the count of a latch must be at least 1')
       if (this.count > 0) return false
+
       this.count = count
       return true
     })
@@ -81,6 +83,7 @@ export class LatchStateMachine extends StateMachine implements Snapshottable {
       return false
     })
     executor.register(LeaveLatch, ({ operation, session }) => this.waiting.withdraw(session.id, operation.input))
+
     executor.register(IsWaiting, ({ operation, session }) => this.waiting.has(session.id, operation.input))
     executor.register(GetCount, () => this.count)
   }
@@ -115,8 +118,10 @@ export class LatchStateMachine extends StateMachine implements Snapshottable {
 
   private countDown(_commit: CommitOf<typeof CountDown>): number {
     if (this.count === 0) return 0
+
     this.count -= 1
     if (this.count > 0) return this.count
+
     this.waiting.release()
     return 0
   }
@@ -158,6 +163,7 @@ export class DistributedCountDownLatch extends CoordinationResource {
    */
   async await(options: AcquireOptions = {}): Promise<void> {
     checkOptions(options, callRules, 'await(options)')
+
     const request = this.nextRequest()
     await this.awaitEvent<{ readonly request: number }, void>(
       {

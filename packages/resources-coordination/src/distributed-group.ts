@@ -91,6 +91,7 @@ export class GroupStateMachine extends StateMachine implements Snapshottable {
   configure(executor: Executor): void {
     this.subscribers.configure(executor)
     this.loop.configure(executor)
+
     executor.register(Join, this.join)
     executor.register(Leave, ({ operation, session }) => this.remove(this.members.get(session.id, operation.input)))
     executor.register(Members, () => limitedList(this.inOrder).map(storedMember))
@@ -134,6 +135,7 @@ export class GroupStateMachine extends StateMachine implements Snapshottable {
     const { request, metadata } = operation.input
     const known = this.members.get(session.id, request)
     if (known !== undefined) return known.id
+
     const member: KeptMember = { id: index, session: session.id, request, data: opaqueText(metadata) }
     this.members.set(member)
     this.inOrder.add(member)
@@ -150,6 +152,7 @@ export class GroupStateMachine extends StateMachine implements Snapshottable {
 
   private remove(member: KeptMember | undefined): boolean {
     if (member === undefined) return false
+
     this.members.delete(member)
     this.inOrder.delete(member)
     if (this.subscribers.has()) this.subscribers.publish(left.of(storedMember(member)))
@@ -196,6 +199,7 @@ export class DistributedGroup<T> extends CoordinationResource {
    */
   async join(metadata: T, joining: JoinOptions = {}): Promise<GroupMembership> {
     checkOptions(joining, joinRules, 'join(joining)')
+
     const { onDelete, ...options } = joining
     const bound = onDelete && bindAsyncContext(onDelete)
     // The membership outlives the application request that called `join`, so it must not keep that async context.
@@ -210,6 +214,7 @@ export class DistributedGroup<T> extends CoordinationResource {
     let isJoined = false
     let isGone = false
     let pause: Timer | undefined
+
     const end = (): void => {
       isMember = false
       pause?.cancel()
@@ -220,6 +225,7 @@ export class DistributedGroup<T> extends CoordinationResource {
       end()
       this.notifyDeleted(onDelete)
     }
+
     // The group's deletion event may arrive before the response to `Join`.
     listeners.push(
       this.onEvent(deletion, () => {
@@ -227,12 +233,14 @@ export class DistributedGroup<T> extends CoordinationResource {
         if (isJoined) deleted()
       }),
     )
+
     let id = await this.submit(new Join({ request, metadata: bytes }), options).catch((error: unknown) => {
       end()
       // `Join` may have been applied despite the error. Remove the member, because the caller has no handle to leave with.
       this.submitRelease(new Leave(request)).catch(() => undefined)
       throw error
     })
+
     const rejoin = (): void => {
       pause?.cancel()
       // The request number stays the same: if the session has only missed events, its member still exists and keeps its id.
@@ -250,9 +258,11 @@ export class DistributedGroup<T> extends CoordinationResource {
         },
       )
     }
+
     isJoined = true
     if (isGone) deleted()
     else listeners.push(this.onGap(rejoin))
+
     const leave = async (leaveOptions?: CallOptions): Promise<void> => {
       checkOptions(leaveOptions, callRules, 'leave(options)')
       end()
@@ -273,6 +283,7 @@ export class DistributedGroup<T> extends CoordinationResource {
    */
   async members(options: StrongReadOptions & DecodeErrorOptions = {}): Promise<GroupMember<T>[]> {
     checkOptions(options, { ...strongReadRules, onDecodeError: checkCallback }, 'members(options)')
+
     const decoder = new ValueDecoder(this, options)
     const members = await this.submit(new Members(), options)
     return members.map((member) => decodeMember<T>(decoder, member)).filter((member) => member !== undecodable)

@@ -74,6 +74,7 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
   async campaign(options: CampaignOptions<T> = {}): Promise<Leadership> {
     checkArgumentCount('campaign(options?) or onElection(listener, options?)', arguments.length, 0, 1)
     checkOptions(options, campaignRules, 'campaign(options)')
+
     const { data, ...acquireOptions } = options
     return this.elected({ ...acquireOptions, data: this.encoded(data) })
   }
@@ -96,6 +97,7 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
   async onElection(listener: ElectionListener, options: CandidacyOptions<T> = {}): Promise<Listener> {
     checkCallback('onElection(listener)', listener)
     checkOptions(options, candidacyRules, 'onElection(options)')
+
     const data = this.encoded(options.data)
     const campaign: CandidacyPorts['campaign'] = (limits) => this.elected({ ...limits, data })
     const onDelete = options.onDelete && bindAsyncContext(options.onDelete)
@@ -111,6 +113,7 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
       },
     })
     this.candidacies.add(candidacy)
+
     const gaps = this.onGap(() => candidacy.campaignAgain())
     const ending = this.onClosing(() => close())
     const close = (): void => {
@@ -119,6 +122,7 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
       ending.close()
       candidacy.close()
     }
+
     try {
       // If the election resource is not created yet, skip this: `onGap` above fires at its creation and starts the campaign.
       if (!this.isCreationPending) await candidacy.campaignOnce(false)
@@ -156,6 +160,7 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
    */
   async resign(options?: CallOptions): Promise<void> {
     checkOptions(options, callRules, 'resign(options)')
+
     const leading = [...this.candidacies].filter((candidacy) => candidacy.leads)
     if (leading.length === 0) throw new NotHeldError(`this instance of '${this.path}' is not the leader`)
     await Promise.all(leading.map((candidacy) => candidacy.resign(options)))
@@ -193,6 +198,7 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
 
   private leaderOf(holder: Holder | undefined, decoder: ValueDecoder): Leader<T> | undefined {
     if (holder === undefined) return undefined
+
     const [epoch, session, bytes] = holder
     const data = bytes.length === 0 ? undefined : decoder.decode<T>(bytes, epoch)
     return { epoch, session, data: data === undecodable ? undefined : data }
@@ -208,6 +214,7 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
       },
       { once: true },
     )
+
     const resign = async (options?: CallOptions): Promise<void> => {
       checkOptions(options, callRules, 'resign(options)')
       isResigned = true

@@ -38,6 +38,7 @@ export class DistributedLock extends PermitResource {
    */
   forKey(key: string): this {
     if (typeof key !== 'string') throw new ConfigurationError('forKey(key)', key, 'must be a string')
+
     const lock = this.withOptions({})
     lock.key = opaqueText(this.serializer.encode(key))
     return lock
@@ -57,6 +58,7 @@ export class DistributedLock extends PermitResource {
   async lock(options?: AcquireOptions): Promise<LockHandle> {
     checkArgumentCount('lock(options?) or withLock(fn, options?)', arguments.length, 0, 1)
     checkOptions(options, callRules, 'lock(options)')
+
     return (await this.keep('forever', options))!
   }
 
@@ -88,6 +90,7 @@ export class DistributedLock extends PermitResource {
   async tryLock(options?: AcquireOptions): Promise<LockHandle | undefined> {
     checkArgumentCount('tryLock(options?)', arguments.length, 0, 1)
     checkOptions(options, tryRules, 'tryLock(options)')
+
     return this.keep(options?.timeout ?? 0, { signal: options?.signal })
   }
 
@@ -99,6 +102,7 @@ export class DistributedLock extends PermitResource {
    */
   async unlock(options?: CallOptions): Promise<void> {
     checkOptions(options, callRules, 'unlock(options)')
+
     const { handle } = this
     this.lost = this.lost.filter(({ isMissed }) => isMissed)
     if (this.lost.shift() !== undefined) {
@@ -106,10 +110,12 @@ export class DistributedLock extends PermitResource {
         `the lock '${this.path}' was lost, and another task now holds it: call release() on the handle from lock()`,
       )
     }
+
     if (handle === undefined || handle.isOver) {
       this.handle = undefined
       throw new NotHeldError(`this instance of '${this.path}' does not hold the lock`)
     }
+
     await handle.release(options)
   }
 
@@ -125,6 +131,7 @@ export class DistributedLock extends PermitResource {
     const past = this.handle?.isOver === true ? this.handle : undefined
     const handle = await this.obtain(1, wait, { ...options, operation: wait === 'forever' ? 'lock' : 'tryLock' })
     if (handle === undefined) return undefined
+
     const { handle: before } = this
     if (before !== undefined && before !== past && before.isMissed) this.lost.push(before)
     this.handle = handle

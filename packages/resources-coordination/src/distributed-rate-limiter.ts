@@ -63,6 +63,7 @@ export class DistributedRateLimiter extends Resource {
     const copy = { ...options }
     checkInteger('max', copy.max, 1, maxTokens)
     checkInteger('duration', copy.duration, minDuration, maxDuration)
+
     return new LocalRateLimit(name, copy, {
       context: this['~context'],
       submit: (command, callOptions) => this.submit(command, callOptions),

@@ -29,6 +29,7 @@ export class DistributedSemaphore extends PermitResource {
   async initialize(permits: number, options?: CallOptions): Promise<number> {
     checkOptions(options, callRules, 'initialize(options)')
     checkInteger('initialize(permits)', permits, 1, maxPermits)
+
     const stored = await this.submit(new SetPermits({ permits, ifUnset: true }), options)
     this.warnIfDifferent('permits', { stored, given: permits }, 'setPermits')
     return stored
@@ -49,6 +50,7 @@ export class DistributedSemaphore extends PermitResource {
     checkArgumentCount('acquire(permits?, options?)', arguments.length, 0, 2)
     checkOptions(options, callRules, 'acquire(options)')
     checkInteger('acquire(permits)', permits, 1, maxPermits)
+
     return (await this.obtain(permits, 'forever', { ...options, operation: 'acquire' }))!
   }
 
@@ -59,6 +61,7 @@ export class DistributedSemaphore extends PermitResource {
     checkArgumentCount('tryAcquire(permits?, options?)', arguments.length, 0, 2)
     checkOptions(options, tryRules, 'tryAcquire(options)')
     checkInteger('tryAcquire(permits)', permits, 1, maxPermits)
+
     return this.obtain(permits, options?.timeout ?? 0, { signal: options?.signal, operation: 'tryAcquire' })
   }
 

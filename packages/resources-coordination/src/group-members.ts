@@ -49,6 +49,7 @@ export function groupSource<T>(
       return member === undecodable ? undecodable : [member.id, member]
     },
   })
+
   return {
     topic: '',
     updateOf: (event) => {

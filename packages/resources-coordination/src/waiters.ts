@@ -82,6 +82,7 @@ export class Waiters<Outcome> implements Snapshottable {
   /** Adds a waiting request. If the request is already known, it keeps its place in the order. */
   add(session: SessionId, request: number, index: LogIndex): void {
     if (this.has(session, request)) return
+
     const waiter = { session, request, index, round: this.round }
     this.requests.set(waiter)
     this.inOrder.add(waiter)
@@ -133,6 +134,7 @@ export class Waiters<Outcome> implements Snapshottable {
   private tell(): void {
     for (const waiter of this.inOrder) {
       if (waiter.round === this.round || this.loop.shouldYield()) return
+
       const { outcome } = this.releases.get(String(waiter.round))!
       this.remove(waiter)
       this.executor!.context.sessions.get(waiter.session)?.publish(this.eventOf(waiter.request, outcome))
@@ -142,6 +144,7 @@ export class Waiters<Outcome> implements Snapshottable {
   private remove(waiter: Waiter): void {
     this.requests.delete(waiter)
     this.inOrder.delete(waiter)
+
     const round = String(waiter.round)
     const release = this.releases.get(round)
     if (release === undefined) this.size -= 1

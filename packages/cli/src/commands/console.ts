@@ -23,15 +23,18 @@ export function addConsole(program: Command, cli: Cli): void {
     .action(async (listen: { port?: number; host?: string }) => {
       // A wrong address or secret is easier to understand here than on an empty page.
       await cli.reports('the members')
+
       const { serveConsole } = await import('@copycat/console')
       await cli.useClients(async ({ connection: { members, transport }, origin }) => {
         const { signal } = cli.terminal
         const token = randomBytes(16).toString('hex')
         await using served = await serveConsole({ ...listen, members, transport, token, manageJobs: true })
+
         // Browsers refuse to open the address that stands for all interfaces.
         const url = `${served.url.replace(/\/\/(0\.0\.0\.0|\[::\]):/, '//127.0.0.1:')}#token=${token}`
         cli.notify(`The console is showing ${origin}. Open this address, and press Ctrl+C when you are done:`)
         cli.print({ url }, `${url}\n`)
+
         if (!signal.aborted) await once(signal, 'abort')
       })
     })

@@ -29,6 +29,7 @@ export function addEntries(program: Command, cli: Cli): void {
     .option(parseFlags, parseHelp)
     .addHelpText('after', '\nExamples:\n  copycat get /config color\n  copycat get /config --json')
     .action((path: string, key: string | undefined, { parse }: ParseOptions) => get(cli, path, key, parse))
+
   program
     .command('put <path> <keyAndValue...>')
     .usage('[options] <path> [key] <value>')
@@ -37,6 +38,7 @@ export function addEntries(program: Command, cli: Cli): void {
     .option('--ttl <milliseconds>', 'remove it after this time', parseId)
     .addHelpText('after', '\nExamples:\n  copycat put /config color blue\n  copycat put /limits --parse \'{ "users": 10 }\'')
     .action((path: string, words: string[], options: ParseOptions & { ttl?: number }) => put(cli, path, words, options))
+
   program
     .command('delete <path> [key]')
     .description('Removes a map entry. Without a key, deletes a whole resource of any type.')
@@ -46,12 +48,14 @@ export function addEntries(program: Command, cli: Cli): void {
     .addHelpText('after', '\nExamples:\n  copycat delete /config color\n  copycat delete /config --yes')
     .action((path: string, key: string | undefined, options: ParseOptions & { force?: boolean; yes?: boolean }) => {
       if (key === undefined) return deleteResource(cli, path, options)
+
       // Refuse `--yes` with a key. Otherwise a script with `delete /map $KEY --yes` would delete the whole map if `$KEY` is
       // empty.
       if (options.yes === true)
         throw new CommandFailure('--yes only applies when you delete a whole resource. Leave it out.', ExitCode.usage)
       return deleteEntry(cli, path, parseValue(key, options.parse))
     })
+
   program
     .command('watch <path> [key]')
     .description('Prints every change to a map or an atomic value until you press Ctrl+C.')
@@ -71,11 +75,13 @@ async function get(cli: Cli, path: string, key: string | undefined, parse: boole
   await cli.useResources(async (copycat) => {
     const resource = await existing(copycat, path)
     if (isMap(resource) && key === undefined) return printEntries(cli, resource)
+
     const value = await cli.wait(
       'the value',
       isMap(resource) ? resource.get(parseValue(key!, parse)) : withoutKey(resource, key).get(),
     )
     if (value === undefined) throw new CommandFailure(key === undefined ? `${path} has no value.` : `${path} has no key ${key}.`)
+
     // Print a single string with its newlines unescaped: there is no other output that they could be confused with.
     return cli.print(value, `${typeof value === 'string' ? value : valueText(value)}\n`)
   })
@@ -92,8 +98,10 @@ async function printEntries(cli: Cli, map: AnyMap): Promise<void> {
 
 async function put(cli: Cli, path: string, words: string[], { parse, ttl }: ParseOptions & { ttl?: number }): Promise<void> {
   if (words.length > 2) throw new CommandFailure('If the value contains spaces, put it in quotes.', ExitCode.usage)
+
   const [value, key] = words.map((word) => parseValue(word, parse)).reverse()
   const options = ttl === undefined ? {} : { ttl }
+
   await cli.useResources(async (copycat) => {
     const type = await copycat.typeOf(path)
     const openMap = (): Promise<AnyMap> =>
@@ -102,6 +110,7 @@ async function put(cli: Cli, path: string, words: string[], { parse, ttl }: Pars
       words.length === 2
         ? openMap().then((map) => map.getAndSet(key, value, options))
         : copycat.create(path, DistributedAtomicValue<unknown>).then((atomic) => atomic.getAndSet(value, options))
+
     const previous = await cli.change('the write', storing)
     cli.print({ previous }, type === undefined ? `Stored. ${path} was created.\n` : 'Stored.\n')
   })
@@ -111,6 +120,7 @@ async function deleteEntry(cli: Cli, path: string, key: unknown): Promise<void> 
   await cli.useResources(async (copycat) => {
     const resource = await existing(copycat, path)
     if (!isMap(resource)) throw new CommandFailure(`${path} is an atomic value and has no keys.`)
+
     const previous = await cli.change('the removal', resource.getAndDelete(key))
     if (previous === undefined) throw new CommandFailure(`${path} has no key ${valueText(key)}.`)
     cli.print({ previous }, 'Removed.\n')
@@ -134,6 +144,7 @@ interface Watching {
 async function watchMap(cli: Cli, map: AnyMap, { key, parse, initial = false }: Watching): Promise<void> {
   const { signal } = cli.terminal
   const of = key === undefined ? {} : { key: parseValue(key, parse) }
+
   try {
     for await (const change of map.watch({ ...of, initial, signal })) {
       if (change.type === 'gap') printChange(cli, { type: 'gap' }, 'gap: changes may be missing here')
@@ -160,15 +171,18 @@ async function watchValue(cli: Cli, atomic: AnyValue, initial: boolean | undefin
     printed = version
     printChange(cli, { type, value }, value === undefined ? type : `${type} ${valueText(value)}`)
   }
+
   const ended = new Promise<void>((resolve, reject) => {
     const onDelete = (): void => reject(new CommandFailure(`${atomic.path} was deleted.`))
     signal.addEventListener('abort', () => resolve(), { once: true })
     atomic.onChange(({ type, value, version }) => notify(type, value, version), { onDelete }).catch(reject)
   })
+
   const printPresent = async (): Promise<void> => {
     const present = await atomic.getVersioned()
     if (present !== undefined) notify('set', present.value, present.version)
   }
+
   // Await both together: if the cluster fails, both reject.
   await Promise.all([ended, initial === true ? printPresent() : undefined])
 }

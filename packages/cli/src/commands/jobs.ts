@@ -88,7 +88,9 @@ export function addJobs(program: Command, cli: Cli): void {
     .command('jobs')
     .description('Shows the jobs and schedules of a job queue, and retries, stops or removes jobs.')
   jobs.addHelpText('after', examples)
+
   for (const state of Object.keys(lists) as JobState[]) addList(jobs, cli, state)
+
   jobs
     .command('show <path>')
     .description('Shows a job with its data, its steps, and the stack trace of its last error.')
@@ -96,9 +98,11 @@ export function addJobs(program: Command, cli: Cli): void {
     .action(async (path: string, id: number) => {
       const job = await useQueue(cli, path, (queue) => cli.wait('the job', queue.get(id)))
       if (job === undefined) throw new CommandFailure(`${path} has no job ${id}. It may have finished and been removed.`)
+
       const [found] = await withWorkers(cli, [job])
       cli.print(found, jobText(found!))
     })
+
   jobs
     .command('schedules <path>')
     .description('Lists the schedules, each with its next occurrence.')
@@ -106,6 +110,7 @@ export function addJobs(program: Command, cli: Cli): void {
       const schedules = await useQueue(cli, path, (queue) => cli.wait('the schedules', queue.schedules()))
       cli.print({ schedules }, schedulesText(schedules, Date.now()))
     })
+
   for (const change of changes) addChange(jobs, cli, change)
   addClean(jobs, cli)
 }
@@ -126,6 +131,7 @@ function addList(jobs: Command, cli: Cli, state: JobState): void {
     .action(async (path: string, options: ListOptions) => {
       const { jobs: listed, next } = await useQueue(cli, path, (queue) => cli.wait('the jobs', find(queue, state, options)))
       const found = await withWorkers(cli, listed)
+
       const more =
         next === undefined ? '' : `There ${options.search === undefined ? 'are' : 'may be'} more: add --after ${next}\n`
       cli.print({ jobs: found, next }, `${jobsText(state, found)}${more}`)
@@ -150,11 +156,13 @@ function addChange(jobs: Command, cli: Cli, change: Change): void {
   const command = jobs.command(`${change.method} <path>`).description(change.description)
   command.argument('[ids...]', 'the jobs', (text, earlier: number[]) => [...earlier, parseId(text)], [])
   if (canBeAll) addFilterOptions(command.option('--all', 'all failed jobs that match the following options'))
+
   command.action(async (path: string, ids: number[], { all = false, ...filter }: JobFilter & { all?: boolean }) => {
     if (all === ids.length > 0)
       throw new CommandFailure(`Specify one or more job ids${canBeAll ? ', or --all' : ''}.`, ExitCode.usage)
     if (!all && Object.keys(filter).length > 0)
       throw new CommandFailure('--name, --group and --age require --all.', ExitCode.usage)
+
     if (!all) return useQueue(cli, path, (queue) => changeEach(cli, queue, change, [...new Set(ids)]))
     const count = await useQueue(cli, path, (queue) => cli.change('the queue', queue.retryAll(filter)))
     cli.print({ count }, `Retried ${countText(count, 'job')}.\n`)
@@ -165,6 +173,7 @@ async function changeEach(cli: Cli, queue: DistributedJobQueue, change: Change, 
   const { method, done, refusal } = change
   const changed: number[] = []
   const unchanged: number[] = []
+
   try {
     for (let at = 0; at < ids.length; at += batchSize) {
       const calls = ids.slice(at, at + batchSize).map(async (id) => ((await queue[method](id)) ? changed : unchanged).push(id))
@@ -174,6 +183,7 @@ async function changeEach(cli: Cli, queue: DistributedJobQueue, change: Change, 
     if (changed.length > 0) cli.notify(`${done} ${countText(changed.length, 'job')} before this error:`)
     throw failure
   }
+
   const reasons = unchanged.map((id) => `Job ${id} was not changed: ${refusal}.\n`)
   cli.print({ changed, unchanged }, `${reasons.join('')}${done} ${countText(changed.length, 'job')}.\n`)
   if (changed.length === 0) cli.exitCode = ExitCode.failed
@@ -184,15 +194,18 @@ function addClean(jobs: Command, cli: Cli): void {
     .command('clean <path>')
     .description('Removes all jobs in a state that match the options. Jobs that have not finished are cancelled instead.')
     .addArgument(new Argument('<state>', 'the state of the jobs').choices(Object.keys(lists)))
+
   addFilterOptions(command)
     .option('--yes', 'do not ask for confirmation')
     .action(async (path: string, state: JobState, { yes, ...filter }: JobFilter & { yes?: boolean }) => {
       const [does, done] = ['completed', 'failed', 'cancelled'].includes(state)
         ? ['removes', 'Removed']
         : ['cancels', 'Cancelled']
+
       const count = await useQueue(cli, path, async (queue) => {
         const all = (await cli.wait('the queue', queue.counts()))[state]
         if (all === 0) return 0
+
         await cli.confirm(`This permanently ${does} ${selectionText(countText(all, `${state} job`), path, filter)}.`, yes)
         return cli.change('the queue', queue.clean({ ...filter, state }))
       })
@@ -228,12 +241,14 @@ function useQueue<T>(cli: Cli, path: string, use: (queue: DistributedJobQueue) =
 async function withWorkers(cli: Cli, jobs: readonly ListedJob[]): Promise<readonly ListedJob[]> {
   const sessions = new Set(jobs.flatMap((job) => job.session ?? []))
   if (sessions.size === 0) return jobs
+
   const workers = new Map<SessionId | undefined, SessionOrigin>()
   try {
     await cli.useAdmin(async (admin) => {
       for (const each of sessions) {
         const [found] = await cli.wait('the sessions', admin.sessions({ after: each - 1, limit: 1 }))
         if (found?.id !== each) continue
+
         const { name, account, address, startedAt } = found
         workers.set(each, { name, account, address, startedAt })
       }
@@ -241,5 +256,6 @@ async function withWorkers(cli: Cli, jobs: readonly ListedJob[]): Promise<readon
   } catch (failure) {
     if (!CopycatError.is(failure, 'COPYCAT_FORBIDDEN')) throw failure
   }
+
   return jobs.map((job) => ({ ...job, worker: workers.get(job.session) }))
 }

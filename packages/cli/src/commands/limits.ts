@@ -40,6 +40,7 @@ export function withLimitedClient(args: readonly string[]): readonly string[] {
 export function addLimits(program: Command, cli: Cli): void {
   const limits = program.command('limits').description('Shows and changes the limits of the cluster, or of one client.')
   limits.addHelpText('afterAll', examples)
+
   limits
     .command('list', { isDefault: true })
     .description('Lists the limits. The manual explains what happens when each is reached.')
@@ -51,6 +52,7 @@ export function addLimits(program: Command, cli: Cli): void {
       ])
       cli.print(found, table(['LIMIT', 'VALUE'], rows, cli.terminal.columns))
     })
+
   limits
     .command('set')
     .argument('<name>', 'the name shown by `copycat limits`')
@@ -59,9 +61,11 @@ export function addLimits(program: Command, cli: Cli): void {
     .addOption(new Option('--limited-client <name>').hideHelp())
     .action(async (name: string, value: number, { limitedClient }: Target) => {
       if (limitedClient !== undefined) return changeClientLimit(cli, limitedClient, name, value)
+
       await cli.useAdmin((admin) => cli.change('the limit change', admin.setLimits({ [name]: value })))
       cli.print({ [name]: value }, `${name} is now ${value}.\n`)
     })
+
   limits
     .command('unset')
     .argument('<name>', 'a limit that was set for the client')
@@ -84,6 +88,7 @@ async function warnIfUnknown(cli: Cli, client: string): Promise<void> {
   // The limit has already been set, so a failure of this check must not fail the command.
   const sessions = await cli.useAdmin((admin) => admin.sessions({ limit: 10_000 })).catch(() => undefined)
   if (sessions === undefined || sessions.length === 10_000 || sessions.some(({ account }) => account === client)) return
+
   const account = sessions.find(({ name }) => name === client)?.account
   const advice =
     account === undefined

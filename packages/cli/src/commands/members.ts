@@ -26,11 +26,14 @@ const forceWarning =
 export function addMembers(program: Command, cli: Cli): void {
   const members = program.command('members').description('Lists and changes the members of the cluster.')
   members.addHelpText('after', examples)
+
   members
     .command('list', { isDefault: true })
     .description('Lists the members.')
     .action(() => list(cli))
+
   addJoinCommands(members, cli)
+
   changing(members, 'remove', 'Removes a member. Asks first if it is a voter that may still be running.')
     .option('--force', 'let one of two voters continue alone; only if the other is permanently lost')
     .option('--yes', 'do not ask for confirmation')
@@ -38,14 +41,17 @@ export function addMembers(program: Command, cli: Cli): void {
       if (force) await cli.confirm(forceWarning, yes)
       const warning = removalWarning(id, await statusOf(cli))
       if (!force && warning !== undefined) await cli.confirm(warning, yes)
+
       await change(cli, `Member ${id} was removed.`, (admin) => admin.remove(id, { force, timeout }))
     })
+
   changing(members, 'promote', 'Promotes a learner to a voter.').action((id: number, { timeout }: ChangeOptions) =>
     change(cli, `Member ${id} is now a voter.`, (admin) => admin.promote(id, { timeout })),
   )
   changing(members, 'demote', 'Demotes a voter to a learner.').action((id: number, { timeout }: ChangeOptions) =>
     change(cli, `Member ${id} is now a learner.`, (admin) => admin.demote(id, { timeout })),
   )
+
   members
     .command('transfer')
     .argument('[id]', 'the next leader (default: the voter with the longest log)', parseId)
@@ -64,6 +70,7 @@ function addJoinCommands(members: Command, cli: Cli): void {
     .action(async (id: number, address: string, options: ChangeOptions & { learner?: boolean; replace?: number }) => {
       const { learner, replace, timeout } = options
       const member = { id, ...parseAddress(address, 'address') }
+
       if (replace === undefined) {
         const type = learner === true ? 'learner' : 'voter'
         return change(cli, `Member ${id} has joined.`, (admin) => admin.join(member, { type, timeout }))
@@ -107,9 +114,11 @@ function removalWarning(id: number, { members, leader }: ClusterStatus): string 
     const ids = members.map(({ memberId }) => memberId).join(', ')
     throw new CommandFailure(`The cluster has no member ${id}, so nothing was changed. Its members are ${ids}.`)
   }
+
   const hasLeaderAnswered = members.some(({ memberId, state }) => memberId === leader && state === 'leader')
   if (member.type !== 'voter' || member.health === 'failed' || (member.health === 'unreachable' && hasLeaderAnswered))
     return undefined
+
   const left = members.filter(({ type }) => type === 'voter').length - 1
   const state = member.health === 'unreachable' ? 'may still be running' : 'is running'
   const tolerated = Math.max(0, Math.floor((left - 1) / 2))
@@ -128,6 +137,7 @@ async function list(cli: Cli): Promise<void> {
     isLeader: memberId === leader,
     health,
   }))
+
   const rows = listed.map(({ memberId = '', address, type = '', isLeader, health }) => [
     memberId,
     address,

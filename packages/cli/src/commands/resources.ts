@@ -27,6 +27,7 @@ export function addResources(program: Command, cli: Cli): void {
     .command('resources')
     .description('Lists maps, locks, queues and so on, shows one of them, or releases it.')
   resources.addHelpText('after', examples)
+
   resources
     .command('list [prefix]', { isDefault: true })
     .description('Lists the resources whose paths start with the prefix, with their types and status.')
@@ -38,10 +39,12 @@ export function addResources(program: Command, cli: Cli): void {
       const more = found.length === options.limit ? `There may be more: add --after ${valueText(found.at(-1)!.path)}\n` : ''
       cli.print(found, `${resourceTable(found, cli.terminal.columns)}${countText(found.length, 'resource')}\n${more}`)
     })
+
   resources
     .command('top')
     .description('Lists the resources that use the most memory, and those that are over quota.')
     .action(() => top(cli))
+
   resources
     .command('show <path>')
     .description("Shows the status of a resource, such as who is holding it, waiting or listening, or a counter's value.")
@@ -49,15 +52,18 @@ export function addResources(program: Command, cli: Cli): void {
       const status = await statusOf(cli, path)
       const dates = Object.fromEntries(Object.entries(status.dates ?? {}).map(([name, date]) => [name, timeText(date)]))
       const facts: Details = { type: status.type, ...status.counts, ...dates, ...(await contentOf(cli, status)) }
+
       const { sizeBytes, isOverQuota } = status
       const shown: Details = {
         ...facts,
         ...(sizeBytes !== undefined && { memory: bytesText(sizeBytes) }),
         ...(isOverQuota && { alarm: 'over quota: commands that could grow it are rejected' }),
       }
+
       const names = Object.keys(shown)
       const width = Math.max(...names.map((name) => name.length))
       const lines = names.map((name) => `${name.padEnd(width)}  ${valueText(shown[name])}\n`).join('')
+
       const { users = [] } = status
       // The table is not fitted to the terminal's width, because truncated client names would be useless.
       cli.print(
@@ -65,6 +71,7 @@ export function addResources(program: Command, cli: Cli): void {
         users.length === 0 ? lines : `${lines}\n${userTable(users)}`,
       )
     })
+
   resources
     .command('release <path>')
     .description('Releases a lock, a semaphore or an election by ending the sessions that hold them.')
@@ -79,6 +86,7 @@ async function top(cli: Cli): Promise<void> {
   const reports = results.flatMap(({ report }) => report ?? []).sort((one, other) => other.term - one.term)
   const { memory } = reports.find(({ state }) => state === 'leader') ?? reports.find((report) => report.memory) ?? {}
   if (memory !== undefined) return cli.print(memory, memoryText(memory, cli.terminal.columns))
+
   throw results.find(({ error }) => error)?.error ?? new CommandFailure('No member has measured its memory usage yet.')
 }
 
@@ -96,22 +104,28 @@ async function release(cli: Cli, path: string, { session, yes }: { session?: num
     ((await statusOf(cli, path)).users ?? []).filter(
       (user) => user.role === 'holder' && (session === undefined || user.session === session),
     )
+
   if ((await statusOf(cli, path)).users?.some(({ role }) => role === 'worker') === true)
     throw new CommandFailure(`A worker keeps its jobs when its session ends. Use \`copycat jobs requeue ${path} ID\`.`)
+
   const seen = await holders()
   if (seen.length === 0)
     throw new CommandFailure(`${session === undefined ? 'Nobody holds' : `Session ${session} does not hold`} ${path}.`)
+
   const warning =
     `This ends ${seen.map(holderText).join(' and ')}. The client also loses its other locks and its ephemeral values. `
     + 'If it is still working under the lock, only fencing tokens keep it from doing harm.'
   await cli.confirm(warning, yes)
+
   // Check again: while the prompt was open, the lock may have passed to another client, which must not be affected.
   const ended = (await holders()).filter((user) =>
     seen.some((other) => other.session === user.session && other.since === user.since),
   )
   if (ended.length === 0) throw new CommandFailure(`${path} was released in the meantime. Nothing was changed.`)
+
   for (const user of ended)
     await cli.useAdmin((admin) => cli.change(`session ${user.session} to end`, admin.endSession(user.session)))
+
   const { users = [] } = await statusOf(cli, path)
   const lines = ended.map((user) => `Ended ${holderText(user)}.\n`).join('')
   cli.print({ ended, users }, users.length === 0 ? `${lines}${path} is free.\n` : `${lines}\n${userTable(users)}`)

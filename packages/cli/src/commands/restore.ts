@@ -29,6 +29,7 @@ export function addRestore(program: Command, cli: Cli): void {
         const { restoreOne } = await import('../directory/restore-one.ts')
         return restoreOne(cli, file, { path, ...flags })
       }
+
       if (Object.keys(flags).length > 0) throw new CommandFailure('Specify the resource with --path.', ExitCode.usage)
       const { checkBackup } = await import('../directory/check-backup.ts')
       await checkBackup(cli, file)

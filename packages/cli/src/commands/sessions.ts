@@ -19,6 +19,7 @@ it authenticated as with a secret or certificate, or else @ and its host.`
 export function addSessions(program: Command, cli: Cli): void {
   const sessions = program.command('sessions').description('Lists and ends client sessions.')
   sessions.addHelpText('after', examples)
+
   sessions
     .command('list', { isDefault: true })
     .description('Lists sessions in order of id.')
@@ -29,6 +30,7 @@ export function addSessions(program: Command, cli: Cli): void {
       const more = found.length === options.limit ? `There may be more: add --after ${found.at(-1)!.id}\n` : ''
       cli.print(found, `${sessionTable(found)}${countText(found.length, 'session')}\n${more}`)
     })
+
   sessions
     .command('end')
     .argument('<id>', 'the session id shown by `copycat sessions`', parseId)

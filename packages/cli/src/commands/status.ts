@@ -28,6 +28,7 @@ export function addStatus(program: Command, cli: Cli): void {
     .action(async ({ timeout }: { timeout: number }) => {
       const status = diagnose(await cli.useAdmin((admin) => cli.wait('the members', admin.reports()), timeout))
       if (status.members.every(({ state }) => state === undefined)) cli.nameCluster()
+
       cli.print(status, statusText(status, Date.now(), cli.terminal.columns))
       if (!status.canWrite || status.problems.some(({ code }) => code === 'COPYCAT_SPLIT_BRAIN')) cli.exitCode = ExitCode.failed
     })
@@ -44,8 +45,10 @@ export function statusText(status: ClusterStatus, now: number, columns?: number)
     ...(advice === '' ? [] : [paragraph(advice, '  ', columns)]),
   ])
   const summary = `${paragraph(status.summary, '', columns)}\n`
+
   // If no member responded, omit the table: it would show only addresses.
   if (status.members.every(({ state }) => state === undefined)) return [summary, ...problems].join('')
+
   return [
     summary,
     table(head, status.members.map(memberRow), columns),

@@ -19,6 +19,7 @@ export async function checkBackup(cli: Cli, file: string): Promise<void> {
     .catch((error: unknown) => {
       throw failureOf(file, error)
     })
+
   const resources = allOf(manager)
   const { index, timeOfDay, size } = contents
   const more = resources.length > maxListed ? `and ${countText(resources.length - maxListed, 'more resource')}\n` : ''
@@ -52,6 +53,7 @@ The old cluster must no longer be running. Later starts ignore --restore.
 
 function failureOf(file: string, error: unknown): unknown {
   if (CopycatError.is(error)) return new CommandFailure(`${error.message}. Use another backup.`, undefined, { cause: error })
+
   const message = error instanceof Error ? error.message : String(error)
   const advice = 'If it contains custom resources, restore it with the `restore` option of CopycatReplica.'
   return new CommandFailure(`${file} cannot be read by this command: ${message}. ${advice}`, undefined, { cause: error })

@@ -29,10 +29,12 @@ export async function printLog(cli: Cli, directory: string, flags: LogFlags): Pr
     onBlock: (block) => selection.add(block),
     readSnapshot: (snapshot) => selection.learn(snapshot),
   })
+
   const { dates, ...facts } = report
   const entries = selection.entries.map((entry) => ({ ...entry, timeOfDay: dates.timeOfDay(entry) }))
   const { columns } = cli.terminal
   const corruption = report.corruption.map(({ file, offset, index, problem }) => ({ file, offset, index, problem }))
+
   cli.print({ ...facts, corruption, entries }, `${reportText(directory, report, columns)}${entryTable(entries)}`)
   if (corruption.length > 0) cli.exitCode = ExitCode.failed
 }
@@ -64,6 +66,7 @@ class Selection {
   /** Collects session names and resource paths from a snapshot, because log entries refer to them only by number. */
   async learn(snapshot: Pick<StoredSnapshot, 'chunks'>): Promise<void> {
     if (this.limit === 0) return
+
     const { origins, machine } = await readSnapshotParts(snapshot)
     for (const [session, origin] of origins) this.origins.set(session, origin)
     this.commands.addSnapshot(machine)
@@ -72,10 +75,12 @@ class Selection {
   add(block: Block): void {
     const { after, limit } = this
     if (limit === 0 || (after !== undefined && this.chosen.length >= limit)) return
+
     for (const entry of listEntries(block, (command, index) => this.commands.describe(command, index))) {
       if (entry.origin !== undefined) this.origins.set(entry.index, entry.origin)
       if (after === undefined || (entry.index > after && this.chosen.length < limit)) this.chosen.push(entry)
     }
+
     if (after === undefined && this.chosen.length > 2 * limit) this.chosen = this.chosen.slice(-limit)
   }
 }
@@ -85,6 +90,7 @@ export function reportText(directory: string, report: DatedReport, columns?: num
   const { pid, identity, hardState, snapshots, log, torn, corruption } = report
   const state = corruption.length === 0 ? 'is intact' : 'is corrupt'
   const use = pid === undefined ? 'is not running' : `is running as process ${pid}`
+
   const bootstrap = identity?.bootstrap
   const facts: [string, string][] = [
     ['cluster', bootstrap?.clusterId ?? (identity === undefined ? 'unknown' : 'none yet')],
@@ -93,6 +99,7 @@ export function reportText(directory: string, report: DatedReport, columns?: num
     ['log', log.last.index === log.start.index ? 'no entries' : `from entry ${log.start.index + 1}, ${bytesText(log.bytes)}`],
   ]
   if (torn !== undefined) facts.push(['unfinished', `a write of ${bytesText(torn.bytes)} at the end, which is harmless`])
+
   const rows = snapshots.map(({ index, term, size, isWhole }) => [index, term, bytesText(size), isWhole ? 'intact' : 'corrupt'])
   return [
     paragraph(
@@ -111,6 +118,7 @@ export function reportText(directory: string, report: DatedReport, columns?: num
 function voteText({ identity, hardState }: DirectoryReport): string {
   const vote = hardState?.votedFor
   if (vote === undefined) return ', no vote'
+
   const voted = [
     ...(identity?.bootstrap?.members ?? []),
     ...(identity === undefined ? [] : [{ ...identity, id: identity.memberId }]),
@@ -122,6 +130,7 @@ function voteText({ identity, hardState }: DirectoryReport): string {
 /** A path that is cut short would be of no use, so the table may be wider than the terminal. */
 function entryTable(entries: readonly (ListedEntry & { readonly timeOfDay: number })[]): string {
   if (entries.length === 0) return ''
+
   const rows = entries.map(({ index, term, timeOfDay, session = '', origin, bytes, text }) => [
     index,
     term,

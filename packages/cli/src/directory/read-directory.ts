@@ -35,9 +35,11 @@ export async function readDirectory(
       options.onBlock?.(block)
     },
   })
+
   const report = await cli.wait('the end of the log', inspecting)
   if (report.identity === undefined && report.corruption.length === 0)
     throw new CommandFailure(`${directory} is not a member's data directory: it has no \`identity\` file.`, ExitCode.usage)
+
   if (snapshot !== undefined) dates.addSnapshot(snapshot)
   return { ...report, dates }
 }

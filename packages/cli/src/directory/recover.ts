@@ -15,8 +15,10 @@ export async function recover(cli: Cli, directory: string, file: string, isConfi
   const report = withNewestEntry(await readDirectory(cli, directory, { fileSystem }))
   if (report.pid === undefined) for (const repair of repairs) cli.notify(repair)
   const memberId = usableMember(directory, report)
+
   for (const paragraph of warnings(report)) cli.notify(paragraph)
   await cli.confirm(`This writes ${file} and changes nothing else.`, isConfirmed)
+
   const manager = new ResourceManager(await serverResources())
   const { COPYCAT_IGNORE_HASHES_BEFORE } = cli.terminal.env
   const { ignoreHashesBefore } = readSettings({}, { COPYCAT_IGNORE_HASHES_BEFORE })
@@ -25,6 +27,7 @@ export async function recover(cli: Cli, directory: string, file: string, isConfi
   const { index, size } = await cli.wait('the backup', recovering).catch((error: unknown) => {
     throw failureOf(error)
   })
+
   cli.print(
     { file, index, size },
     `Wrote ${file} (${bytesText(size)}) with the state as of entry ${index}.\n\`copycat restore ${file}\` explains how to `
@@ -58,6 +61,7 @@ function warnings(report: DatedReport): readonly string[] {
   const { last } = report.log
   const newer = acknowledged.filter(({ term, index }) => term > last.term || (term === last.term && index > last.index))
   const missing = newer.sort((a, b) => (a.term === b.term ? b.index - a.index : b.term - a.term))[0]
+
   const place = `entry ${lastEntryText(report)}`
   return [
     `The last entry of member ${identity!.memberId} is ${place}. Anything the cluster acknowledged after that will be lost.`,
@@ -76,6 +80,7 @@ function warnings(report: DatedReport): readonly string[] {
 
 function failureOf(error: unknown): unknown {
   if (!(error instanceof Error) || CopycatError.is(error)) return error
+
   const advice = 'If you have custom resources, call `recoverBackup` from @copycat/raft/recovery in a program that includes them.'
   return new CommandFailure(`The entries cannot be applied: ${error.message}. ${advice}`, undefined, { cause: error })
 }

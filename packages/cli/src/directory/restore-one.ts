@@ -22,6 +22,7 @@ export async function restoreOne(cli: Cli, file: string, flags: RestoreFlags): P
       throw failureOf(error, file, flags)
     }),
   )
+
   const { type, commands, timeOfDay } = restored
   cli.print(
     { path: to, ...restored },
@@ -31,6 +32,7 @@ export async function restoreOne(cli: Cli, file: string, flags: RestoreFlags): P
 
 function failureOf(error: unknown, file: string, { path, to = path }: RestoreFlags): unknown {
   const failure = (text: string, code?: number): CommandFailure => new CommandFailure(text, code, { cause: error })
+
   if (error instanceof ConfigurationError && error.option === 'merge')
     return failure(
       `${to} already exists, so nothing was changed. `
@@ -43,6 +45,7 @@ function failureOf(error: unknown, file: string, { path, to = path }: RestoreFla
       `This command cannot read ${path} from ${file}. For a custom resource class, call restoreResource from a program.`,
     )
   if (error.code.startsWith('COPYCAT_STORAGE')) return failure(`${error.message}. Use another backup.`)
+
   // A restore sends many commands. Even if the last one was refused, earlier ones may have been applied.
   return failure(`${failureText(error)} Part of ${to} may have been written. Add --merge to continue.`, ExitCode.unknown)
 }

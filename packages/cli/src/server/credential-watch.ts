@@ -55,15 +55,19 @@ export class CredentialWatch implements Disposable {
       transport: { secrets, tls },
     } = this.ports.read()
     this.watch(files)
+
     this.attempt('secrets', () => {
       if (secrets === undefined) return
       if (this.transport.reloadSecrets === undefined) throw new Error(`the transport ${this.transport.name} needs a restart`)
+
       this.ports.reloadSecrets(secrets, (all) => this.transport.reloadSecrets!(all))
       this.logger.info('reloaded its secrets')
     })
+
     this.attempt('certificates', () => {
       if (tls === undefined) return
       if (this.transport.reloadCertificates === undefined) throw new Error(`the transport ${this.transport.name} needs a restart`)
+
       this.transport.reloadCertificates(tls)
       this.warnOfExpiry()
     })
@@ -87,6 +91,7 @@ export class CredentialWatch implements Disposable {
   private warnOfExpiry(): void {
     const end = this.transport.certificateEnd
     if (end === undefined) return
+
     if (end > Date.now()) this.logger.info(`uses a certificate that expires at ${new Date(end).toISOString()}`)
     else this.logger.error(`uses a certificate that expired at ${new Date(end).toISOString()}`)
   }

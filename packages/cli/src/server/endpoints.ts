@@ -30,6 +30,7 @@ export class Endpoints implements Disposable {
         () => response.writeHead(500).end(),
       )
     })
+
     this.metrics = collectMetrics({ register })
     collectDefaultMetrics({ register })
   }
@@ -47,12 +48,14 @@ export class Endpoints implements Disposable {
       if (handler === undefined) response.writeHead(404).end()
       else handler(request, response)
     })
+
     await new Promise<void>((resolve, reject) => {
       server.once('error', (cause) =>
         reject(new CommandFailure(`The probe or metrics server cannot listen: ${cause.message}.`, undefined, { cause })),
       )
       server.listen(port, this.host, resolve)
     })
+
     this.opened.push(server)
     this.ports.set(port, paths)
     return paths

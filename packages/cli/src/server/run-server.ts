@@ -37,12 +37,14 @@ export async function runServer(cli: Cli, flags: ServerFlags): Promise<void> {
     replica: options,
   } = await serverSettings(flags, cli.options, terminal.env, logger)
   const transport = await createTransport(await transportModule(cli.options), { ...access, logger })
+
   let memberFile: MemberFileUpdater | undefined
   let givenSecrets = settings.stored?.givenSecrets
   using credentials = new CredentialWatch(transport, files, logger, {
     read: () => serverAccess(flags, cli.options, terminal.env),
     reloadSecrets(secrets, reload) {
       if (settings.stored === undefined) return reload(secrets)
+
       // A file that only lists clients must not take the members' secret away.
       const members = memberSecretsOf(secrets) ?? givenSecrets ?? settings.stored.secrets
       reload({ ...secrets, members })
@@ -51,6 +53,7 @@ export async function runServer(cli: Cli, flags: ServerFlags): Promise<void> {
     },
   })
   terminal.onReload?.(credentials.changed)
+
   const shared = new SharedDirectory(directory)
   const replica = new CopycatReplica({
     // Wait for the cluster without a timeout: a supervisor may start the members in any order, and perhaps hours apart.
@@ -61,6 +64,7 @@ export async function runServer(cli: Cli, flags: ServerFlags): Promise<void> {
     transport,
     logger,
   })
+
   const host = settings.listen?.host ?? options.members.find(({ id }) => id === options.memberId)?.host ?? '127.0.0.1'
   let isIdle = false
   const health = async (): Promise<Health> => ({ ...(await replica.health()), ...(isIdle ? { isLive: true } : {}) })
@@ -70,6 +74,7 @@ export async function runServer(cli: Cli, flags: ServerFlags): Promise<void> {
     await endpoints.serve(probePort, '/ready', readinessHandler({ health }))
   }
   if (metricsPort !== undefined) await endpoints.serveMetrics(metricsPort)
+
   try {
     const ended = new Promise<void>((resolve) => terminal.signal.addEventListener('abort', () => resolve(), { once: true }))
     const owner = (await shared.owner())?.pid
@@ -78,6 +83,7 @@ export async function runServer(cli: Cli, flags: ServerFlags): Promise<void> {
       await waitForDirectory(shared, owner, logger, terminal.signal)
     }
     if (terminal.signal.aborted) return
+
     const opened = async (): Promise<void> => {
       if (placement.kind === 'local') await shared.recordPort(replica.server.address.port)
       if (settings.stored !== undefined) memberFile = new MemberFileUpdater(directory, replica.server, logger)
@@ -86,6 +92,7 @@ export async function runServer(cli: Cli, flags: ServerFlags): Promise<void> {
     await Promise.race([serve(replica, shared, opened, logger), ended]).catch(async (error: unknown) => {
       isIdle = options.join === true && CopycatError.is(error instanceof CommandFailure ? error.cause : error, 'COPYCAT_REMOVED')
       if (!isIdle) throw withSource(error, settings)
+
       // The member was removed. Stay alive and idle: after an exit or a failed probe, a supervisor's restart would rejoin it.
       logger.info(
         'was removed from the cluster and will stay idle until it is stopped; it will ask to rejoin the next time it starts',
@@ -95,6 +102,7 @@ export async function runServer(cli: Cli, flags: ServerFlags): Promise<void> {
       clearInterval(alive)
     })
     if (isIdle) return
+
     if (terminal.signal.aborted) logger.info('draining')
     await memberFile?.close()
     await replica.drain()
@@ -121,10 +129,12 @@ async function serve(
   await replica.open()
   directory.recordStart()
   replica.onFailure((failure) => directory.recordFailure(failure))
+
   const { server } = replica
   const { id, host, port } = server.address
   await opened()
   logger.info(`member ${id} is open at ${host}:${port}`)
+
   await new Promise((_, reject) => {
     server.onStateChange((state) => {
       if (state !== 'failed') return
@@ -140,6 +150,7 @@ function loggerFor(terminal: Terminal): Logger {
     const reason = details instanceof Error ? `: ${details.message}` : ''
     terminal.writeError(`${new Date(Date.now()).toISOString()} ${level} ${message}${reason}\n`)
   }
+
   const drop = (): void => {}
   return { trace: drop, debug: drop, info: write('info'), warn: write('warn'), error: write('error') }
 }

@@ -98,16 +98,19 @@ export async function serverSettings(
     address: _address,
     ...options
   } = file
+
   const settings = await memberSettings(given, {
     secrets,
     createTransport: async (joining) =>
       createTransport(await transportModule(common), { ...access.transport, secrets: joining, logger }),
   })
+
   const placement = placementOf(settings, { env })
   if (placement.kind === 'client') {
     const text = `A server must know which member it is, but ${placement.reason}. Set --id or COPYCAT_ID.`
     throw new CommandFailure(text, ExitCode.usage)
   }
+
   const { clusterId, bootstrap, restore, ignoreHashesBefore, electionTimeout, stored } = settings
   const replica = {
     ...options,
@@ -121,6 +124,7 @@ export async function serverSettings(
     probePort: flags.probePort ?? probePort,
     metricsPort: flags.metricsPort ?? metricsPort,
   }
+
   if (placement.kind === 'local') {
     const { secret } = await ensureLocalCluster(placement.dataDir)
     const transport = { ...access.transport, secrets: withGeneratedSecret(secret, access.transport.secrets) }
@@ -132,9 +136,11 @@ export async function serverSettings(
       replica: { upgradeAfter: 0, ...replica, bootstrap: 'local', memberId: 1, members: [localMember()] },
     }
   }
+
   const { memberId, members, listen } = placement
   const member = { ...replica, memberId, members, listen }
   if (stored === undefined) return { ...rest, ...access, settings, replica: member }
+
   const withStored = { ...member, hasStoredMembers: stored.hasMembers }
   const transport = { ...access.transport, secrets: secretsOf(settings, secrets)! }
   return { ...rest, ...access, transport, settings, replica: withStored }
@@ -155,6 +161,7 @@ function readAll(
 ): { readonly file: Configuration; readonly settings: Settings; readonly access: ServerAccess } {
   const named: string[] = []
   const file = flags.config === undefined ? {} : readConfiguration(flags.config, named)
+
   // If the file lists members, ignore a `COPYCAT_MEMBERS` without ids: it is probably set for the client commands in this shell.
   const hasOwnList = file.members !== undefined && env['COPYCAT_MEMBERS']?.includes('=') !== true
   // With `COPYCAT_CLIENT`, `COPYCAT_SECRET` is a client's secret, meant for the other commands in this shell. It is only ignored
@@ -166,14 +173,17 @@ function readAll(
     ...(hasOwnList && { COPYCAT_MEMBERS: '' }),
     ...(isOfClient && { COPYCAT_CLIENT: '', COPYCAT_SECRET: '' }),
   }
+
   const { id: memberId, address, listen, bootstrap, join, restore } = flags
   const flagged = definedOptions({ ...connectionSettings(common), memberId, address, listen, bootstrap, join, restore })
   const given = readSettings(flagged as GivenSettings, ownEnv)
   const stored = readSettings(file as GivenSettings, {})
+
   const sources = { ...stored.sources }
   for (const name of Object.keys(sources) as (keyof Settings['sources'])[])
     if (given[name] !== undefined)
       sources[name] = (name in flagged ? (flagNames as Environment)[name] : undefined) ?? given.sources[name]
+
   const { secrets, insecure } = file
   // The flags only name files, so they must not drop the file's `requestCert` and `members`.
   const tls = common.tls === true ? { ...readTls(file.tls ?? {}), ...tlsOptions(common) } : file.tls && readTls(file.tls)
@@ -182,6 +192,7 @@ function readAll(
     tls,
     secrets: given.secret === undefined ? secrets : secretsOf({ secret: given.secret, sources }, secrets),
   })
+
   const files = [flags.config, common.secretFile, common.tlsKey, common.tlsCert, common.tlsCa, ...named]
   const access = { transport: transport as ServerAccess['transport'], files: files.filter((name) => name !== undefined) }
   return { file, settings: { ...stored, ...given, sources }, access }
@@ -196,6 +207,7 @@ function readConfiguration(file: string, named: string[]): Configuration {
       named.push(resolve(dirname(file), value))
       return named.at(-1)
     })
+
     if (typeof configuration === 'object' && configuration !== null && !Array.isArray(configuration)) return configuration
     throw new SyntaxError('it must be an object')
   } catch (error) {

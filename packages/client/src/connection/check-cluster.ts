@@ -11,6 +11,7 @@ import { ConfigurationError } from '@copycat/utils'
 export async function checkCluster(connection: Connection, clusterId: string, timeout: number): Promise<boolean> {
   const view = decodeClusterView(decodeResponse(await connection.request(MessageType.cluster, [], { timeout })))
   if (view.clusterId === undefined || view.clusterId === clusterId) return view.clusterId === clusterId
+
   const rule = `must be the id of the server's cluster, ${view.clusterId}`
   const message =
     `option clusterId (COPYCAT_CLUSTER_ID) ${rule}, but is ${clusterId}, so the server at ${connection.remoteAddress} was `

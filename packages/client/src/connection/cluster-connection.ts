@@ -134,6 +134,7 @@ export class ClusterConnection {
         `this client has reached two clusters: ${before} before, and now ${now} at ${this.connectedTo}. `
           + 'Unless a backup was restored, this is a split brain or a mistake in the members option: run `copycat status`',
       )
+
     this.view = view
   }
 
@@ -143,6 +144,7 @@ export class ClusterConnection {
    */
   retry(connection: Connection, error: unknown, isRenewal: boolean = false): void {
     if (this.stopping.signal.aborted || this.connection !== connection || this.working) return
+
     this.events.lost()
     if (isRenewal) this.handleFailure(connection, error)
     else this.repeatHandshake(connection, error)
@@ -174,11 +176,13 @@ export class ClusterConnection {
   private repeatHandshake(connection: Connection, error: unknown): void {
     this.sameServer += 1
     this.fail(this.address!, error)
+
     if (!connection.isOpen || this.sameServer > sameServerAttempts || buggify('cluster-connection.gives-up-early')) {
       cover('cluster-connection.gives-up')
       this.giveUp(connection, error)
       return
     }
+
     cover('cluster-connection.asks-again')
     this.working = true
     this.after(this.backoff(), () => this.handshake(connection))
@@ -194,11 +198,13 @@ export class ClusterConnection {
           this.giveUp(connection, new Error('the connection closed'))
           return
         }
+
         this.sameServer = 0
         this.rounds = 0
         this.round = []
         this.failures.clear()
         this.cancelDials()
+
         this.events.ready(connection)
       },
       (error: unknown) => {
@@ -210,6 +216,7 @@ export class ClusterConnection {
 
   private giveUp(connection: Connection, error: unknown): void {
     if (this.connection !== connection) return
+
     this.fail(this.address!, error)
     this.connection = undefined
     this.sameServer = 0
@@ -304,14 +311,18 @@ export class ClusterConnection {
     const { connection: present, leader, move } = this
     if (present === undefined || leader === undefined || this.working || this.options.strategy !== leaderFirst) return
     if (isSameAddress(leader, this.address) || !this.dialsMembers) return
+
     const now = this.options.context.monotonic()
     const isAgain = move.leader === this.view.leader
     if (isAgain && now < move.againAt) return
+
     const failures = isAgain ? move.failures + 1 : 0
     this.move = { leader: this.view.leader, failures, againAt: now + backoffDelay(failures, minMovePause, maxMovePause) }
+
     this.dial(leader, this.stopping.signal).then(
       (connection) => {
         if (this.connection !== present || this.working || !isSameAddress(leader, this.leader)) return connection.close()
+
         cover('cluster-connection.moves-to-leader')
         this.events.lost()
         this.use(connection, leader)
@@ -349,9 +360,11 @@ export class ClusterConnection {
 
   private closed(connection: Connection, error: unknown): void {
     if (this.stopping.signal.aborted || this.connection !== connection) return
+
     this.timer?.cancel()
     cover('cluster-connection.closed')
     this.working = false
+
     this.events.lost()
     this.giveUp(connection, error ?? new Error('the server closed the connection'))
   }
@@ -361,9 +374,11 @@ export class ClusterConnection {
     const random = context.random('client-connect')
     // The leader's advertised address may be unreachable for this client (a browser, for example), so do not try it first.
     const leader = strategy === leaderFirst && !this.dialsMembers ? undefined : this.leader
+
     const wait = this.rounds === 0 ? 0 : this.backoff()
     if (this.rounds > 0) cover('cluster-connection.whole-round-failed')
     this.rounds += 1
+
     this.after(wait, () => {
       this.round = [
         ...strategy({
@@ -372,9 +387,11 @@ export class ClusterConnection {
           random,
         }),
       ]
+
       // The server that has just failed is tried last.
       const last = this.round.findIndex((address) => isSameAddress(address, this.address))
       if (last !== -1 && this.rounds === 1) this.round.push(...this.round.splice(last, 1))
+
       this.tryNext()
     })
   }

@@ -53,6 +53,7 @@ export function withFallback(strategy: ConnectionStrategy, logger: Pick<Logger, 
         if (typeof host !== 'string' || !Number.isInteger(port))
           throw new TypeError('a strategy must return addresses of the form { host, port }')
       if (chosen.length === 0) throw new TypeError('a strategy must return at least one server')
+
       return chosen
     } catch (error) {
       logger.warn('the connection strategy failed, so the client will try any server', error)

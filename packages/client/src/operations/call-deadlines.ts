@@ -29,10 +29,12 @@ export class CallDeadlines {
   /** Starts the timeout of a call. */
   add(operation: TimedCall): void {
     operation.deadline = this.context.monotonic() + this.timeout
+
     operation.previous = this.last
     if (this.last === undefined) this.first = operation
     else this.last.next = operation
     this.last = operation
+
     this.timer ??= this.arm(operation.deadline)
   }
 
@@ -43,6 +45,7 @@ export class CallDeadlines {
     else previous.next = next
     if (next === undefined) this.last = previous
     else next.previous = previous
+
     // Unlink the call. Otherwise a reference to it would keep all later calls from being garbage-collected.
     operation.previous = undefined
     operation.next = undefined

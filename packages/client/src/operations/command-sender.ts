@@ -84,6 +84,7 @@ export class CommandSender extends Sender<Frame> {
    */
   add(operation: PendingOperation, write: (out: BufferOutput) => void): void {
     this.admit(operation, this.open?.bytes ?? 0)
+
     if (this.open !== undefined && (buggify('command-sender.frame-of-one') || this.open.isFull)) this.closeFrames()
     this.open ??= new Frame(this.lastBytes, this.lastOrder + 1)
     this.open.add(
@@ -92,12 +93,14 @@ export class CommandSender extends Sender<Frame> {
       write,
       this.options.maxEntrySize,
     )
+
     if (this.open.operations.length > 1 && this.open.bytes > maxFrameBytes) {
       // A server accepts a larger frame only if it holds a single command.
       const alone = this.open.takeLast({ here: recordHeaderBytes, there: firstHeaderBytes })
       this.closeFrames()
       this.open = alone
     }
+
     this.lastOrder = this.open.order
     this.added(operation)
 
@@ -123,6 +126,7 @@ export class CommandSender extends Sender<Frame> {
 
   protected sendAgain(connection: Connection): void {
     this.payForRetries()
+
     if (this.sent.length > 0) cover('command-sender.sent-again')
     for (const frame of this.sent) {
       frame.cancelAbandoned()
@@ -148,13 +152,16 @@ export class CommandSender extends Sender<Frame> {
   failAll(error: (outcome: 'unknown' | 'not-applied') => CopycatError): void {
     this.pause()
     this.closeFrames()
+
     const operations = [
       ...this.sent.flatMap((frame) => frame.operations),
       ...this.ready.flatMap((frame) => frame.operations.map(({ operation }) => operation)),
     ]
+
     while (this.sent.length > 0) this.remove(this.sent.at(-1)!)
     this.ready.length = 0
     this.readyBytes = 0
+
     for (const operation of operations) operation.fail(error)
   }
 
@@ -166,6 +173,7 @@ export class CommandSender extends Sender<Frame> {
 
   protected send(): void {
     if (this.ready.length === 0 || this.connection === undefined) return
+
     this.sendReady()
     this.events.commandsSent()
   }
@@ -177,10 +185,12 @@ export class CommandSender extends Sender<Frame> {
         cover('command-sender.window-is-full')
         return
       }
+
       this.ready.shift()
       this.readyBytes -= frame.bytes
       const numbered = this.number(frame)
       if (numbered === undefined) continue
+
       this.sent.push(numbered)
       this.window.sent(numbered.operations.length, numbered.bytes)
       this.options.budget.deposit()
@@ -193,9 +203,11 @@ export class CommandSender extends Sender<Frame> {
     const live = frame.operations.filter(({ operation }) => !operation.isSettled)
     if (live.length < frame.operations.length) cover('command-sender.given-up-before-sent')
     if (live.length === 0) return undefined
+
     const sent = new NumberedFrame(frame, live, this.nextSequence, instantOf(this.options.context))
     // Do this before `nextSequence` advances: the frame's acknowledged sequence must not cover the frame itself.
     sent.writeHeaders(this.session, this.acknowledgedSequence)
+
     this.nextSequence += live.length
     this.waitingCount -= live.length
     for (const operation of sent.operations) {
@@ -213,10 +225,12 @@ export class CommandSender extends Sender<Frame> {
     })
     const asked: Asked = { operations: sent.operations, firstSequence: sent.firstSequence }
     const parts = [header, ...sent.records()]
+
     sent.outstanding += 1
     const attempt = ++sent.attempts
     const { requestTimeout } = this.options
     const timeout = buggify('command-sender.impatient') ? requestTimeout / 50 : requestTimeout
+
     connection.request(MessageType.commands, parts, { timeout }).then(
       (response) => {
         sent.outstanding -= 1
@@ -238,8 +252,10 @@ export class CommandSender extends Sender<Frame> {
       cover('command-sender.answered-twice')
       return
     }
+
     // Measure latency on arrival: time spent here waiting for earlier events says nothing about the server's load.
     this.window.answered(sent.sentAt.monotonic)
+
     const eventIndex = resultsEventIndex(response)
     // Only results wait for their turn. A refusal must pause the sender at once.
     if ((sent === this.sent[0] || !isOk([response])) && !this.events.mustWait(eventIndex)) {
@@ -247,16 +263,19 @@ export class CommandSender extends Sender<Frame> {
       this.settleEarlyAnswers()
       return
     }
+
     // Keep the frame in `sent`, so that it is resent after a reconnect. Its commands are in the log, so their sequence numbers
     // must never be reused.
     sent.mayBeLogged = true
     const kept = retainBytes(response)
+
     const awaitTurn = (): void => {
       if (this.sent.indexOf(sent) > 0) cover('command-sender.answered-out-of-order')
       sent.earlyAnswers ??= []
       sent.earlyAnswers.push(() => this.settle(sent, asked, kept, connection))
       this.settleEarlyAnswers()
     }
+
     if (this.events.mustWait(eventIndex)) this.events.hold(eventIndex, awaitTurn)
     else awaitTurn()
   }
@@ -271,6 +290,7 @@ export class CommandSender extends Sender<Frame> {
     this.events.settling()
     // A listener may have ended the session.
     if (!this.sent.includes(sent)) return
+
     try {
       results = decodeResults(response, operations.length, {
         value: (position, bytes) => operations[position]!.resolve(bytes, true),
@@ -280,12 +300,14 @@ export class CommandSender extends Sender<Frame> {
       this.failed(sent, error, connection)
       return
     }
+
     const count = firstSequence + results.count - sent.firstSequence
     if (count < sent.operations.length) {
       if (count > 0) this.window.ended(count, sent.dropAnswered(count))
       // The remaining results did not fit into the response: request them, unless another request already does.
       if (sent.outstanding === 0 && this.connection === connection) this.transmit(sent, connection)
     } else this.remove(sent)
+
     this.events.answered(sent.sentAt, results.appliedIndex)
     this.send()
     this.limit.answered(results.count, this.ready.length > 0 ? this.waitingCount : 0)
@@ -295,8 +317,10 @@ export class CommandSender extends Sender<Frame> {
     // `not-applied` from a server proves that it logged nothing, even if the frame has been sent to another server since.
     const isRefused = CopycatError.is(error) && error.outcome === 'not-applied'
     if (!isRefused) sent.mayBeLogged = true
+
     // The frame is on another connection by now, or an earlier failure has already paused this sender.
     if (this.connection !== connection || !this.sent.includes(sent)) return
+
     if (CopycatError.is(error, 'COPYCAT_TRANSPORT_FRAME_TOO_LARGE') && !isRefused) {
       // The server applied all commands, and their numbers are used. Only the answer is too large for this client.
       this.remove(sent)
@@ -305,6 +329,7 @@ export class CommandSender extends Sender<Frame> {
       this.send()
       return
     }
+
     if (CopycatError.is(error, 'COPYCAT_SESSION_EXPIRED')) this.events.lost(error)
     else if (error instanceof SequenceError && error.expected < this.sent[0]!.firstSequence) {
       this.events.lost(
@@ -319,6 +344,7 @@ export class CommandSender extends Sender<Frame> {
       if (CopycatError.is(error, 'COPYCAT_OVERLOADED')) this.overload = { error, connection }
       if (error instanceof SequenceError) cover('command-sender.gap-told')
       cover('command-sender.interrupted')
+
       if (CopycatError.is(error, 'COPYCAT_OVERLOADED') || CopycatError.is(error, 'COPYCAT_TRANSPORT_REQUEST_TIMEOUT'))
         this.window.close()
       this.pause()
@@ -336,6 +362,7 @@ export class CommandSender extends Sender<Frame> {
     for (const operation of sent.operations) {
       operation.reject(isValid ? error : copyError(error, { outcome: 'unknown', cause: error }))
     }
+
     sent.refuse(error)
   }
 
@@ -347,13 +374,16 @@ export class CommandSender extends Sender<Frame> {
   private payForRetries(): void {
     const { overload } = this
     this.overload = undefined
+
     const { budget } = this.options
     if (overload === undefined || budget.trySpend(this.sent.length)) {
       if (overload === undefined && this.sent.length > 0) budget.forceSpend(this.sent.length)
       return
     }
+
     let kept = this.sent.length
     while (kept > 0 && this.sent[kept - 1]!.outstanding === 0 && !this.sent[kept - 1]!.mayBeLogged) kept -= 1
+
     const shed = this.sent.slice(kept)
     if (shed.length > 0) {
       cover('command-sender.overload-is-told')
@@ -363,6 +393,7 @@ export class CommandSender extends Sender<Frame> {
         for (const operation of operations)
           operation.reject(new OverloadedError(overload.error.message, { cause: overload.error }))
     }
+
     budget.forceSpend(this.sent.length)
   }
 

@@ -58,6 +58,7 @@ export class Frame {
     try {
       this.out.writeBytes(padding.subarray(0, headerBytes))
       write(this.out)
+
       const size = this.out.position - start - headerBytes
       if (size > maxSize)
         throw new ConfigurationError(
@@ -71,6 +72,7 @@ export class Frame {
       this.out.position = start
       throw error
     }
+
     this.operations.push({ operation, start, end: this.out.position })
   }
 
@@ -87,6 +89,7 @@ export class Frame {
       (out) => out.writeBytes(this.out.bytes.subarray(start + headerBytes.here, end)),
       Infinity,
     )
+
     this.out.position = start
     return frame
   }

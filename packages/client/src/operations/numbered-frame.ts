@@ -60,6 +60,7 @@ export class NumberedFrame {
     const content = this.frame.content()
     const view = new DataView(content.buffer, content.byteOffset, content.length)
     const first = this.frame.operations[0]
+
     let sequence = this.firstSequence
     for (const place of this.places) {
       writeRecordHeader(view, place.start, session, sequence, place === first ? acknowledgedSequence : undefined)
@@ -86,6 +87,7 @@ export class NumberedFrame {
     this.operations = this.operations.slice(count)
     this.places = this.places.slice(count)
     this.bytes -= bytes
+
     // The server applied the whole frame; the remaining results did not fit into its response.
     this.mayBeLogged = true
     return bytes
@@ -104,6 +106,7 @@ export class NumberedFrame {
   cancelAbandoned(): void {
     const abandoned = this.places.filter((place) => place.operation.isSettled && !this.refusals.has(place))
     if (abandoned.length === 0) return
+
     cover('numbered-frame.refuses-what-was-given-up')
     this.replace(abandoned, new TimeoutError('the client cancelled this command', { outcome: 'not-applied' }))
   }

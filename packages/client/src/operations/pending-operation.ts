@@ -96,11 +96,13 @@ export class PendingOperation {
   watch({ signal, timeout }: SubmitOptions, limits: CallLimits): boolean {
     const { context, aborts, deadlines } = limits
     this.limits = limits
+
     if (signal?.aborted === true) {
       this.abort(signal)
       return false
     }
     if (signal !== undefined) this.aborting = aborts.add(signal, () => this.abort(signal))
+
     const limit = timeout ?? deadlines.timeout
     if (limit === Infinity) return true
     if (timeout === undefined) deadlines.add(this)
@@ -112,6 +114,7 @@ export class PendingOperation {
   timeOut(timeout: number): void {
     if (this.isSent) cover('pending-operation.timed-out-with-unknown-outcome')
     if (!this.isSent) cover('pending-operation.timed-out-before-sent')
+
     this.reject(
       new TimeoutError(`${this.limits?.unavailableReason()} (no result within ${timeout} ms)`, { outcome: this.outcome }),
     )
@@ -120,6 +123,7 @@ export class PendingOperation {
   /** The result has arrived. `bytes` is a view. */
   resolve(bytes: Uint8Array | undefined, isWrite: boolean = false): void {
     if (this.isSettled) return
+
     this.release()
     try {
       this.settle(this.resolvePromise, this.decode(bytes), isWrite)
@@ -130,6 +134,7 @@ export class PendingOperation {
 
   reject(error: unknown): void {
     if (this.isSettled) return
+
     this.release()
     this.settle(this.rejectPromise, error, false)
   }

@@ -40,6 +40,7 @@ export function checkStaleness(consistency: Consistency, maxStaleness: number): 
 /** The options of a call, with the query's own consistency requirements as defaults. */
 export function optionsOfQuery(query: Query<unknown>, options: QueryOptions): QueryOptions {
   if (query.consistency === undefined && query.maxStaleness === undefined) return options
+
   const consistency = options.consistency ?? query.consistency
   const ownStaleness = consistency === Consistency.SERIALIZABLE ? query.maxStaleness : undefined
   return { ...options, consistency, maxStaleness: options.maxStaleness ?? ownStaleness }

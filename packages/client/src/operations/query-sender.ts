@@ -101,11 +101,13 @@ export class QuerySender extends Sender<QueryFrame> {
 
     let open = this.open.get(kind)
     this.admit(operation, open?.bytes ?? 0)
+
     if (open === undefined || buggify('query-sender.frame-of-one') || open.isFull) {
       if (open !== undefined) this.enqueue(open)
       open = new QueryFrame(this.lastBytes, demand)
       this.open.set(kind, open)
     }
+
     open.add(operation, 4, write, this.options.maxEntrySize)
     open.mark = mark
     this.added(operation)
@@ -125,11 +127,13 @@ export class QuerySender extends Sender<QueryFrame> {
   failAll(error: (outcome: 'unknown' | 'not-applied') => CopycatError): void {
     this.pause()
     this.closeFrames()
+
     const frames = [...this.sent, ...this.ready]
     this.sent.clear()
     this.ready.length = 0
     this.readyBytes = 0
     this.inFlight = { free: 0, ordered: 0 }
+
     for (const frame of frames) for (const { operation } of frame.operations) operation.reject(error('not-applied'))
   }
 
@@ -149,20 +153,24 @@ export class QuerySender extends Sender<QueryFrame> {
         at += 1
         continue
       }
+
       if (!this.hasRoomFor(next)) {
         if (next.lane === 'free') return
         isOrderedLaneFull = true
         continue
       }
+
       this.ready.splice(at, 1)
       this.readyBytes -= next.bytes
       this.inFlight[next.lane] += operations.length
       this.sent.add(next)
+
       for (const { operation } of operations) {
         if (operation.queue === undefined || operation.isSettled) continue
         operation.queue = undefined
         this.waitingCount -= 1
       }
+
       this.options.budget.deposit()
       this.finish(next)
       this.transmit(next, this.connection)
@@ -194,6 +202,7 @@ export class QuerySender extends Sender<QueryFrame> {
       this.remove(query)
       return
     }
+
     if (live.length < query.operations.length) cover('query-sender.withdrawn')
     const content = query.content()
     const operations = live.map(({ operation }) => operation)
@@ -206,6 +215,7 @@ export class QuerySender extends Sender<QueryFrame> {
     })
     const pieces =
       live.length === query.operations.length ? [content] : live.map(({ start, end }) => content.subarray(start, end))
+
     connection.request(MessageType.queries, [header, ...pieces], { timeout: this.options.requestTimeout }).then(
       (response) => this.answered(query, operations, response, connection),
       (error: unknown) => this.failed(query, error, connection),
@@ -220,6 +230,7 @@ export class QuerySender extends Sender<QueryFrame> {
   private payForRetries(): void {
     const { overload } = this
     this.overload = undefined
+
     if (overload === undefined) this.options.budget.forceSpend(this.sent.size)
     else if (!this.options.budget.trySpend(this.sent.size)) {
       cover('query-sender.overload-is-told')
@@ -238,11 +249,13 @@ export class QuerySender extends Sender<QueryFrame> {
     connection: Connection,
   ): void {
     if (!this.sent.has(query)) return
+
     const eventIndex = resultsEventIndex(response)
     if (!this.events.mustWait(eventIndex)) {
       this.settle(query, operations, response, connection)
       return
     }
+
     const kept = retainBytes(response)
     this.events.hold(eventIndex, () => {
       if (this.sent.has(query)) this.settle(query, operations, kept, connection)
@@ -252,6 +265,7 @@ export class QuerySender extends Sender<QueryFrame> {
   private settle(query: QueryFrame, operations: readonly PendingOperation[], response: Uint8Array, connection: Connection): void {
     this.events.settling()
     if (!this.sent.has(query)) return
+
     const index = resultsAppliedIndex(response)
     if (index > 0 && index < this.answeredIndex) {
       cover('query-sender.overtaken')
@@ -259,6 +273,7 @@ export class QuerySender extends Sender<QueryFrame> {
       if (this.connection === connection) this.transmit(query, connection)
       return
     }
+
     let results: ResultsHeader
     try {
       results = decodeResults(response, operations.length, {
@@ -270,11 +285,13 @@ export class QuerySender extends Sender<QueryFrame> {
       this.failed(query, error, connection)
       return
     }
+
     if (results.count === operations.length) this.remove(query)
     else if (this.connection === connection) {
       // The remaining results did not fit into the response, so request them. A reconnect has already done that.
       this.transmit(query, connection)
     }
+
     this.events.progressed()
     this.send()
     this.limit.answered(results.count, this.ready.length > 0 ? this.waitingCount : 0)
@@ -282,16 +299,19 @@ export class QuerySender extends Sender<QueryFrame> {
 
   private failed(query: QueryFrame, error: unknown, connection: Connection): void {
     if (this.connection !== connection || !this.sent.has(query)) return
+
     if (CopycatError.is(error, 'COPYCAT_SESSION_EXPIRED')) {
       this.events.lost(error)
       return
     }
+
     if (CopycatError.is(error, 'COPYCAT_PROTOCOL') || CopycatError.is(error, 'COPYCAT_TRANSPORT_FRAME_TOO_LARGE')) {
       this.remove(query)
       for (const { operation } of query.operations) operation.reject(error)
       this.send()
       return
     }
+
     if (CopycatError.is(error, 'COPYCAT_OVERLOADED')) this.overload = { error, connection }
     this.pause()
     this.events.interrupted(connection, error)

@@ -58,12 +58,14 @@ export class QueueLimit {
     const { maxQueueSize, maxQueueBytes, maxQueueDelay } = this.options
     // The queue has emptied since, through responses or cancellations.
     if (waiting === 0) this.forget()
+
     if (bytes >= maxQueueBytes)
       throw new OverloadedError(`the queue is full: ${bytes} bytes of operations are waiting (at most ${maxQueueBytes})`)
     if (waiting < this.max) {
       if (waiting >= this.maxLast) this.admitProvisionally(operation, waiting)
       return
     }
+
     if (this.max === maxQueueSize) throw new OverloadedError(`the queue is full: ${maxQueueSize} operations are waiting`)
     cover('queue-limit.too-slow')
     throw new OverloadedError(
@@ -77,17 +79,21 @@ export class QueueLimit {
       this.forget()
       return
     }
+
     const now = this.options.context.monotonic()
     if (this.since === undefined) {
       this.since = now
       return
     }
+
     this.answers += count
     const elapsed = now - this.since
     if (elapsed < rateWindow) return
+
     const { maxQueueSize, maxQueueDelay, maxInFlight } = this.options
     const pace = this.answers / elapsed
     this.max = Math.min(maxQueueSize, Math.ceil(Math.max(maxInFlight * spared, Math.max(pace, this.lastRate) * maxQueueDelay)))
+
     this.lastRate = pace
     this.since = now
     this.answers = 0
@@ -119,9 +125,11 @@ export class QueueLimit {
     const { provisional } = this
     let excess = waiting - this.max
     this.clearProvisional()
+
     for (const operation of provisional) {
       if (excess <= 0) return
       if (!isWaiting(operation)) continue
+
       cover('queue-limit.shed')
       excess -= 1
       operation.reject(

@@ -47,8 +47,10 @@ export class SendWindow {
   /** Whether `count` more operations of `bytes` bytes fit into the window. A single frame always fits, whatever its size. */
   admits(count: number, bytes: number): boolean {
     if (this.count === 0) return true
+
     const { maxInFlight, maxInFlightBytes } = this.options
     if (this.count + count <= maxInFlight * this.part && this.bytes + bytes <= maxInFlightBytes * this.part) return true
+
     this.isFull = true
     return false
   }

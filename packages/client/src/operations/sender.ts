@@ -84,6 +84,7 @@ export abstract class Sender<Queued extends Frame> implements OperationQueue {
     operation.queue = this
     this.waitingCount += 1
     if (this.scheduled) return
+
     this.scheduled = true
     this.options.context.nextTurn(() => {
       this.scheduled = false

@@ -54,9 +54,11 @@ export class SettlementQueue {
       const { settle, value, isWrite } = waiting[this.next++]!
       settle(value as never)
       if (!isWrite) continue
+
       this.pause = lead
       return true
     }
+
     this.waiting = undefined
     return false
   }

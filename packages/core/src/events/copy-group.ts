@@ -48,6 +48,7 @@ export class CopyGroup {
     this.batches ??= this.listen()
     const copies = (this.byResource.get(resource) ?? new Set<GroupedCopy>()).add(copy)
     this.byResource.set(resource, copies)
+
     return listenerOf(() => {
       if (copies.delete(copy) && copies.size === 0) this.byResource.delete(resource)
       this.changed.delete(copy)
@@ -61,12 +62,14 @@ export class CopyGroup {
    */
   write<R>(resources: Iterable<ResourceId>, send: () => Promise<R>, options: CallOptions | undefined): Promise<R> {
     if (this.byResource.size === 0 && this.heldWrites === undefined) return send()
+
     const copies = [...resources].flatMap((resource) => [...(this.byResource.get(resource) ?? [])])
     const sentAt = this.client.monotonic()
     return send().then((result) => {
       const waits = copies.flatMap((copy) => copy.catchUp(sentAt, options) ?? [])
       if (this.heldWrites !== undefined) waits.push(this.heldWrites)
       if (waits.length === 0) return result
+
       const shown = Promise.all(waits).then(() => result)
       const held: Promise<void> = shown.then(afterWrappers).then(() => {
         if (this.heldWrites === held) this.heldWrites = undefined
@@ -95,22 +98,27 @@ export class CopyGroup {
 
   private receive(events: readonly Uint8Array[]): void {
     if (this.byResource.size === 0) return
+
     for (const bytes of events) {
       const copies = this.byResource.get(HeapBuffer.wrap(bytes).readSafeInteger())
       if (copies === undefined) continue
+
       const event: unknown = this.serializer.readObject(bytes, 8)
       for (const copy of copies) {
         copy.receive(event)
         this.changed.add(copy)
       }
     }
+
     this.commit()
   }
 
   private commit(): void {
     if (this.reloading.size > 0 || this.changed.size === 0) return
+
     const copies = [...this.changed]
     this.changed.clear()
+
     // Decoders and listeners are application code, which may read any copy. So finish each phase for all copies before the next.
     const prepared = copies.flatMap((copy) => copy.prepare() ?? [])
     for (const updates of prepared) updates.apply()

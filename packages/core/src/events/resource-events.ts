@@ -82,11 +82,14 @@ export class ResourceEvents {
       waiting = { requests, events: this.dispatchTo(resource, requests) }
       this.waiting.set(resource, waiting)
     }
+
     const { requests, events } = waiting
     requests.add(request, bindAsyncContext(callback))
+
     const close = (): void => {
       requests.remove(request)
       if (requests.size > 0 || this.waiting.get(resource)?.requests !== requests) return
+
       this.waiting.delete(resource)
       events.close()
     }
@@ -102,6 +105,7 @@ export class ResourceEvents {
   onLeaseEnd(callback: () => void): Listener {
     const { signal } = this.client.lease
     if (!signal.aborted) return this.aborts.add(signal, callback)
+
     const late = new Listeners<void>(this.logger)
     void Promise.resolve().then(() => late.notify())
     return late.add(callback)
@@ -117,6 +121,7 @@ export class ResourceEvents {
    */
   private listen(): void {
     if (this.isListening) return
+
     this.isListening = true
     withoutAsyncContext(() => {
       this.client.onEvent((bytes) => this.dispatch(bytes))
@@ -129,6 +134,7 @@ export class ResourceEvents {
     const listeners = this.byResource.get(resource)
     const isKept = this.deleted.get(resource) === false
     if (listeners === undefined && !isKept) return
+
     const event: unknown = this.serializer.readObject(bytes, 8)
     if (isKept && deletion.match(event) !== undefined) this.deleted.set(resource, true)
     listeners?.notify(event)

@@ -37,11 +37,14 @@ export class ResourceListeners {
   add(callback: (event: unknown) => void, interest?: Interest): Listener {
     const entry: Entry = { order: this.added++, callbacks: new Listeners(this.logger) }
     entry.callbacks.add(callback)
+
     const keys = interest === undefined || interest.topic === '' ? [''] : [interest.topic, interest.id]
     this.all.add(entry)
     for (const key of keys) this.byKey.set(key, (this.byKey.get(key) ?? new Set<Entry>()).add(entry))
+
     const close = (): void => {
       if (!this.all.delete(entry)) return
+
       entry.callbacks.clear()
       for (const key of keys) {
         const entries = this.byKey.get(key)!
@@ -59,6 +62,7 @@ export class ResourceListeners {
   private entriesFor(event: unknown): Entry[] {
     const key = subscribed.match(event)?.value ?? (Array.isArray(event) ? (event[2] as PublishedEvent<unknown>[2]) : undefined)
     if (key === undefined || key === '') return [...this.all]
+
     const keys = [...new Set(['', key].flat())]
     return keys.flatMap((each) => [...(this.byKey.get(each) ?? [])]).sort((a, b) => a.order - b.order)
   }

@@ -77,6 +77,7 @@ export class TransactionAttempt implements Transaction {
     const context = this.contextOf(resource)
     if (typeof resource[inTransaction] !== 'function')
       throw new ConfigurationError('on(resource)', resource.path, 'must be of a type that supports transactions')
+
     let parts = this.resources.get(context.id)
     if (parts === undefined) {
       parts = new ResourceParts(this, context)
@@ -91,10 +92,12 @@ export class TransactionAttempt implements Transaction {
     try {
       if (typeof (Object(held) as Partial<Guard>).precondition !== 'function')
         throw new ConfigurationError('require', held, 'must be a lock handle, a leadership or a job')
+
       const { resource, query, answer } = held.precondition()
       const context = this.contextOf(resource)
       const encoded = encodeResult(operationTypeOf(query), answer, context.serializer)
       const condition = conditionOf(queryText(context, query), encoded === undefined ? undefined : opaqueText(encoded), false)
+
       this.checkLimit()
       this.preconditionCount += 1
       this.conditions.unshift({ ...condition, heldIn: context.path })
@@ -108,6 +111,7 @@ export class TransactionAttempt implements Transaction {
   /** Runs a query, or returns its cached result: a query gives the same answer throughout the attempt. */
   answerTo(context: ResourceContext, query: Query<unknown>, isVersioned: boolean): Promise<string | undefined> {
     this.checkRunning()
+
     const text = queryText(context, query)
     let answer = this.answers.get(text)
     if (answer === undefined) {
@@ -146,6 +150,7 @@ export class TransactionAttempt implements Transaction {
           outcome: 'not-applied',
         }),
       )
+
     this.isOver = true
   }
 
@@ -263,6 +268,7 @@ function optionalText(bytes: Uint8Array | undefined): string | undefined {
 function conditionOf(query: string, answer: string | undefined, isVersioned: boolean): Condition {
   if (answer === undefined) return { query, comparison: 'absent', expected: '' }
   if (!isVersioned) return { query, comparison: 'equals', expected: answer }
+
   // Compare only the leading version varint. Only its last byte is below 128, so no version is a prefix of another.
   let last = 0
   while (answer.charCodeAt(last) >= 0x80) last += 1

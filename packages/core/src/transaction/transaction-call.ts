@@ -50,8 +50,10 @@ export class TransactionCall<T> {
     const aborted = (): CopycatError =>
       new AbortedError('the transaction was aborted', { outcome: 'not-applied', cause: signal?.reason })
     if (signal?.aborted === true) throw aborted()
+
     const aborting = signal === undefined ? undefined : this.events.onAbort(signal, () => this.giveUp(aborted()))
     const timer = timeout === Infinity ? undefined : this.client.after(timeout, () => this.timeOut(timeout))
+
     try {
       return await this.repeatAcrossSessions()
     } catch (error) {
@@ -63,6 +65,7 @@ export class TransactionCall<T> {
               cause: this.uncertain.error,
             })
           : this.uncertain.error
+
       if (error instanceof TimeoutError) throw errorForCaller(error, 'transaction')
       // Servers send only the error code, so construct the `ResourceDeletedError` here.
       const isBare = CopycatError.is(error, 'COPYCAT_RESOURCE_DELETED') && !(error instanceof ResourceDeletedError)
@@ -80,6 +83,7 @@ export class TransactionCall<T> {
         return await this.repeat()
       } catch (error) {
         if (!this.mayRunAgain || this.client.isClosed) throw error
+
         this.mayRunAgain = false
         await this.withinLimit(this.client.backoff(2))
       }
@@ -99,11 +103,14 @@ export class TransactionCall<T> {
       } catch (error) {
         attempt.failure = { error }
       }
+
       attempt.end()
       if (this.stop !== undefined) throw this.stop
+
       const { conditions, failure } = attempt
       this.mayRunAgain = attempt.hasLostSession
       if (this.mayRunAgain) throw failure!.error
+
       const writes = failure === undefined && attempt.commands.size > 0
       // An error counts only if the conditions hold: the function may have thrown because it read inconsistent values.
       const unmet = await (writes ? this.commit(attempt) : this.verify(attempt))
@@ -112,12 +119,15 @@ export class TransactionCall<T> {
         for (const callback of attempt.commitCallbacks) callback()
         return result as T
       }
+
       const heldIn = conditions[unmet]?.heldIn
       if (heldIn !== undefined)
         throw new LockLostError(`this client has lost the lock, leadership or job in '${heldIn}' that the transaction requires`)
+
       if (writes) cover('transaction-call.writer-repeats')
       else cover('transaction-call.reader-repeats')
       this.conflicts += 1
+
       // A read-only transaction causes no conflicts for others, so its first retry needs no backoff.
       if (writes || this.conflicts > 1) await this.withinLimit(this.pause(writes ? conditions[unmet] : undefined))
       moment = await this.withinLimit(this.readAll(conditions))
@@ -134,6 +144,7 @@ export class TransactionCall<T> {
       this.turn = this.events.turns.take(lost.query)
       if (this.turn.begins !== undefined) return this.turn.begins
     }
+
     return this.client.backoff(backoffDelay(this.conflicts, 1, maxBackoff))
   }
 
@@ -150,8 +161,10 @@ export class TransactionCall<T> {
         optionalCountResult.decodeResult,
         this.options,
       )
+
     return this.events.copies.write(resourceIds, send, this.options).catch((error: unknown) => {
       if (!CopycatError.is(error, 'COPYCAT_SESSION_EXPIRED')) throw error
+
       if (error.outcome !== 'not-applied' && consumed !== undefined) this.uncertain = { guard: consumed, error }
       this.mayRunAgain = error.outcome === 'not-applied' || consumed !== undefined
       throw error

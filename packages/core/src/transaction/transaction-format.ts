@@ -51,6 +51,7 @@ export function isMet({ comparison, expected }: Expectation, answer: EncodedResu
   if (answer === undefined || comparison === 'absent') return answer === undefined && comparison === 'absent'
   if (comparison === 'equals' && answer.length !== expected.length) return false
   if (typeof answer === 'string') return answer.startsWith(expected)
+
   for (let at = 0; at < expected.length; at++) if (answer[at] !== expected.charCodeAt(at)) return false
   return true
 }
@@ -71,10 +72,12 @@ export function writeTransaction(
   commands: readonly ((out: BufferOutput) => void)[] = [],
 ): void {
   out.writeUint8(tag).writeVarint(conditions.length).writeVarint(commands.length)
+
   for (const { query, comparison, expected } of conditions) {
     out.writeUint32(query.length).writeLatin1(query).writeVarint(comparisons.indexOf(comparison))
     writeSizedOpaque(out, expected)
   }
+
   for (const write of commands) {
     const start = out.writeUint32(0).position
     write(out)
@@ -92,20 +95,24 @@ export function readTransaction(bytes: Uint8Array, start: number, end: number): 
   const commands: Part[] = []
   // No client can send a prepared transaction, so none can pass a verdict or an outcome as a part.
   const isPrepared = bytes[start] === ManagerTag.preparedTransaction
+
   try {
     const conditionCount = input.varint()
     const commandCount = input.varint()
     checkPartCount(conditionCount + commandCount)
     if (commandCount > 0 !== isLogged(bytes[start]))
       throw new RangeError('a transaction must be logged if and only if it has commands')
+
     while (conditions.length < conditionCount) {
       const part = readPart(bytes, input, ManagerTag.query, isPrepared && ManagerTag.verdict)
       const comparison = comparisons[input.varint()]
       if (comparison === undefined) throw new RangeError('a condition has an unknown comparison')
       conditions.push({ start: part.start, end: part.end, comparison, expected: input.sized() })
     }
+
     while (commands.length < commandCount)
       commands.push(readPart(bytes, input, ManagerTag.command, isPrepared && ManagerTag.outcome))
+
     input.finish()
     return { conditions, commands }
   } catch (cause) {
@@ -119,6 +126,7 @@ function readPart(bytes: Uint8Array, input: OpaqueReader, tag: number, otherTag:
   const start = input.skip(length)
   if (length < operationHeaderBytes || (bytes[start] !== tag && bytes[start] !== otherTag))
     throw new RangeError('a part of the transaction is not a resource operation')
+
   return { start, end: start + length }
 }
 
@@ -140,6 +148,7 @@ export type ReadSnapshot = ReadonlyMap<string, string | undefined>
 export function decodeAnswers(conditions: readonly Condition[], bytes: Uint8Array = new Uint8Array(0)): ReadSnapshot {
   const input = new OpaqueReader(bytes, 0, bytes.length)
   const answers = new Map<string, string | undefined>()
+
   for (const { query } of conditions) {
     const code = input.varint()
     if (code > 0) answers.set(query, code === 1 ? undefined : opaqueText(input.view(code - 2)))

@@ -24,6 +24,7 @@ export async function withinLimit<O extends CallOptions, R>(
   const { timeout, signal } = options
   if ((timeout ?? Infinity) === Infinity && signal === undefined) return run(options, async (work) => work)
   if (timeout !== undefined && timeout !== Infinity) checkDuration('timeout', timeout)
+
   const limit = new ContextFreeAbortController()
   const over = new Promise<never>((_, reject) => {
     limit.signal.addEventListener(
@@ -33,6 +34,7 @@ export async function withinLimit<O extends CallOptions, R>(
     )
   })
   over.catch(() => undefined)
+
   let isLate = false
   let waitingFor: string | undefined
   const end = (): void => {
@@ -42,6 +44,7 @@ export async function withinLimit<O extends CallOptions, R>(
   const timer = timeout === undefined || timeout === Infinity ? undefined : context.after(timeout, end)
   const aborting = signal === undefined || signal.aborted ? undefined : context.onAbort(signal, () => limit.abort(signal.reason))
   if (signal?.aborted === true) limit.abort(signal.reason)
+
   try {
     return await run(
       { ...options, signal: limit.signal, ...(timeout === undefined ? {} : { timeout: Infinity }) },
@@ -55,6 +58,7 @@ export async function withinLimit<O extends CallOptions, R>(
   } catch (error) {
     // The inner call only sees an abort. Report it as the timeout that it was, with the same outcome.
     if (!isLate || !CopycatError.is(error, 'COPYCAT_ABORTED')) throw error
+
     const reason = describeDelay?.() ?? waitingFor ?? context.unavailableReason
     throw new TimeoutError(`${reason} (no result within ${timeout} ms)`, { outcome: error.outcome, cause: error })
   } finally {

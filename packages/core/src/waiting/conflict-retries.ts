@@ -30,6 +30,7 @@ export async function retryInTurns<R>(
     turn?.end()
     turn = undefined
   }
+
   try {
     for (let isRetry = false; ; isRetry = true) {
       if (turn === undefined && (isRetry || turns.has(name))) {
@@ -37,6 +38,7 @@ export async function retryInTurns<R>(
         if (turn.begins !== undefined) await waitForTurn(context, turn.begins, meanwhile)
         timer = context.after(maxTurn, endTurn)
       }
+
       const result = await attempt()
       if (result !== undefined) return result.value
     }
@@ -50,6 +52,7 @@ async function waitForTurn(context: ResourceContext, begins: Promise<void>, mean
   let proceed!: () => void
   const mayProceed = new Promise<void>((resolve) => (proceed = resolve))
   void begins.then(proceed)
+
   const leaseEnd = context.onLeaseEnd(proceed)
   try {
     await meanwhile(mayProceed, 'earlier updates of the same value have not finished')

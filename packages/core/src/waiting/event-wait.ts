@@ -126,15 +126,18 @@ export class EventWait<E extends { readonly request: number }, T> {
       request,
       limits: { signal, timeout },
     } = this
+
     if (timeout !== Infinity) checkDuration('timeout', timeout)
     if (signal?.aborted === true)
       throw new AbortedError('the signal fired before the request was sent', { outcome: 'not-applied', cause: signal.reason })
     const isForWork = request.isForWork === true
     if (isForWork && context.closing.aborted) throw new ClosedError('the client is closing', { outcome: 'not-applied' })
+
     const outcome = new Promise<T>((resolve, reject) => {
       this.resolve = resolve
       this.reject = reject
     })
+
     const events = context.onAnswer(request.request, (event) => {
       const match = request.type.match(event)
       if (match !== undefined) this.receive(match.value)
@@ -148,6 +151,7 @@ export class EventWait<E extends { readonly request: number }, T> {
     const aborting = signal === undefined ? undefined : context.onAbort(signal, this.abort)
     const closing = isForWork ? context.onAbort(context.closing, this.end) : undefined
     const timer = timeout === Infinity ? undefined : context.after(timeout, () => this.stop(this.timedOut(timeout)))
+
     try {
       this.ask((error) => {
         if (!this.isOver) this.isNone = CopycatError.is(error) && error.outcome === 'not-applied'
@@ -205,6 +209,7 @@ export class EventWait<E extends { readonly request: number }, T> {
       this.fail(this.stopped)
       return
     }
+
     try {
       this.settle(this.request.answer(event))
     } catch (error) {
@@ -274,9 +279,11 @@ export class EventWait<E extends { readonly request: number }, T> {
     const waited = this.wasAnswered ? context.millisSinceLastAck : 0
     if (responseTimeout !== Infinity && !this.isOver)
       this.unreachable = context.after(Math.max(0, responseTimeout - waited), this.giveUp)
+
     this.isPending().then((isPending) => {
       this.unreachable?.cancel()
       if (this.isOver) return
+
       if (isPending) this.leaseEnd = this.context.onLeaseEnd(this.handleLeaseEnd)
       else this.recall()
     }, this.lost)
@@ -290,6 +297,7 @@ export class EventWait<E extends { readonly request: number }, T> {
     this.isGap = true
     this.isPending().then((isPending) => {
       if (this.isOver) return
+
       if (!isPending) this.recall()
       else if (this.request.isKept !== false) this.ask()
     }, this.lost)

@@ -19,12 +19,15 @@ export async function createTransport(
   settings: TransportSettings,
 ): Promise<Transport> {
   if (source === undefined) return new TcpTransport(settings)
+
   const made: unknown = await (typeof source === 'function'
     ? source(settings)
     : loadReference({ module: source, export: 'default' }, 'transport', settings))
+
   const name = typeof source === 'function' ? 'a function' : source.href
   if (!isTransport(made)) throw new ConfigurationError('transport', name, 'must create a Transport')
   if (settings.secrets === undefined || made.hasSecrets !== false) return made
+
   // The cluster would seem to work, but would let in strangers.
   await made.close()
   throw new ConfigurationError('transport', name, 'must pass its settings on to the transport, because they contain the secrets')

@@ -19,6 +19,7 @@ export async function checkDirectoryMember(
   owner?: number,
 ): Promise<void> {
   if (placement.kind !== 'member') return
+
   const { dataDir, memberId } = placement
   const read = (): ReturnType<typeof readIdentity> =>
     readIdentity(new ReadOnlyFileSystem(), dataDir, { checksum: checksumTable }).catch(() => undefined)
@@ -26,6 +27,7 @@ export async function checkDirectoryMember(
   let identity = await read()
   while (identity === undefined && performance.now() < end) identity = await delay(50).then(read)
   if (identity === undefined || identity.memberId === memberId) return
+
   const { sources } = settings
   const isUnused = identity.bootstrap === undefined && !identity.hasOtherVoters
   const stored = isUnused

@@ -14,8 +14,10 @@ export async function issueJoinToken(
 ): Promise<string> {
   const known = memberSecretsOf(secrets)
   if (known === undefined) throw new ForbiddenError("a join token contains the members' secret, which this process does not have")
+
   const { clusterId, members } = await ask()
   if (clusterId !== undefined) return encodeJoinToken(clusterId, members, known)
+
   const message = 'the cluster has no id for a join token until all its initial members have connected. Start them first'
   throw new ConfigurationError(variables.members, undefined, 'must all have been started', message)
 }

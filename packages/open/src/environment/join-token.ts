@@ -32,6 +32,7 @@ export function decodeJoinToken(text: string, source: string): JoinToken {
   const body = token.slice(prefix.length, -checksumLength)
   const decoded = token === `${prefix}${body}${checksumOf(body)}` ? parsed(body) : undefined
   if (decoded !== undefined) return decoded
+
   const name = `${source.startsWith('COPYCAT_') ? 'variable' : 'option'} ${source}`
   throw invalidToken(`${name} must be a join token. Part of it may have been lost when it was copied`)
 }

@@ -25,6 +25,7 @@ export class LocalClusterTransport implements Transport {
     const listening = directory.listening
     if (unreachable === undefined && listening !== undefined && listening.lock === owner?.id)
       return this.inner.connect(localMember(listening.port), options)
+
     const reason = unreachable ?? `process ${owner!.pid} is still opening the local cluster in ${directory.path}`
     throw new TransportError('COPYCAT_TRANSPORT_CONNECT_FAILED', reason)
   }

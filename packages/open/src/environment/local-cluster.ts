@@ -47,6 +47,7 @@ export function unreachableReason(directory: string, owner: LockOwner | undefine
   if (owner === undefined)
     return `no process is running the local cluster in ${directory}. Start your application or \`copycat server\` first`
   if (owner.sharesLoopback) return undefined
+
   return (
     `process ${owner.pid} is running the local cluster in ${directory} from another container or machine (${owner.host}), `
     + 'where it only listens on 127.0.0.1. Stop that process, give this one its own dataDir, or connect both with '
@@ -70,10 +71,13 @@ export function hasMemberData(directory: string): boolean {
  */
 export function readLocalCluster(directory: string): LocalCluster | undefined {
   checkOwnDirectory(directory)
+
   const file = localFile(directory)
   if (!existsSync(file)) return undefined
+
   const { secret } = parsed(readFileSync(file, 'utf8'))
   if (typeof secret === 'string') return { secret }
+
   const rule = 'must contain a local.json file such as { "secret": "at least 16 random bytes" }'
   throw new ConfigurationError('dataDir', directory, rule)
 }
@@ -89,10 +93,12 @@ export async function ensureLocalCluster(directory: string): Promise<LocalCluste
     const hasData = hasMemberData(directory)
     const known = readLocalCluster(directory)
     if (known !== undefined) return known
+
     if (hasData) {
       const rule = `must list the members, because ${directory} holds data from a member of a configured cluster`
       throw new ConfigurationError('COPYCAT_MEMBERS', undefined, rule)
     }
+
     try {
       await create(directory)
     } catch (error) {
@@ -110,6 +116,7 @@ export async function ensureLocalCluster(directory: string): Promise<LocalCluste
  */
 export async function createIgnoredDirectory(directory: string): Promise<void> {
   if (existsSync(directory)) return
+
   await makeDirectoryDurably(new NodeFileSystem(), directory)
     .then(() => writeGitignore(directory))
     .catch(() => undefined)
@@ -128,9 +135,11 @@ async function create(directory: string): Promise<void> {
   await makeDirectoryDurably(files, directory)
   // Another user may have created the directory since it was found missing.
   checkOwnDirectory(directory)
+
   const lock = await files.lock(join(directory, 'local.lock'))
   try {
     if (existsSync(localFile(directory))) return
+
     if (!existsSync(join(directory, '.gitignore'))) await writeGitignore(directory)
     await write(localFile(directory), `${JSON.stringify({ secret: randomBytes(32).toString('hex') })}\n`)
   } finally {

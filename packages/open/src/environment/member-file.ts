@@ -42,6 +42,7 @@ export function memberFilePath(directory: string): string {
 export function readMemberFile(directory: string): MemberFile | undefined {
   const path = memberFilePath(directory)
   if (!existsSync(path)) return undefined
+
   let problem = 'is damaged'
   try {
     const file = JSON.parse(readFileSync(path, 'utf8')) as MemberFile
@@ -51,6 +52,7 @@ export function readMemberFile(directory: string): MemberFile | undefined {
     const { code } = error as NodeJS.ErrnoException
     if (code !== undefined) problem = `cannot be read (${code})`
   }
+
   const advice =
     "Check that this process runs as the file's owner. If the file is beyond repair, move the directory aside and join again, or "
     + 'for the only member, save its data with `copycat recover`'
@@ -106,14 +108,17 @@ export class MemberFileUpdater {
     clearTimeout(this.retry)
     // A server that has stopped has released the directory, and another process may be using it.
     if (server.state === 'failed' || server.state === 'closed') return
+
     try {
       const stored = readMemberFile(directory)
       if (stored === undefined) throw new Error('the file was deleted')
+
       const { memberId, clusterId = stored.clusterId } = server.status
       const peers = server.cluster.members.filter(({ id }) => id !== memberId)
       const members = [server.address, ...peers].map(({ id, host, port }) => ({ id, host, port })).sort((a, b) => a.id - b.id)
       const secrets = this.#secrets ?? stored.secrets
       const current = { memberId, clusterId, secrets, members, hasHadPeers: hasHadPeers(stored) || peers.length > 0 }
+
       if (JSON.stringify(current) !== JSON.stringify(stored)) await writeMemberFile(directory, current)
       this.hasWarned = false
     } catch (error) {

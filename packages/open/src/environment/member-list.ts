@@ -17,24 +17,29 @@ const example = 'such as shop-{0..2}.shop, or a:5001,b:5001,c:5001, or 1=a,2=b,3
 export function parseMembers(list: string, source: string): Member[] {
   const wrong = (rule: string): ConfigurationError => new ConfigurationError(source, list, rule)
   const entries = list.split(',').flatMap((entry) => expandRange(entry.trim(), wrong))
+
   const members = entries.map((entry, at) => {
     const [, id, address] = /^(?:(\d+)=)?((?:[\w.-]+|\[[\w:.%]+\])(?::\d{1,5})?)$/.exec(entry) ?? []
     if (address === undefined) throw wrong(`must be a list of addresses, ${example}`)
     if ((id === undefined) === entries[0]!.includes('=')) throw wrong('must give an id to either all of its members or none')
     return { id: id === undefined ? at + 1 : Number(id), ...parseAddress(address, source) }
   })
+
   if (members.some(({ id }) => id < 1 || id > 0xffff_ffff) || new Set(members.map(({ id }) => id)).size < members.length)
     throw wrong('must give each member a different id, 1 or higher')
   if (new Set(members.map(({ host, port }) => `${host.toLowerCase()} ${port}`)).size < members.length)
     throw wrong('must give each member a different address')
+
   return members
 }
 
 function expandRange(entry: string, wrong: (rule: string) => ConfigurationError): string[] {
   const [, before, from, to, after] = /^([^{]*)\{(\d+)\.\.(\d+)\}(.*)$/.exec(entry) ?? []
   if (from === undefined) return [entry]
+
   const length = Number(to) - Number(from) + 1
   if (length < 1 || length > maxMembers) throw wrong(`must have ascending ranges of at most ${maxMembers} numbers, ${example}`)
+
   // As in a shell, {01..03} keeps its zeros.
   const digits = from.startsWith('0') ? from.length : 0
   return Array.from({ length }, (_, at) => `${before}${String(Number(from) + at).padStart(digits, '0')}${after}`)

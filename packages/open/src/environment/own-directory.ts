@@ -20,6 +20,7 @@ export function checkOwnDirectory(directory: string): void {
     directory,
     attempt(() => statSync(directory)),
   )
+
   for (const folder of checkEntries(directory, directory)) checkEntries(directory, folder)
 }
 
@@ -41,6 +42,7 @@ function checkOwner(directory: string, path: string, stats: Pick<Stats, 'uid'> |
   // Windows has no user ids.
   const user = process.geteuid?.()
   if (stats === undefined || user === undefined || stats.uid === user) return
+
   refuse(
     directory,
     `${path} belongs to another user (uid ${stats.uid}, while this process has uid ${user}), so the cluster in it cannot be `

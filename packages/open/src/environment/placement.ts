@@ -90,16 +90,19 @@ export function placementOf(settings: Settings, { env, role, hostname = systemHo
   const { members, dataDir, client, sources } = settings
   if (members === undefined) return localPlacement(settings, env, role)
   if (role === 'client') return { kind: 'client', members, reason: "its role option is 'client'" }
+
   const own = ownEntry(settings, members, hostname)
   if (own === undefined) {
     const reason = `its host name ${hostname} is not in ${sources.members}, and ${variables.memberId} is not set`
     if (dataDir === undefined || !hasMemberData(dataDir)) return { kind: 'client', members, reason }
+
     // Do not fall back to a client: the process would seem to work, while the cluster silently lacks a voter.
     const rule =
       `must say which member this is (${idsOf(members)}), because ${resolve(dataDir)} holds a member's data and the host `
       + `name ${hostname} is not in ${sources.members}`
     throw new ConfigurationError(sources.memberId, undefined, rule)
   }
+
   const reason = reasonForMember(settings, hostname)
   const because = `because this process is member ${own.id} (${reason})`
   if (dataDir === undefined) {
@@ -107,6 +110,7 @@ export function placementOf(settings: Settings, { env, role, hostname = systemHo
     throw new ConfigurationError(sources.dataDir, undefined, rule)
   }
   if (client !== undefined) throw new ConfigurationError(sources.client, client, `must not be set, ${because}`)
+
   return { kind: 'member', members, memberId: own.id, dataDir: resolve(dataDir), listen: listenOf(own, settings), reason }
 }
 
@@ -124,12 +128,14 @@ function localPlacement(settings: Settings, env: Environment, role: ProcessFacts
   const dataDir = settings.dataDir === undefined ? findLocalDirectory() : resolve(settings.dataDir)
   const sign = signOfDeployment(settings, env, dataDir)
   if (sign === undefined) return { kind: 'local', dataDir }
+
   if (role === 'client' && settings.dataDir !== undefined) {
     const message =
       `${dataDir} holds no member that was set up with an address, so this client cannot find its cluster. Check that the volume `
       + `is mounted and that this user can read it, or set ${variables.members}`
     throw new ConfigurationError(settings.sources.dataDir, settings.dataDir, "must be a member's data directory", message)
   }
+
   const advice =
     'Set COPYCAT_MEMBERS (such as shop-{0..2}.shop), COPYCAT_SECRET and COPYCAT_DATA_DIR. For a single instance, set '
     + 'COPYCAT_ADDRESS=127.0.0.1, COPYCAT_DATA_DIR and, for the first start, COPYCAT_BOOTSTRAP=single. For development, set '
@@ -142,6 +148,7 @@ function signOfDeployment(settings: Settings, env: Environment, dataDir: string)
   const { sources } = settings
   const mode = env['NODE_ENV']
   if (mode === 'production') return 'NODE_ENV is production'
+
   // `dataDir` and `restore` do not indicate a deployment if they are given as options, in a test, or if the directory already
   // has a local cluster. As environment variables they otherwise do.
   const isTest = testRunnerOf(env) !== undefined
@@ -153,6 +160,7 @@ function signOfDeployment(settings: Settings, env: Environment, dataDir: string)
   const names = Object.keys(variables) as (keyof typeof variables)[]
   const given = names.find((name) => settings[name] !== undefined && !isHarmless(name))
   if (given !== undefined) return `${sources[given]} is set`
+
   const orchestrator = orchestratorVariables.find((name) => env[name] !== undefined)
   return orchestrator === undefined || isTest || mode === 'development' || mode === 'test' ? undefined : `${orchestrator} is set`
 }
@@ -163,8 +171,10 @@ function ownEntry({ memberId, sources }: Settings, members: readonly Member[], h
     if (own !== undefined) return own
     throw new ConfigurationError(sources.memberId, memberId, `must be one of the ids in ${sources.members} (${idsOf(members)})`)
   }
+
   const named = membersNamed(hostname, members)
   if (named.length <= 1) return named[0]
+
   const rule = `must say which member this is (${idsOf(named)}), because they all have the host name ${hostname}`
   throw new ConfigurationError(sources.memberId, undefined, rule)
 }
@@ -175,6 +185,7 @@ function ownEntry({ memberId, sources }: Settings, members: readonly Member[], h
  */
 export function listenOf({ host }: Pick<Member, 'host'>, { listen }: Settings): MemberPlacement['listen'] {
   if (isIP(host) !== 0 || isLoopback(host)) return { ...listen }
+
   const hasIPv6 = Object.values(networkInterfaces()).some((addresses) => addresses?.some(({ family }) => family === 'IPv6'))
   return { host: hasIPv6 ? '::' : '0.0.0.0', ...listen }
 }

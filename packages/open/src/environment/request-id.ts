@@ -46,29 +46,35 @@ export async function requestId(
   // If the token lists this address, this machine is replacing that member.
   const listed = token.addresses.filter((each) => !isSameAddress(each, address))
   checkLoopback(address, listed)
+
   let wasReached = false
   let dialedBy: Address | undefined
   const listener = await transport.listen(listen, (connection) => {
     wasReached = true
     onDialingMember(connection, (member) => (dialedBy = member))
   })
+
   try {
     const options = { transport, clusterId: token.clusterId, timeout: answerTimeout }
     const members = await answeringMembers(listed, options).catch(async (error: unknown) => {
       if (!CopycatError.is(error, 'COPYCAT_TRANSPORT_CONNECT_FAILED')) throw error
+
       // An old token may name no member that still runs. But if this machine replaces one, the others keep dialing its address.
       for (let left = dialTimeout; dialedBy === undefined && left > 0; left -= 50) await delay(50)
       if (dialedBy !== undefined) return answeringMembers([dialedBy], options)
+
       if (listed.length > 0) throw error
       throw unreachableAddress(
         `${formatAddress(address)} is the address of the token's only member, and no other member has connected to it. Give each `
           + 'member its own address, at which the others can reach it. To replace that member, get a new token from another one',
       )
     })
+
     await using client = new JoiningClient({ ...options, members })
     const assignment = await client.assignId(address).catch((error: unknown) => {
       throw explained(error)
     })
+
     if (wasReached) return assignment
     throw unreachableAddress(`${formatAddress(address)} leads to another machine. Give each member its own address`)
   } finally {
@@ -80,6 +86,7 @@ export async function requestId(
 function checkLoopback(own: Address, members: readonly Address[]): void {
   const other = members.find(({ host }) => isLoopback(host) !== isLoopback(own.host))
   if (other === undefined) return
+
   throw unreachableAddress(
     isLoopback(own.host)
       ? `${formatAddress(own)} is a loopback address, which the other members cannot reach. Use this machine's host name`
@@ -97,12 +104,14 @@ async function answeringMembers(members: readonly Address[], options: Omit<Admin
   const asked = (await client?.reports()) ?? []
   const answering = asked.filter(({ report }) => report !== undefined).map(({ address }) => address)
   if (answering.length > 0) return answering
+
   for (const { address, error } of asked) {
     const at = formatAddress(address)
     if (CopycatError.is(error, 'COPYCAT_TRANSPORT_AUTHENTICATION') || CopycatError.is(error, 'COPYCAT_FORBIDDEN'))
       throw wrongSecret(`the member at ${at} rejected the secret`, error)
     if (CopycatError.is(error, 'COPYCAT_CONFIGURATION')) throw invalidToken(`${at} now belongs to another cluster than the token`)
   }
+
   const reasons = asked.map(({ address, error }) => `${formatAddress(address)}: ${error?.message}`).join('; ')
   const advice = 'Check that the cluster is running, and that no firewall is blocking its port'
   throw new TransportError(
@@ -116,6 +125,7 @@ function explained(error: unknown): unknown {
   if (CopycatError.is(error, 'COPYCAT_UNREACHABLE_ADDRESS'))
     return unreachableAddress(`${error.message}. Check this machine's address, and that no firewall is blocking its port`)
   if (!CopycatError.is(error, 'COPYCAT_TIMEOUT') && !CopycatError.is(error, 'COPYCAT_INDETERMINATE')) return error
+
   const message =
     'the cluster cannot admit a member without a majority of its voters. Start them, and try again. '
     + 'If they are gone for good, the log of a surviving member says how to recover'

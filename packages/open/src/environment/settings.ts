@@ -135,14 +135,18 @@ export function readSettings(options: GivenSettings, env: Environment): Settings
   const names = Object.keys(variables) as (keyof GivenSettings)[]
   const sources = { ...variables }
   for (const name of names) if (options[name] !== undefined) sources[name] = name
+
   const read = <T>(name: keyof GivenSettings, parse: (value: unknown, source: string) => T): T | undefined => {
     const text = env[variables[name]]?.trimEnd()
     const value = options[name] ?? (text === '' ? undefined : text)
+
     // Any other setting would repeat the token in an error message or a log line.
     if (name !== 'join' && looksLikeJoinToken(value))
       throw new ConfigurationError(sources[name], '(hidden)', `must not be a join token, which belongs in ${sources.join}`)
+
     return value === undefined ? refuseMisspelling(name, env) : parse(value, sources[name])
   }
+
   return definedOptions({
     sources,
     members: read('members', membersOf),
@@ -176,11 +180,13 @@ export function secretsOf({ secret, client, sources, stored }: Settings, given?:
     if (client === undefined || hasOwn) return given
     throw new ConfigurationError(sources.secret, undefined, `must hold the client's secret, because ${sources.client} is set`)
   }
+
   if (given?.members !== undefined || hasOwn) {
     const rule = `must not be set together with ${hasOwn ? `secrets.clients.${client}` : 'secrets.members'}`
     const advice = 'Remove one of them. To rotate a secret, list the old and the new one in the same place'
     throw new ConfigurationError(sources.secret, '(hidden)', rule, `${sources.secret} ${rule}. ${advice}`)
   }
+
   return client === undefined ? { ...given, members: splitSecrets(secret) } : { clients: { [client]: splitSecrets(secret) } }
 }
 
@@ -190,8 +196,10 @@ export function secretsOf({ secret, client, sources, stored }: Settings, given?:
  */
 export function memberSecretsOf(secrets: Secrets | undefined): string[] | undefined {
   if (secrets?.members === undefined) return undefined
+
   return resolveSecrets({ members: secrets.members }).map(({ bytes }) => {
     if (isUtf8(bytes)) return Buffer.from(bytes).toString()
+
     const rule = 'must be text in order to be stored or put into a join token, such as the output of `openssl rand -hex 32`'
     throw new ConfigurationError('secrets.members', '(hidden)', rule)
   })
@@ -209,6 +217,7 @@ function splitSecrets(list: string): string[] {
 /** Rewrites a `ConfigurationError` to name the environment variable from which the option came. Other errors are unchanged. */
 export function withSource(error: unknown, { sources }: Settings): unknown {
   if (!(error instanceof ConfigurationError) || !Object.hasOwn(sources, error.option)) return error
+
   const source = sources[error.option as keyof GivenSettings]
   const message = error.message.replace(
     `option ${error.option} `,
@@ -226,6 +235,7 @@ function refuseMisspelling(name: keyof GivenSettings, env: Environment): undefin
   const stems = [stemOf(variables[name]), stemOf(`COPYCAT_${name}`)]
   const wrong = Object.keys(env).find((each) => each !== variables[name] && stems.includes(stemOf(each)) && env[each] !== '')
   if (wrong === undefined) return
+
   const rule = `must be called ${variables[name]}`
   throw new ConfigurationError(wrong, '(hidden)', rule, `variable ${wrong} is unknown: did you mean ${variables[name]}?`)
 }
@@ -271,6 +281,7 @@ function addressOf(value: unknown, source: string): Address {
   const isValid = typeof value === 'string' && /^([\w.-]+|\[[\w:.%]+\])(:\d{1,5})?$/.test(value)
   const address = isValid ? parseAddress(value, source) : undefined
   if (address !== undefined && address.port !== 0 && !['0.0.0.0', '::'].includes(address.host)) return address
+
   throw new ConfigurationError(
     source,
     value,
@@ -288,6 +299,7 @@ function joinOf(value: unknown, source: string): JoinToken | boolean {
 function dateOf(value: unknown, source: string): Date {
   // Pass anything else through unchecked: `RaftServer` validates it.
   if (typeof value !== 'string') return value as Date
+
   // Without a time zone, members in different zones would read different dates.
   const date = new Date(/^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)$/.test(value) ? value : Number.NaN)
   if (!Number.isNaN(date.getTime())) return date
@@ -298,6 +310,7 @@ function listenOf(value: unknown, source: string): NonNullable<Settings['listen'
   // Pass an object through unchecked: `RaftServer` validates it.
   if (typeof value !== 'string') return value as NonNullable<Settings['listen']>
   if (value === '::') return { host: value }
+
   const address = parseAddress(value, source)
   return /:\d+$/.test(value) ? address : { host: address.host }
 }

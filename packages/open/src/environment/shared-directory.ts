@@ -63,6 +63,7 @@ export class SharedDirectory {
   async recordPort(port: number): Promise<void> {
     const owner = await this.owner()
     if (owner?.pid !== process.pid) return
+
     const listening: Listening = { lock: owner.id, port, program: basename(process.argv[1] ?? process.title) }
     const write = (): boolean => {
       attempt(() => writeNote(join(this.path, 'listening'), JSON.stringify(listening)))
@@ -72,6 +73,7 @@ export class SharedDirectory {
       do await delay(recordInterval, undefined, { ref: false })
       while ((await this.owner())?.id === owner.id && !write())
     }
+
     if (!write()) void retry()
   }
 

@@ -36,7 +36,9 @@ export function clientSettings(given: Settings): Settings {
     if (members !== undefined) return { ...given, stored }
     return { ...(file.clusterId !== undefined && { clusterId: file.clusterId }), ...given, members: file.members, stored }
   }
+
   if (members !== undefined || (given.address === undefined && tokenOf(given) === undefined)) return given
+
   const rule = `must be the data directory of a member that has been set up, unless ${sources.members} is set`
   throw new ConfigurationError(sources.dataDir, dataDir, rule)
 }
@@ -52,15 +54,18 @@ export async function memberSettings(given: Settings, ports: SetUpPorts): Promis
   const directory = given.dataDir === undefined ? undefined : resolve(given.dataDir)
   const file = directory === undefined ? undefined : await readCompleteFile(directory)
   if (members !== undefined) return file === undefined ? withOwnEntry(given, members) : withFile(given, file, directory!, ports)
+
   if (address === undefined) {
     if (file === undefined && tokenOf(given) === undefined) return given
     const known = file === undefined ? '' : `, which was ${formatAddress(ownEntryOf(file))} at its last start`
     throw new ConfigurationError(sources.address, undefined, `must be the host:port at which others reach this member${known}`)
   }
+
   if (directory === undefined) {
     const rule = `must name a directory that outlives the process, such as /var/lib/copycat, because ${sources.address} is set`
     throw new ConfigurationError(sources.dataDir, undefined, rule)
   }
+
   checkWithoutList(given, file)
   return withFile(given, file ?? (await setUp({ ...given, address }, directory, ports)), directory, ports)
 }
@@ -96,6 +101,7 @@ function checkWithoutList(given: Settings, file: MemberFile | undefined): void {
   if (bootstrap !== 'single') throw new ConfigurationError(sources.bootstrap, bootstrap, `must be 'single', ${because}`)
   if (given.join === true) throw new ConfigurationError(sources.join, true, `must be a join token, ${because}`)
   if (given.client !== undefined) throw new ConfigurationError(sources.client, given.client, `must not be set, ${because}`)
+
   if (file !== undefined) return
   if (given.memberId !== undefined)
     throw new ConfigurationError(sources.memberId, given.memberId, `must be left to the cluster to assign, ${because}`)
@@ -109,6 +115,7 @@ function withOwnEntry(given: Settings, members: readonly Member[]): Settings {
   if (tokenOf(given) !== undefined)
     throw new ConfigurationError(sources.members, undefined, `must not be set when joining with a token (${sources.join})`)
   if (address === undefined) return given
+
   const own = members.find((member) => isSameAddress(member, address))
   if (own !== undefined && own.id === (given.memberId ?? own.id)) return { ...given, memberId: own.id }
   throw new ConfigurationError(sources.address, formatAddress(address), `must be this member's entry in ${sources.members}`)
@@ -118,10 +125,12 @@ function withFile(given: Settings, file: MemberFile, directory: string, ports: S
   const { memberId, clusterId, secrets } = file
   const { join: _, ...withoutToken } = given
   const token = tokenOf(given)
+
   if (token !== undefined && token.clusterId !== clusterId) throw otherCluster(directory, clusterId, token)
   if (token !== undefined) checkIsNoImage(given, file, token, directory)
   if ((given.memberId ?? memberId) !== memberId)
     throw new ConfigurationError(given.sources.memberId, given.memberId, `must be ${memberId}, the member in ${directory}`)
+
   const settings = {
     ...(clusterId !== undefined && { clusterId }),
     ...(token === undefined ? given : withoutToken),
@@ -129,9 +138,11 @@ function withFile(given: Settings, file: MemberFile, directory: string, ports: S
     stored: { secrets, givenSecrets: memberSecretsOf(secretsOf(given, ports.secrets)), hasMembers: given.members === undefined },
   }
   if (given.members !== undefined) return withOwnEntry(settings, given.members)
+
   const members = file.members.map((member) => (member.id === memberId ? { ...member, ...given.address } : member))
   const before = ownEntryOf(file)
   if (isSameAddress(before, given.address!)) return { ...settings, members }
+
   if (members.length > 1) throw movedMember(given, file, members)
   if (token?.addresses.some((address) => isSameAddress(address, before)) === true) throw copiedMember(directory, before)
   return { ...settings, members }
@@ -183,10 +194,12 @@ type WithAddress = Settings & { readonly address: Address }
 async function setUp(given: WithAddress, directory: string, ports: SetUpPorts): Promise<MemberFile> {
   await checkIsEmpty(given, directory)
   await createIgnoredDirectory(directory)
+
   const lock = await lockForSetUp(directory)
   try {
     const done = await readCompleteFile(directory)
     if (done !== undefined) return done
+
     const token = tokenOf(given)
     const secrets = memberSecretsOf(secretsOf(given, ports.secrets))
     // A token wins over `bootstrap`, which may be left over from the time when this machine was the first member.
@@ -194,6 +207,7 @@ async function setUp(given: WithAddress, directory: string, ports: SetUpPorts): 
       token === undefined
         ? firstMember(given.address, secrets ?? readMemberFile(directory)?.secrets)
         : await joiningMember(given, { ...token, secrets: secrets ?? token.secrets }, ports)
+
     await checkIdentity(directory, file.memberId)
     await writeMemberFile(directory, file)
     return file
@@ -205,6 +219,7 @@ async function setUp(given: WithAddress, directory: string, ports: SetUpPorts): 
 async function checkIsEmpty(given: Settings, directory: string): Promise<void> {
   const { bootstrap, sources } = given
   const token = tokenOf(given)
+
   // Read the id first: a process that is setting up the directory right now writes the member's file before it bootstraps.
   const clusterId = await clusterIdIn(directory)
   if (clusterId !== undefined) {
@@ -213,8 +228,10 @@ async function checkIsEmpty(given: Settings, directory: string): Promise<void> {
     const rule = `must list the members, because the member in ${directory} was not set up with ${sources.address}`
     throw new ConfigurationError(sources.members, undefined, rule)
   }
+
   if (token !== undefined && given.restore !== undefined) throw restoreWithToken(given)
   if (token !== undefined || bootstrap !== undefined) return
+
   checkIsReadable(directory)
   const message =
     `${directory} holds no member. If it should, check that its volume is mounted. Otherwise, set join (COPYCAT_JOIN) to a join `
@@ -246,6 +263,7 @@ function checkIsReadable(directory: string): void {
 async function checkIdentity(directory: string, memberId: number): Promise<void> {
   const stored = (await identityIn(directory))?.memberId ?? memberId
   if (stored === memberId) return
+
   throw new IdentityError(
     `${directory} is left over from a failed start as member ${stored}, but this machine is to be member ${memberId}. `
       + 'Move the directory aside, and try again',

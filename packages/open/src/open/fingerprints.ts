@@ -27,6 +27,7 @@ export function clusterKey({ placement, given }: Request): string {
   if (placement.kind === 'temporary') return placement.kind
   if (placement.kind === 'local') return placement.dataDir
   if (given.members === undefined) return resolve(given.dataDir!)
+
   return placement.members
     .map(({ host, port }) => `${host}:${port}`)
     .toSorted()
@@ -50,6 +51,7 @@ export function optionFingerprints({
     dataDir: 'dataDir' in placement ? placement.dataDir : undefined,
     resources: [...defaultResources, ...(options.resources ?? [])].map(resourceKey).toSorted(),
   }
+
   const withoutCode = (_key: string, value: unknown): unknown => (typeof value === 'function' ? 'function' : value)
   return new Map(Object.entries(all).map(([name, value]) => [name, hashOf(JSON.stringify([value], withoutCode))]))
 }
@@ -70,6 +72,7 @@ function resourceKey(type: ResourceType | URL): string {
 function codeOf(type: ResourceType): string {
   const { definition } = type as { readonly definition?: Readonly<Record<string, unknown>> }
   const parts = definition === undefined ? [type.revision, type.stateMachine().constructor] : Object.entries(definition)
+
   // Strip white space, brackets, quotes and comments, in which bundlers differ. Names, literals and operators remain.
   return textOf(parts, 4)
     .replace(/\/\*[^]*?\*\/|^\s*\/\/.*$/gm, '')

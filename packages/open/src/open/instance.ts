@@ -60,17 +60,21 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
     super()
     this.#request = request
     this.logger = loggerOf(request.options.logger ?? warningLogger(), 'copycat', this.context)
+
     const logger = listenerLogger(this.logger, this.context)
     this.failures = new Listeners(logger)
     this.states = new Listeners(logger)
     this.recoveries = new Listeners(logger)
     this.stalls = new Listeners(logger)
+
     const runner = this.prepare()
     this.prepared = runner
     this.opening = runner.then((prepared) => this.open(prepared))
     this.opening.catch((error: unknown) => this.notOpened(error))
+
     this.checked = runner.then(({ begun }) => Promise.race([begun, this.opening.catch(() => undefined)]))
     this.checked.catch(() => undefined)
+
     if (request.options.handleSignals === false) return
     this.removeSignalListeners = handleStopSignals({
       isRequested: false,
@@ -139,12 +143,14 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
       canWrite: false,
       problems: [{ code, message, since }],
     })
+
     if (failure !== undefined) {
       const { error, since } = failure
       return down(false, CopycatError.is(error) ? error.code : 'COPYCAT_FAILED', error.message, since)
     }
     if (this.closed !== undefined) return down(false, 'COPYCAT_CLOSED', 'Copycat was closed')
     if (this.isQuiesced) return down(true, 'COPYCAT_CLOSED', 'Copycat is draining')
+
     const health = await runner?.health()
     if (health !== undefined && (this.opened !== undefined || health.isLive)) return health
     return down(true, 'COPYCAT_STARTING', 'Copycat has not found its cluster yet')
@@ -154,6 +160,7 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
     checkOptions(options, { timeout: (option, value) => checkDuration(option, value, { allowZero: true }) }, 'drain(options)')
     const { timeout = this.#request.options.drainTimeout ?? 10_000 } = options
     if (this.opened === undefined || this.closed !== undefined) return this.end()
+
     this.quiesce()
     this.draining ??= withoutAsyncContext(() => this.runner!.drain(timeout).finally(() => this.end()))
     return this.draining
@@ -168,6 +175,7 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
 
   private quiesce(): void {
     if (this.isQuiesced) return
+
     this.isQuiesced = true
     this.changedAt = Math.round(this.context.wall())
     this.runner?.quiesce()
@@ -206,8 +214,10 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
     const opened = await runner.open()
     if (this.closed !== undefined)
       throw new ClosedError('Copycat was closed before it finished opening', { outcome: 'not-applied' })
+
     this.opened = opened
     if (this.isQuiesced) runner.quiesce()
+
     opened.onStateChange((state) => this.states.notify(state))
     opened.onRecover((recovery) => this.recoveries.notify(recovery))
     opened.onStall((stall) => this.stalls.notify(stall))
@@ -217,6 +227,7 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
 
   private notOpened(error: unknown): void {
     if (this.closed !== undefined) return
+
     // With `waitForCluster: false`, possibly nobody awaits the opening, so log the error.
     if (this.runner !== undefined && this.#request.options.waitForCluster === false) this.logger.error('failed to open', error)
     this.failed(error instanceof Error ? error : new Error(String(error)))
@@ -224,6 +235,7 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
 
   private failed(error: Error): void {
     if (this.closed !== undefined) return
+
     this.failure = { error, since: Math.round(this.context.wall()) }
     void this.end()
     this.failures.notify(error)
@@ -240,9 +252,11 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
       const text = 'Copycat has not found its cluster yet'
       const abort = (): void => reject(new AbortedError(text, { outcome: 'not-applied', cause: signal?.reason }))
       const expire = (): void => reject(new TimeoutError(text, { outcome: 'not-applied' }))
+
       const timer = timeout === Infinity ? undefined : context.timer(context.monotonic() + timeout, expire)
       if (signal?.aborted === true) abort()
       signal?.addEventListener('abort', abort, { once: true })
+
       this.opening.then(resolve, reject).finally(() => {
         timer?.cancel()
         signal?.removeEventListener('abort', abort)

@@ -59,16 +59,19 @@ export async function openWithResources(
   const request = await requestOf(options, defaultResources)
   const registry = ((globalThis as { [registryKey]?: Map<string, Registered> })[registryKey] ??= new Map<string, Registered>())
   const key = clusterKey(request)
+
   let known = registry.get(key)
   if (known !== undefined && known.version !== copycatVersion) {
     const rule = `must be ${known.version}, the version this process already opened the cluster with: install only one version`
     throw new ConfigurationError('@copycat/open', copycatVersion, rule)
   }
+
   // An instance that is being closed still holds the directory and the port, so wait for it.
   for (; known?.instance.closed !== undefined; known = registry.get(key)) {
     await known.instance.closed
     if (registry.get(key) === known) registry.delete(key)
   }
+
   const instance = known === undefined ? register(request, registry, key) : reuse(known, request)
   try {
     await (options.waitForCluster === false ? instance.checked : instance.waitUntilOpen())
@@ -83,6 +86,7 @@ export async function openWithResources(
 async function requestOf(options: OpenCopycatOptions, defaultResources: readonly ResourceType[]): Promise<Request> {
   const { env } = process
   checkOpenOptions(options)
+
   // The build would bootstrap a cluster on the build machine, or run jobs there, and would bake their data into static pages.
   if (env['NEXT_PHASE'] === 'phase-production-build') {
     const message =
@@ -90,6 +94,7 @@ async function requestOf(options: OpenCopycatOptions, defaultResources: readonly
       + "In a page, call it only after `await connection()` from 'next/server'"
     throw new ConfigurationError('NEXT_PHASE', env['NEXT_PHASE'], 'must not be the `next build` phase', message)
   }
+
   const given = readSettings(options, env)
   const settings =
     options.role === 'client'
@@ -117,12 +122,15 @@ function reuse({ instance, options, code }: Registered, request: Request): Insta
     const rule = 'must be the same in every openCopycat() call for the same cluster'
     throw new ConfigurationError(other, undefined, rule, `option ${other} ${rule}. ${advice}`)
   }
+
   for (const [type, fingerprint] of comparableCode(request)) {
     // Warn only once about each changed definition.
     if (code.get(type) === fingerprint || code.has(fingerprint)) continue
+
     code.set(fingerprint, type)
     instance.logger.warn(`the definition of ${type} has changed, but the old one is still running: restart the process`)
   }
+
   instance.retain()
   return instance
 }

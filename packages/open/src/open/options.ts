@@ -94,6 +94,7 @@ const rules: OptionRules<OpenCopycatOptions> = {
   snapshotThresholdBytes: true,
   transport: (option, value) => {
     if (value instanceof URL || (typeof value === 'function' && !('connect' in Object(value.prototype)))) return
+
     const rule = 'must be a function such as (settings) => new MyTransport(settings), or the URL of a module'
     throw new ConfigurationError(option, typeof value === 'string' ? value : '(hidden)', rule)
   },
@@ -123,6 +124,7 @@ const rules: OptionRules<OpenCopycatOptions> = {
 export function checkOpenOptions(options: OpenCopycatOptions): void {
   // A string is probably a join token, which the error must not repeat.
   checkOptions(typeof options === 'string' ? '(hidden)' : options, rules, 'openCopycat(options)')
+
   if (options.thread === 'worker' && typeof options.transport === 'function') {
     const rule = "must be the URL of its module for thread: 'worker', such as new URL('./transport.js', import.meta.url)"
     throw new ConfigurationError('transport', 'a function', rule)

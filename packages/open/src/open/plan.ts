@@ -51,11 +51,13 @@ export async function planOf(request: Request): Promise<Plan> {
   const directory = 'dataDir' in placement ? new SharedDirectory(placement.dataDir) : undefined
   const logger = options.logger ?? warningLogger()
   checkIsProtected(secrets, options, members)
+
   // Nobody else could run a temporary cluster, so there even a script with the role `client` runs the member.
   const isClient = placement.kind === 'client' || (options.role === 'client' && placement.kind !== 'temporary')
   const resources = isClient ? [] : await resourcesOf(request)
   if (!isClient && directory !== undefined) await createIgnoredDirectory(directory.path)
   const transport = await transportOf(options, secrets)
+
   const { sessionTimeout, callTimeout, serializer, thread, permissions, maxMemoryBytes, upgradeAfter, checkDeterminism } = options
   const { clusterId, bootstrap, restore, ignoreHashesBefore, electionTimeout } = settings
   // In development, compilers often block the event loop, so warn only about stalls long enough to end the session.
@@ -70,10 +72,12 @@ export async function planOf(request: Request): Promise<Plan> {
     clusterId,
     logger,
   }
+
   const clientTransport = placement.kind === 'local' ? new LocalClusterTransport(directory!, transport) : transport
   const client = definedOptions({ ...shared, transport: clientTransport }) as RaftClientOptions
   const plan = { transport, secrets, client, ...(directory !== undefined && { directory }) }
   if (isClient) return plan
+
   const hasStoredMembers = settings.stored?.hasMembers
   const place =
     placement.kind === 'member'
@@ -99,14 +103,17 @@ export async function planOf(request: Request): Promise<Plan> {
     resources,
     openTimeout: options.openTimeout ?? Infinity,
   }) as AnyReplicaOptions
+
   return { ...plan, member: replica }
 }
 
 async function generatedSecretOf({ options, placement }: Request): Promise<string> {
   if (placement.kind !== 'local') return randomBytes(32).toString('hex')
+
   const directory = placement.dataDir
   const local = options.role === 'client' ? readLocalCluster(directory) : await ensureLocalCluster(directory)
   if (local !== undefined) return local.secret
+
   const rule = `must list the members for a client, unless the application was started here before (${directory} has no cluster)`
   throw new ConfigurationError(variables.members, undefined, rule)
 }
@@ -123,6 +130,7 @@ export function transportOf(options: OpenCopycatOptions, secrets: Secrets | unde
 function checkIsProtected(given: Secrets | undefined, options: OpenCopycatOptions, members: readonly Member[]): void {
   const { secrets, tls, insecure } = accessOf(given, options)
   if (secrets !== undefined || tls !== undefined || insecure === true || members.every(({ host }) => isLoopback(host))) return
+
   const rule = 'must be the same random string on all instances, such as the output of `openssl rand -hex 32`'
   throw new ConfigurationError(variables.secret, undefined, rule)
 }
@@ -152,6 +160,7 @@ export function describePlace({ options, placement }: Request, owner?: string): 
   if (placement.kind === 'client') return `is a client, because ${placement.reason}`
   if (placement.kind === 'temporary')
     return `is running a temporary in-memory cluster because ${placement.variable} is set; to keep or share its data, set dataDir`
+
   const { dataDir } = placement
   if (owner !== undefined) {
     const member = placement.kind === 'member' ? `member ${placement.memberId}` : 'the member'
@@ -162,6 +171,7 @@ export function describePlace({ options, placement }: Request, owner?: string): 
     if ((options.resources ?? []).length === 0) return role
     return `${role}. Your resource handlers run in ${owner}, so edits to them only apply once that process restarts`
   }
+
   if (options.role === 'client') return `is a client of the local cluster in ${dataDir}, because its role option is 'client'`
   if (placement.kind === 'member')
     return `is member ${placement.memberId}, because ${placement.reason}; its data is in ${dataDir}`

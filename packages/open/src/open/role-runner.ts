@@ -79,6 +79,7 @@ export class RoleRunner {
     const { members, transport } = this.#plan.client
     const { kind } = this.#request.placement
     if (kind === 'member' || kind === 'client') return { members, transport }
+
     return { members: [localMember(this.replica?.server.address.port ?? this.#plan.directory?.listening?.port)], transport }
   }
 
@@ -92,6 +93,7 @@ export class RoleRunner {
     } catch (error) {
       throw this.explained(this.openingFailure ?? error)
     }
+
     this.hasOpened = true
     if (this.replica !== this.current) this.current!.onFailure((failure) => this.events.failed(failure))
     return this.current!
@@ -109,13 +111,16 @@ export class RoleRunner {
     const request = this.#request
     const plan = this.#plan
     if (request.placement.kind === 'local' || request.placement.kind === 'temporary') throw noTokenWithoutAddress()
+
     return issueJoinToken(plan.secrets, async () => {
       if (server !== undefined) return { ...server.status, members: server.cluster.members }
+
       const { members, transport, clusterId } = plan.client
       await using admin = new AdminClient({ members, transport, ...(clusterId !== undefined && { clusterId }) })
       const reports = (await admin.reports()).flatMap(({ report }) => report ?? [])
       if (reports.length === 0)
         throw new TransportError('COPYCAT_TRANSPORT_CONNECT_FAILED', 'no member is responding. Start one to get a join token')
+
       return reports.reduce((newest, report) => (report.lastApplied > newest.lastApplied ? report : newest))
     })
   }
@@ -131,8 +136,10 @@ export class RoleRunner {
   /** @param timeout milliseconds for the work in progress. */
   async drain(timeout: number): Promise<void> {
     if (!this.hasOpened) return this.close()
+
     const end = performance.now() + timeout
     const left = (): number => Math.max(0, end - performance.now())
+
     this.quiesce()
     if (this.memberFile !== undefined) await this.memberFile.close()
     await this.current!.drain({ timeout: left() })
@@ -163,9 +170,11 @@ export class RoleRunner {
     const request = this.#request
     const plan = this.#plan
     if (!(replica instanceof CopycatReplica)) return undefined
+
     const { directory } = plan
     const owner = await directory?.owner({ wait: false })
     if (owner !== undefined) return owner.pid
+
     let line: string | undefined = describePlace(request)
     const announce = (): void => {
       if (line !== undefined) this.events.announce(line)
@@ -174,6 +183,7 @@ export class RoleRunner {
     const timer = setTimeout(announce, announceDelay)
     const announced = new Set<string>()
     const waiting = setInterval(() => void this.announceWaiting(replica, announced), waitingDelay)
+
     try {
       await replica.open(() => {
         this.server = replica.server
@@ -188,6 +198,7 @@ export class RoleRunner {
       clearTimeout(timer)
       clearInterval(waiting)
     }
+
     announce()
     await this.run(replica)
     return undefined
@@ -202,13 +213,16 @@ export class RoleRunner {
     const { placement, options } = this.#request
     const { directory, member } = this.#plan
     if (placement.kind !== 'local' || directory === undefined) return pid === undefined ? undefined : `process ${pid}`
+
     // Without an owner, a standby starts the member itself, and a client that does not wait for its cluster can be patient.
     const needsOwner = member === undefined && options.waitForCluster !== false
     let owner: LockOwner | undefined = await directory.owner()
     if (owner === undefined && needsOwner) owner = await delay(takeoverDelay).then(() => directory.owner({ wait: false }))
     if (owner === undefined && !needsOwner) return pid === undefined ? undefined : `process ${pid}`
+
     const reason = unreachableReason(directory.path, owner)
     if (reason !== undefined) throw new TransportError('COPYCAT_TRANSPORT_CONNECT_FAILED', reason)
+
     const { listening } = directory
     return `process ${owner!.pid}${listening?.lock === owner!.id ? ` (${listening.program})` : ''}`
   }
@@ -216,12 +230,15 @@ export class RoleRunner {
   /** The server logs whom it waits for as info, which the default logger drops, and warns only much later. */
   private async announceWaiting(replica: CopycatReplica, announced: Set<string>): Promise<void> {
     if (this.#request.options.logger !== undefined || this.#request.placement.kind === 'local') return
+
     const health = await replica.health().catch(() => undefined)
     const { message = '' } = health?.problems[0] ?? {}
+
     // While the others are simply not started yet, the errors of connecting to them are noise.
     const reason = /member \d+ is waiting for [^;]* to bootstrap the cluster/.exec(message)?.[0] ?? message.replace(/^.*?: /, '')
     const kind = reason.replace(/\d+/g, '')
     if (reason === '' || replica.isOpen || announced.has(kind)) return
+
     announced.add(kind)
     this.events.announce(`is still opening; ${reason}`)
   }
@@ -233,8 +250,10 @@ export class RoleRunner {
     const mayWait = plan.member !== undefined || request.options.waitForCluster === false
     const { openTimeout = mayWait ? Infinity : clientOpenTimeout } = request.options
     this.events.announce(describePlace(request, owner))
+
     for (let left = openTimeout; ; left -= clientOpenTimeout) {
       if (this.isClosing) throw new ClosedError('Copycat was closed before it finished opening', { outcome: 'not-applied' })
+
       if (plan.member !== undefined) this.standby ??= this.standBy(plan.member, plan.directory!)
       this.current = new CopycatClient({ ...plan.client, openTimeout: Math.min(left, clientOpenTimeout) })
       try {
@@ -242,6 +261,7 @@ export class RoleRunner {
         return
       } catch (error) {
         if (!CopycatError.is(error, 'COPYCAT_TIMEOUT')) throw error
+
         const message = `no cluster was found: ${error.message}. ${this.adviceForClient}`
         if (left <= clientOpenTimeout) throw new TimeoutError(message, { outcome: 'not-applied', cause: error })
         logger.warn(message)
@@ -255,6 +275,7 @@ export class RoleRunner {
       return 'Check that the application hosting the local cluster is running and is not paused in a debugger'
     if (settings.stored?.hasMembers === true)
       return 'Check that a majority of the members are running. If they are gone for good, see "Lost majority" in the manual'
+
     const { members, secret, clusterId } = settings.sources
     const names = settings.clusterId === undefined ? `${members} and ${secret}` : `${members}, ${secret} and ${clusterId}`
     const advice = `Check that a majority of the members are running, and that ${names} match their settings`
@@ -282,13 +303,16 @@ export class RoleRunner {
     this.replica = replica
     this.server = replica.server
     directory?.recordStart()
+
     replica.onFailure((failure) => {
       directory?.recordFailure(failure)
       // `onFailure` also fires if only the replica's own session has ended, which a standby does not use.
       if (replica === this.current || replica.server.state === 'failed') this.events.failed(failure)
     })
+
     const { placement, settings } = this.#request
     if (placement.kind === 'local') await directory?.recordPort(replica.server.address.port)
+
     if (settings.stored === undefined) return
     this.memberFile = new MemberFileUpdater(directory!.path, replica.server, this.logger)
     await this.memberFile.update(settings.stored.givenSecrets)
@@ -305,6 +329,7 @@ export class RoleRunner {
         + `or choose another port in ${members}. Cause: ${error.message}`
       return new ConfigurationError(memberId, placement.memberId, 'must be a member whose port is free', message)
     }
+
     if (placement.kind !== 'local') return withSource(error, settings)
     if (isOutdatedCode(error)) {
       const rule = `must include the code that wrote the data in ${placement.dataDir}`

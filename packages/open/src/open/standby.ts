@@ -57,8 +57,10 @@ export class Standby {
       await delay(backoffDelay(failures, pollInterval, maxPause), undefined, { signal }).catch(() => undefined)
       const isFree = (await directory.owner({ wait: false })) === undefined
       if (signal.aborted) return
+
       if (!isFree) failures = 0
       if (!isFree || (directory.wasRemoved && !ports.isStarting())) continue
+
       try {
         return await this.takeOver()
       } catch (error) {
@@ -67,6 +69,7 @@ export class Standby {
         // This process lacks a type or code revision that the log needs, but another one may have it.
         if (isOutdatedCode(error))
           return logger.warn(`will not take over the member in ${directory.path} and remains a client`, error)
+
         directory.recordFailure(error)
         failures += 1
         if (ports.isStarting() && failures >= maxOpeningAttempts) return ports.failed(error)
@@ -81,6 +84,7 @@ export class Standby {
     const replica = await this.ports.open(signal)
     const missing = this.ports.isStarting() ? undefined : await missingDefinition(replica)
     if (!signal.aborted && missing === undefined) return this.ports.tookOver(replica)
+
     await replica.close()
     if (missing !== undefined)
       this.logger.warn(`will not take over the member in ${this.directory.path} and remains a client: ${missing}`)
@@ -94,6 +98,7 @@ export class Standby {
  */
 async function missingDefinition(replica: CopycatReplica): Promise<string | undefined> {
   if (replica.server.cluster.members.length > 1) return undefined
+
   const health = await replica.health().catch(() => undefined)
   return health?.problems.find(({ code }) => code === 'COPYCAT_DEFINITION_MISSING')?.message
 }

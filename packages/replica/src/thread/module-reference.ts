@@ -37,6 +37,7 @@ export function plainReference(given: unknown, option: string): ModuleReference 
       'must be built in and have only plain options, or be { module, export, options }, so that the thread can construct it',
     )
   }
+
   const href = String(module).startsWith('@copycat/') ? module : moduleUrl(module, `${option}.module`)
   return { module: href, export: name, ...(options === undefined ? {} : { options: plainData(options, `${option}.options`) }) }
 }
@@ -110,6 +111,7 @@ export async function loadExport(
       name,
       `must be an export of ${String(module)}, which exports ${Object.keys(exports).join(', ')}`,
     )
+
   return value
 }
 
@@ -126,6 +128,7 @@ export async function load(
 ): Promise<unknown> {
   const make = await loadExport(reference, option, importer)
   if (typeof make !== 'function') return make
+
   const { options } = reference
   const data = options === undefined || isPlainObject(options) ? { ...extra, ...options } : options
   // Arrow functions and methods have no prototype and can only be called. For an ordinary function that returns an object, `new`
@@ -141,6 +144,7 @@ export async function load(
  */
 function isPlainObject(value: unknown): value is object {
   if (typeof value !== 'object' || value === null) return false
+
   const prototype = Object.getPrototypeOf(value) as object | null
   return prototype === null || Object.getPrototypeOf(prototype) === null
 }

@@ -61,6 +61,7 @@ class ReplicaThread {
   async open(): Promise<void> {
     const { logger, parent } = this
     parent.on('message', (call: ThreadCall) => void this.serve(call))
+
     try {
       const server = await this.openServer()
       await this.local.listen(ownAddress, (connection) => server.accept(connection))
@@ -77,12 +78,14 @@ class ReplicaThread {
   private begun(server: RaftServer): void {
     const { members, memberId } = this.start.options
     this.server = server
+
     server.onStateChange((changedTo) => this.send({ type: 'update', update: this.update(server), changedTo }))
     server.cluster.onMemberChange((change) => {
       // A listener expects `cluster.members` to include the change.
       this.send({ type: 'update', update: this.update(server), changedTo: undefined })
       this.send({ type: 'member', change })
     })
+
     this.send({ type: 'begun', address: members.find(({ id }) => id === memberId)!, update: this.update(server) })
     this.checkStatus(server)
   }
@@ -91,6 +94,7 @@ class ReplicaThread {
     const { options, transport, storage, resources, serializer } = this.start
     const { context, logger } = this
     this.transport = (await load(transport, 'transport', { logger }, importer)) as Transport
+
     const types = await loadTypes(resources)
     const determinismGuard = createDeterminismGuard({ checkDeterminism: options.checkDeterminism, logger })
     const manager = new ResourceManager(types, {
@@ -100,6 +104,7 @@ class ReplicaThread {
         ? {}
         : { serializer: (await load(serializer, 'serializer')) as NonNullable<ResourceManagerOptions['serializer']> }),
     })
+
     const serverOptions = {
       ...options,
       context,
@@ -118,6 +123,7 @@ class ReplicaThread {
     } catch (error) {
       this.send({ type: 'refusal', call, error: thrownError(error) })
     }
+
     if (method === 'close') endThread(this.parent)
   }
 
@@ -126,11 +132,13 @@ class ReplicaThread {
       this.opening.abort()
       return
     }
+
     if (method === 'measure') {
       if (argument === true) subscribe(metricsChannel, this.keep)
       else unsubscribe(metricsChannel, this.keep)
       return
     }
+
     const server = this.server!
     switch (method) {
       case 'health':
@@ -160,6 +168,7 @@ class ReplicaThread {
       const text = JSON.stringify(update)
       if (text !== this.lastUpdate) this.send({ type: 'update', update, changedTo: undefined })
       this.lastUpdate = text
+
       this.checkStatus(server)
     })
   }
@@ -167,6 +176,7 @@ class ReplicaThread {
   private sendMetrics(): void {
     this.measuredTimer?.cancel()
     this.measuredTimer = undefined
+
     const measurements = this.measured
     this.measured = []
     if (measurements.length > 0) this.send({ type: 'measured', measurements })
@@ -197,10 +207,12 @@ async function loadTypes(resources: readonly ThreadResource[]): Promise<Resource
     const option = `resources[${at}]`
     if ('url' in each) return typesIn(each.url, option)
     if ('module' in each) return [await loadExport(each, option, importer)].flat() as ResourceType[]
+
     const found = builtIn.find(({ type }) => type === each.builtIn)
     if (found !== undefined) return [found]
     throw new ConfigurationError(option, each.builtIn, "must be built in, or be the URL of its module, for thread: 'worker'")
   })
+
   return [...new Set((await Promise.all(loaded)).flat())]
 }
 

@@ -81,6 +81,7 @@ export class ServerThread implements ReplicaServer, HostedServer {
     this.logger = logger
     this.stateListeners = new Listeners(listenerLogger(logger, context))
     this.memberListeners = new Listeners(listenerLogger(logger, context))
+
     const ports: ClusterPorts = {
       memberId: start.options.memberId,
       members: () => this.update?.members ?? start.options.members.map((member) => ({ ...member, type: 'voter' })),
@@ -93,13 +94,16 @@ export class ServerThread implements ReplicaServer, HostedServer {
     this.cluster = new Cluster(ports, async ({ method, args }) =>
       this.call('operate', { method, args: args.map((arg) => plainData(arg, method)) }),
     )
+
     const { port1, port2 } = new MessageChannel()
     this.worker = startWorker({ ...start, port: port2 }, settings)
     // Create this after the worker, whose constructor may throw: a port with a listener would keep the process alive.
     this.transport = new ThreadTransport({ port: port1, context, logger })
+
     // Ignore a rejection: it means that the worker thread has ended, so there are no metrics to switch on or off.
     this.measurements = new ThreadMetrics(context, (isOn) => void this.call('measure', isOn).catch(() => undefined))
     this.measurements.start()
+
     this.worker.on('message', (message: FromThread) => this.receive(message))
     this.worker.on('error', (error: Error) => this.fail(error))
     this.ended = new Promise((resolve) => {
@@ -107,6 +111,7 @@ export class ServerThread implements ReplicaServer, HostedServer {
         this.hasEnded = true
         if (!this.isClosing)
           this.fail(new Error(`the thread of member ${start.options.memberId} exited unexpectedly with code ${code}`))
+
         this.rejectCalls()
         this.measurements.ended(this.isClosing)
         resolve()
@@ -130,6 +135,7 @@ export class ServerThread implements ReplicaServer, HostedServer {
     const thread = new ServerThread(start, settings, context, logger)
     thread.begun = begun
     const abandon = (): void => thread.abandon(signal)
+
     try {
       await new Promise((resolve, reject) => {
         thread.settleOpen = { resolve, reject }
@@ -154,6 +160,7 @@ export class ServerThread implements ReplicaServer, HostedServer {
       this.settleOpen?.reject(
         new AbortedError('opening the replica was aborted', { outcome: 'not-applied', cause: signal.reason }),
       )
+
     this.inTime(
       this.call('abandon', undefined).then(() => this.ended),
       closeTimeout,
@@ -204,15 +211,18 @@ export class ServerThread implements ReplicaServer, HostedServer {
       canWrite: false,
       problems: [{ code, message, since }],
     })
+
     if (this.failure !== undefined)
       return gone(CopycatError.is(this.failure) ? this.failure.code : 'COPYCAT_FAILED', this.failure.message, this.failedAt)
     if (this.hasEnded || this.isClosing) return gone('COPYCAT_CLOSED', 'the server was closed', Math.round(this.context.wall()))
+
     this.unansweredSince ??= Math.round(this.context.wall())
     const since = this.unansweredSince
     // Clear `unansweredSince` whenever the thread answers, even after the timeout below.
     const answer = this.call('health', undefined).finally(() => {
       this.unansweredSince = undefined
     })
+
     try {
       return await this.inTime(answer, healthTimeout)
     } catch (error) {
@@ -233,6 +243,7 @@ export class ServerThread implements ReplicaServer, HostedServer {
         await this.worker.terminate()
       }
     }
+
     await this.transport.close()
     await this.ended
   }
@@ -242,6 +253,7 @@ export class ServerThread implements ReplicaServer, HostedServer {
     argument: Parameters<ThreadCalls[M]>[0],
   ): Promise<ReturnType<ThreadCalls[M]>> {
     if (this.hasEnded) return Promise.reject(this.closedError('not-applied'))
+
     return new Promise((resolve, reject) => {
       const call = ++this.lastCall
       this.calls.set(call, { resolve: resolve, reject })
@@ -296,6 +308,7 @@ export class ServerThread implements ReplicaServer, HostedServer {
   /** Handles a worker thread that has thrown, or has exited unexpectedly. */
   private fail(error: Error): void {
     if (this.failure !== undefined || this.isClosing) return
+
     this.setFailure(error)
     this.logger.error("the replica's thread failed", error)
     this.settleOpen?.reject(error)

@@ -40,6 +40,7 @@ export class ThreadMetrics {
   ended(isClosing: boolean): void {
     this.timer?.cancel()
     if (this.lastStatus === undefined) return
+
     const { cluster, member, status } = this.lastStatus
     const failed = { ...status, state: 'failed', isReady: false, canWrite: false } as const
     this.publish([isClosing ? { cluster, member, type: 'closed' } : { cluster, member, type: 'status', status: failed }])

@@ -22,6 +22,7 @@ const plainTypes: ReadonlySet<string> = new Set(['undefined', 'string', 'number'
 /** Turns an error into plain data. */
 export function thrownError(error: unknown): ThrownError {
   if (!(error instanceof Error)) return thrownError(new Error(String(error)))
+
   const { name, message, stack } = error
   const { option, rule, value } =
     error instanceof ConfigurationError ? error : { option: undefined, rule: undefined, value: undefined }
@@ -42,8 +43,10 @@ export function thrownError(error: unknown): ThrownError {
  */
 export function errorOf({ name, message, stack, encoded, option, rule, value }: ThrownError): Error {
   if (option !== undefined && rule !== undefined) return new ConfigurationError(option, value, rule, message)
+
   const decoded = encoded === undefined ? new Error(message) : decodeError(encoded)
   const error = CopycatError.is(decoded, 'COPYCAT_TRANSFER') ? new LeadershipTransferError(message) : decoded
+
   // Use the original message, because `encodeError` may have truncated it.
   error.message = message
   error.name = name

@@ -63,15 +63,18 @@ export function testFormats(options: FormatSuiteOptions): void {
     { test: true, formats: true, golden: true } satisfies OptionRules<FormatSuiteOptions>,
     'testFormats(options)',
   )
+
   const {
     test,
     formats: { operations, results, machines },
     golden,
   } = options
   const unchanged = 'is, byte for byte, what earlier versions wrote, and can be read again'
+
   test.describe('the format', () => {
     test.it(`of operations ${unchanged}`, async () => {
       assert.deepEqual(mapped(operations, operationHex), golden.operations)
+
       const read = mapped(operations, (operation, name) => {
         const type = operationTypeOf(operation)
         const bytes = unhex(golden.operations[name]!)
@@ -82,6 +85,7 @@ export function testFormats(options: FormatSuiteOptions): void {
 
     test.it(`of results ${unchanged}`, async () => {
       assert.deepEqual(mapped(results, resultHex), golden.results)
+
       const read = mapped(results, ([operation], name) => {
         const digits = golden.results[name]
         return decodeResult(operationTypeOf(operation), digits === null ? undefined : unhex(digits!), serializer)
@@ -93,6 +97,7 @@ export function testFormats(options: FormatSuiteOptions): void {
       test.it(`of a snapshot of ${name} ${unchanged}`, async () => {
         const tester = filled(machine)
         assert.deepEqual(snapshotHex(tester), golden.snapshots[name])
+
         const snapshot = { ...tester.snapshot(), chunks: golden.snapshots[name]!.map(unhex) }
         assert.deepEqual(snapshotHex(new StateMachineTester(machine.create(), { snapshot })), golden.snapshots[name])
       })
@@ -101,8 +106,10 @@ export function testFormats(options: FormatSuiteOptions): void {
     test.it('is checked for every operation', async () => {
       const registered = Object.values(machines).flatMap(({ create }) => new StateMachineExecutor(create()).operations)
       const sampled = Object.values(operations).map((operation) => operationTypeOf(operation).operation)
+
       const missing = new Set(registered.filter((name) => !sampled.includes(name)))
       assert.ok(missing.size === 0, `Add a sample of '${[...missing].join("', '")}' to the \`operations\` of this test.`)
+
       const unknown = sampled.filter((name) => !registered.includes(name))
       assert.ok(unknown.length === 0, `No state machine registers '${unknown.join("', '")}'. Register it, or remove its sample.`)
     })
@@ -145,6 +152,7 @@ function comparable(value: unknown): unknown {
   if (Array.isArray(value) || value instanceof Map || value instanceof Set)
     return Array.from(value as Iterable<unknown>, comparable)
   if (value === null || typeof value !== 'object') return value
+
   const fields = Object.entries(value).filter(([, field]) => field !== undefined)
   return mapped(Object.fromEntries(fields), comparable)
 }

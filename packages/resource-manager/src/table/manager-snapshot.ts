@@ -131,8 +131,10 @@ export function* readResources(
   const input = new RecordReader(chunks)
   const format = input.buffer.readUint8()
   if (format !== version) throw new RangeError(`a snapshot of resources has format ${format}; this version reads ${version}`)
+
   const hasUsableHashes = input.buffer.readUint8() === hashFormat
   const nextTimer = input.buffer.readSafeInteger()
+
   let kind = input.next()
   while (kind === kinds.resource || kind === kinds.idle) {
     const { buffer } = input
@@ -143,6 +145,7 @@ export function* readResources(
     const oldestRevision = buffer.readVarint()
     const hash = buffer.readInt32()
     const resource = { id, path, type, isDefined, oldestRevision, hash: hasUsableHashes ? hash : undefined }
+
     if (kind === kinds.idle) {
       const state = latin1FromBytes(buffer.readView(buffer.readVarint()))
       kind = input.next()
@@ -159,6 +162,7 @@ export function* readResources(
     }
     yield
   }
+
   if (kind !== kinds.end) throw new RangeError(`a snapshot of resources has an unexpected record of kind ${kind}`)
   return nextTimer
 }
@@ -188,6 +192,7 @@ class RecordReader {
   state(isPiece: boolean): Uint8Array {
     const first = this.buffer.readBytes(this.buffer.readUint32())
     if (!isPiece) return first
+
     const pieces = [first]
     for (let kind: number = kinds.piece; kind === kinds.piece;) {
       kind = this.next()

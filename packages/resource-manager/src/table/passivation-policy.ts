@@ -30,8 +30,10 @@ export class PassivationPolicy {
     this.clock += 1
     // A regularly used resource is passivated only when a snapshot finds it unused since the previous snapshot.
     if (this.clock - resource.passivatedAt <= maxRegular) return
+
     this.newest.add(resource)
     if (this.newest.size <= maxNewest) return
+
     const [oldest] = this.newest
     this.newest.delete(oldest!)
     this.passivate(oldest!)
@@ -49,6 +51,7 @@ export class PassivationPolicy {
    */
   endRegularUse(resource: ManagedResource): boolean {
     if (resource.executor === undefined || resource.passivatedAt === -Infinity || this.newest.has(resource)) return false
+
     resource.passivatedAt = -Infinity
     return true
   }

@@ -59,10 +59,12 @@ export class ResourceCapture {
     const resource = this.resources[this.next]
     if (resource === undefined) return undefined
     this.next += 1
+
     const kept = this.kept.get(resource.id)
     this.kept.delete(resource.id)
     const captured = kept ?? this.capture(resource)
     if (typeof captured.state === 'string' || !captured.isIdle) return captured
+
     const state = packed(captured.state)
     if (kept === undefined) {
       if (typeof state === 'string' && !resource.isUsed) this.events.unused(resource, state)
@@ -91,6 +93,7 @@ function chunksOf({ executor, path, type }: ManagedResource): Iterator<Uint8Arra
     const reason = cause instanceof Error ? cause.message : String(cause)
     return new Error(`the state of the resource at '${path}' (${type.type}) cannot be captured: ${reason}`, { cause })
   }
+
   try {
     const chunks = executor!.snapshot()
     return {

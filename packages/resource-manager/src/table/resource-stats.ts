@@ -46,6 +46,7 @@ export class ResourceStats {
   private statsOf(resource: ManagedResource): Stats {
     const { passivated } = resource
     if (passivated === undefined) return this.read(resource)
+
     if (this.ofPassivated.get(resource)?.state !== passivated)
       this.ofPassivated.set(resource, { state: passivated, stats: this.read(resource) })
     return this.ofPassivated.get(resource)!.stats

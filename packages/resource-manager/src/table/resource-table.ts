@@ -96,6 +96,7 @@ export class ResourceTable {
     const resource = new ManagedResource(id, path, type)
     resource.executor = this.executorOf(type, id)
     resource.oldestRevision = resource.executor.revision
+
     this.add(resource)
     this.hashes.changing(resource)
     this.schedule.loaded(resource)
@@ -106,6 +107,7 @@ export class ResourceTable {
   delete(resource: ManagedResource): void {
     this.deletedPaths.set(resource.id, resource.path)
     if (this.deletedPaths.size > maxDeleted) this.deletedPaths.delete(this.deletedPaths.keys().next().value!)
+
     this.byId.delete(resource.id)
     this.byPath.delete(resource.path)
     this.sortedPaths.remove(resource.path)
@@ -143,6 +145,7 @@ export class ResourceTable {
   forCommand(resource: ManagedResource, session: SessionId, bytes: Uint8Array, start: number, end: number): StateMachineExecutor {
     const executor = this.forChange(resource)
     if (!executor.hasSessionEndHook || resource.users?.has(session) === true) return executor
+
     // Record the session before the command runs, because it may throw after storing something for the session. The record takes
     // memory, so skip it for commands that are allowed over quota.
     if (executor.allowedOverQuota(bytes, start, end) !== true) this.uses.add(session, resource)
@@ -196,10 +199,12 @@ export class ResourceTable {
   /** See `Preparer.storedVersions`. */
   storedVersions(): Map<string, StoredVersions> {
     const ranges = this.revisions.versionRanges()
+
     // An unfinished migration has a timer, so its resource is loaded, and is among those that can report problems.
     for (const { type, isDefined, executor } of this.reporters) {
       const machine = isDefined ? (executor!.machine as DefinedStateMachine) : undefined
       if (machine?.isMigrating !== true) continue
+
       const range = ranges.get(type.type)
       if (range?.oldest === machine.version) ranges.set(type.type, { ...range, oldest: machine.version - 1 })
     }
@@ -220,6 +225,7 @@ export class ResourceTable {
     let tableBytes = 0
     for (const resource of this.byId.values()) {
       if (isShort && this.schedule.endRegularUse(resource)) this.passivate(resource)
+
       const { executor, path, passivated, users } = resource
       const bytes = userBytes * (users?.size ?? 0) + (executor === undefined ? 0 : yield* executor.countMemory())
       visit?.(resource, bytes)
@@ -227,6 +233,7 @@ export class ResourceTable {
       tableBytes += resourceBytes + memoryOf(path) + memoryOf(passivated)
       yield
     }
+
     visit?.(this.account, tableBytes)
     return loadedBytes + tableBytes
   }
@@ -257,6 +264,7 @@ export class ResourceTable {
         if (at >= 0) this.captures.splice(at, 1)
       },
     })
+
     this.captures.push(capture)
     return capture
   }
@@ -264,6 +272,7 @@ export class ResourceTable {
   /** Removes all resources before a snapshot is installed. */
   *clear(): SnapshotInstallation {
     yield* forEachInSlices(this.byId.values(), ({ executor }) => executor?.close())
+
     this.sortedPaths.clear()
     for (const table of [this.byId, this.byPath, this.registerListeners, this.uses, this.hashes, this.schedule, this.revisions])
       table.clear()
@@ -275,6 +284,7 @@ export class ResourceTable {
   *restore({ id, path, owners, state, hash, oldestRevision }: RestoredResource, type: ResourceType): SnapshotInstallation {
     const resource = new ManagedResource(id, path, type)
     resource.oldestRevision = oldestRevision
+
     if (typeof state === 'string') {
       resource.passivated = this.shared(state)
     } else {
@@ -283,6 +293,7 @@ export class ResourceTable {
       this.byId.set(id, resource)
       yield* resource.executor.installInSlices(state)
     }
+
     this.add(resource)
     this.hashes.restored(resource, hash ?? this.read(resource, hashOf))
     yield* forEachInSlices(owners, (owner) => this.uses.add(owner, resource))
@@ -294,6 +305,7 @@ export class ResourceTable {
     this.sortedPaths.add(resource.path)
     this.stats.add(resource)
     this.revisions.count(resource, 1)
+
     if (resource.executor?.hasRegisterHook === true) this.registerListeners.add(resource)
     if (resource.executor?.reported !== undefined) this.reporters.add(resource)
   }
@@ -302,6 +314,7 @@ export class ResourceTable {
     const executor = this.installed(resource)
     resource.executor = executor
     resource.passivated = undefined
+
     if (executor.reported !== undefined) this.reporters.add(resource)
     this.schedule.loaded(resource)
     this.backgroundBytes += bytesPerLoad
@@ -311,6 +324,7 @@ export class ResourceTable {
   /** Reads something from a resource's state machine. A passivated resource stays passivated. */
   private read<T>(resource: ManagedResource, reader: (executor: StateMachineExecutor) => T): T {
     if (resource.executor !== undefined) return reader(resource.executor)
+
     const executor = this.installed(resource)
     const result = reader(executor)
     executor.close()
@@ -332,6 +346,7 @@ export class ResourceTable {
   private passivate(resource: ManagedResource): void {
     const { executor } = resource
     if (executor === undefined || !resource.isIdle) return
+
     try {
       const state = packed(executor.snapshot())
       if (typeof state === 'string') this.replaceByState(resource, state)
@@ -343,9 +358,11 @@ export class ResourceTable {
 
   private replaceByState(resource: ManagedResource, state: SmallState): void {
     this.hashes.of(resource)
+
     // No session owns anything in an idle resource, so it need not be notified when sessions end.
     this.uses.delete(resource)
     this.reporters.delete(resource)
+
     resource.executor = undefined
     resource.passivated = this.shared(state)
     this.schedule.passivated(resource)

@@ -12,8 +12,10 @@ export class SessionUses {
   add(session: SessionId, resource: ManagedResource): void {
     const { users } = resource
     if (users?.has(session) === true) return
+
     if (users === undefined) resource.users = new Set([session])
     else users.add(session)
+
     const resources = this.bySession.get(session)
     if (resources === undefined) this.bySession.set(session, new Set([resource]))
     else resources.add(resource)

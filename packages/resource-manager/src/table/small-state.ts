@@ -19,6 +19,7 @@ export function packed(chunks: Iterator<Uint8Array>): SmallState | IterableItera
     length += step.value.length
     if (length > maxLength) return rest(taken, chunks)
   }
+
   const out = HeapBuffer.allocate(length + 8 * taken.length + 1)
   for (const chunk of taken) out.writeVarint(chunk.length).writeBytes(chunk)
   const end = out.position

@@ -41,10 +41,12 @@ export class StateHashes {
 
   of(resource: ManagedResource): number {
     if (resource.hash !== undefined) return resource.hash
+
     this.changed.delete(resource)
     this.recent.delete(resource)
     if (this.recent.size === 2 * minRecent) this.recent = new Set([...this.recent].slice(minRecent))
     this.recent.add(resource)
+
     const hash = hashOf(resource.executor!)
     this.restored(resource, hash)
     return hash

@@ -44,12 +44,14 @@ export function checkMalformedOperations({ create, before, refused, noOps, probe
   const tester = new StateMachineTester(create())
   const honest = tester.register()
   for (const operation of before) honest.submit(operation)
+
   const hostile = tester.register()
   const state = tester.stateHash()
   const shown = String(hostile.submit(probe))
   const other = new StateMachineTester(create(), { snapshot: tester.snapshot() })
   const check = (what: string): void =>
     assert(tester.stateHash() === state && other.stateHash() === state, () => `${what} changed the state`)
+
   for (const [what, operation] of Object.entries(refused)) {
     const errors = [hostile, other.session(hostile.id)].map((session) => refusalOf(() => session.submit(operation)))
     assert(
@@ -62,6 +64,7 @@ export function checkMalformedOperations({ create, before, refused, noOps, probe
     )
     check(what)
   }
+
   for (const operation of noOps) for (const session of [hostile, other.session(hostile.id)]) session.submit(operation)
   check('an idle operation')
   assert(String(hostile.submit(probe)) === shown, 'the state machine no longer shows what it did before')

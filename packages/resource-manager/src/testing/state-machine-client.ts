@@ -147,13 +147,16 @@ export class StateMachineClient implements OperationClient {
   async submitCommand<R>(write: (out: BufferOutput) => void, decode: (bytes: Uint8Array | undefined) => R): Promise<R> {
     const bytes = encode(write)
     if (this.recovery !== undefined) await this.recovery.done
+
     const { runtime } = this.cluster
     this.checkSession()
     const failure = this.nextFailure()
     const refusal = runtime.admit(bytes, 0, bytes.length)
     if (typeof refusal === 'object') return throughWire(refusal, decode)
+
     const result = resultOf(() => this.cluster.command(bytes, this.sessionId))
     if (failure !== undefined) throw failure
+
     await this.delivered
     return throughWire(result, (answer) => {
       try {
@@ -167,9 +170,11 @@ export class StateMachineClient implements OperationClient {
   async submitQuery<R>(write: (out: BufferOutput) => void, decode: (bytes: Uint8Array | undefined) => R): Promise<R> {
     const bytes = encode(write)
     if (this.recovery !== undefined) await this.recovery.done
+
     this.checkSession()
     const failure = this.nextFailure()
     if (failure !== undefined) throw failure
+
     const result = resultOf(() => this.cluster.query(bytes, this.sessionId))
     await this.delivered
     return throughWire(result, decode)
@@ -207,6 +212,7 @@ export class StateMachineClient implements OperationClient {
       })
       this.recovery = { done, end: resolve }
     }
+
     if (!isRecovering) this.stop.abort()
     this.currentLease.end()
     this.cluster.endSession(this.sessionId, end)
@@ -218,6 +224,7 @@ export class StateMachineClient implements OperationClient {
     this.currentLease = new TestLease()
     this.sessionId = this.register()
     this.gaps.notify()
+
     this.recovery?.end()
     this.recovery = undefined
   }
@@ -232,9 +239,11 @@ export class StateMachineClient implements OperationClient {
     let latest = { index: 0, events: [] as Uint8Array[] }
     return this.cluster.register((event) => {
       if (this.isMissing) return
+
       if (latest.index !== this.cluster.index) latest = { index: this.cluster.index, events: [] }
       const { events } = latest
       const isFirst = events.push(event) === 1
+
       this.delivered = this.delivered.then(() => {
         if (isFirst) this.batches.notify(events)
         this.events.notify(event)
@@ -297,6 +306,7 @@ function resultOf(apply: () => EncodedResult): EncodedResult | CopycatError {
 function throughWire<R>(result: EncodedResult | CopycatError, decode: (bytes: Uint8Array | undefined) => R): R {
   const writer = new ResultsWriter(64)
   writer.add(result)
+
   let settle: () => R = () => decode(undefined)
   decodeResults(writer.finish(0, 0), 1, {
     value: (_position, bytes) => {

@@ -55,8 +55,10 @@ export class ChangeHistory implements Snapshottable {
   /** Returns the changes from index `from` on, of one key or of all (`''`). Undefined: some of them are not kept any more. */
   from(from: LogIndex, key: string): StoredChange[] | undefined {
     if (from <= this.since) return undefined
+
     let first = this.changes.length
     while (first > 0 && this.changes[first - 1]!.version >= from) first -= 1
+
     const changes = this.changes.slice(first)
     return key === '' ? changes : changes.filter((change) => change.key === key)
   }

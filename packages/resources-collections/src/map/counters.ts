@@ -16,6 +16,7 @@ const maxNumberBytes = 9
 export function incremented(stored: string | undefined, by: number): { readonly sum: number; readonly value: string } {
   const present = stored === undefined ? 0 : integerOf(stored)
   if (present === undefined) throw refusal("the key's value is not a safe integer: store a whole number there, or use update()")
+
   const sum = present + by
   if (!Number.isSafeInteger(sum)) throw refusal(`the sum of ${present} and ${by} is not a safe integer`)
   return { sum, value: opaqueText(plain.encode(sum)) }
@@ -23,6 +24,7 @@ export function incremented(stored: string | undefined, by: number): { readonly 
 
 function integerOf(stored: string): number | undefined {
   if (stored.length > maxNumberBytes) return undefined
+
   try {
     const value = plain.readOperation(opaqueBytes(stored), 0, stored.length)
     return Number.isSafeInteger(value) ? (value as number) : undefined

@@ -103,6 +103,7 @@ export function collectionSource<K, V>(
     version,
     decode: () => decode(key, value!),
   })
+
   return {
     topic,
     updateOf: (event) => {

@@ -16,6 +16,7 @@ export function optionalsLength(values: readonly (string | undefined)[]): number
   let length = 0
   for (const value of values) length += value === undefined ? 1 : varintLength(value.length + 1) + value.length
   if (length <= maxOptionalsBytes) return length
+
   throw new ResultTooLargeError(`a result of ${length} bytes is too large: a response can hold at most ${maxOptionalsBytes}`, {
     outcome: 'not-applied',
   })

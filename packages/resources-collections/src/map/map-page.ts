@@ -50,13 +50,16 @@ export function pageOf(entries: StoredValues, { content, after, through, maxCoun
   let count = 0
   let previous = 0
   const most = Math.min(maxCount, maxPageEntries)
+
   for (const [key, stored] of entries.between(after, last)) {
     if (count > 0 && (count >= most || bytes >= maxPageBytes)) return { through: last, next: previous, fields }
+
     if (!entries.isOrphan(stored)) addFields(fields, content, key, stored)
     bytes += key.length + stored.value.length
     count += 1
     previous = stored.ordinal
   }
+
   return { through: last, next: 0, fields }
 }
 
@@ -71,6 +74,7 @@ export function addFields(fields: string[], content: PageContent, key: string, {
 function encodePage({ through, next, fields }: Page): EncodedResult {
   let length = varintLength(through) + varintLength(next) + varintLength(fields.length)
   for (const field of fields) length += sizedLength(field)
+
   const out = new OpaqueWriter(length).varint(through).varint(next).varint(fields.length)
   for (const field of fields) out.sized(field)
   return out.bytes

@@ -43,6 +43,7 @@ export async function* readPages(
     const query = new ReadPage({ content, after, through, maxCount: pageSize })
     const page = await send(query, keptPage, readOptionsOf(iteration))
     yield page.fields
+
     after = page.next
     through = page.through
   } while (after !== 0)

@@ -302,6 +302,7 @@ export abstract class MapResource<K, V> extends Resource {
       | readonly [key: K, listener: (change: MapChange<K, V>) => void, options?: ListenerOptions | undefined]
   ): Promise<Listener> {
     if (isForAll(parameters)) return this.listen(allKeys, ...parameters)
+
     const [key, listener, options] = parameters
     return this.listen(oneKey(this.encodeKey(key)), listener, options)
   }
@@ -324,6 +325,7 @@ export abstract class MapResource<K, V> extends Resource {
       for (;;) {
         const present = await this.getVersioned(key, { ...limits, ...upToDate })
         if (present !== undefined) return present.value
+
         made ??= { value: await meanwhile(make()) }
         const { value } = made
         if (value === undefined || (await this.setIfAbsent(key, value, { ...options, ...limits }))) return value
@@ -405,12 +407,14 @@ export abstract class MapResource<K, V> extends Resource {
   ): AsyncGenerator<MapChange<K, V> | MapGap, void, undefined> {
     const { signal } = options
     const reading: ReadOptions = { ...upToDate, timeout: Infinity, ...(signal === undefined ? {} : { signal }) }
+
     try {
       if (this.isCreationPending) await this.waitUntilCreated(signal === undefined ? {} : { signal })
     } catch (error) {
       if (this.isClosing && CopycatError.is(error, 'COPYCAT_CLOSED')) return
       throw error
     }
+
     const watch = new MapWatch(
       {
         created: this.created,
@@ -440,6 +444,7 @@ export abstract class MapResource<K, V> extends Resource {
       },
       options,
     )
+
     const decoder = new ValueDecoder(this, options)
     for await (const numbered of watch.read()) {
       const change = numbered === undefined ? ({ type: 'gap' } as const) : this.decodeChange(decoder, ...numbered)
@@ -481,6 +486,7 @@ export abstract class MapResource<K, V> extends Resource {
     options?: ListenerOptions,
   ): Promise<Listener> {
     checkListening('onChange', listener, options)
+
     const counter = new ChangeCounter()
     const decoder = new ValueDecoder(this, options)
     const tell = (published: PublishedChange): void => {
@@ -488,6 +494,7 @@ export abstract class MapResource<K, V> extends Resource {
       const change = this.decodeChange(decoder, published, counter.count(published[1]))
       return change === undecodable ? undefined : listener(change)
     }
+
     return this.subscribe(changed, topic, tell, options)
   }
 
@@ -498,6 +505,7 @@ export abstract class MapResource<K, V> extends Resource {
   private decodeEntry(decoder: ValueDecoder, keyBytes: Uint8Array, bytes: Uint8Array): Decoded<[K, V]> {
     const key = this.keyOf(decoder, keyBytes)
     if (key === undecodable) return undecodable
+
     const value = decoder.decode<V>(bytes, key)
     return value === undecodable ? undecodable : [key, value]
   }
@@ -506,6 +514,7 @@ export abstract class MapResource<K, V> extends Resource {
     const [type, version, keyBytes, bytes, previous] = change
     const key = this.keyOf(decoder, keyBytes)
     if (key === undecodable) return undecodable
+
     const value = bytes && decoder.decode<V>(bytes, key)
     return value === undecodable ? undecodable : { type, version, ordinal, key, value, ...decoder.previous<V>(previous) }
   }

@@ -75,6 +75,7 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
     this.values.configure(executor)
     // The first subscriber starts the change history. If the map has never had a key, the history is complete from index 1.
     this.subscribers.configure(executor, (index) => this.history.start(this.values.lastOrdinal === 0 ? 1 : index))
+
     const check = ({ operation }: Store): void => this.checkKey(opaqueText(operation.input.key))
     executor.register(SetValue, (commit) => void this.set(opaqueText(commit.operation.input.key), commit), { check })
     executor.register(GetAndSet, (commit) => this.set(opaqueText(commit.operation.input.key), commit))
@@ -84,12 +85,14 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
     executor.register(CompareAndSet, this.compareAndSet)
     executor.register(SetIfVersion, this.setIfVersion)
     executor.register(Increment, this.increment)
+
     executor.register(GetAndDelete, ({ operation, index }) => this.delete(opaqueText(operation.input), index))
     executor.register(Delete, ({ operation, index }) => this.delete(opaqueText(operation.input), index) !== undefined, cannotFail)
     executor.register(DeleteAll, this.deleteAll)
     executor.register(CompareAndDelete, this.compareAndDelete)
     executor.register(DeleteIfVersion, this.deleteIfVersion)
     executor.register(Clear, this.clear)
+
     executor.register(Get, ({ operation }) => this.values.get(opaqueText(operation.input))?.value)
     executor.register(
       GetVersioned,
@@ -150,6 +153,7 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
     const { fields, retention } = commit.operation.input
     // Check all keys first, so that a malformed one changes nothing.
     for (let at = 0; at < fields.length; at += 2) this.checkKey(opaqueText(fields[at]!))
+
     for (let at = 0; at < fields.length; at += 2)
       this.write(opaqueText(fields[at]!), opaqueText(fields[at + 1]!), retention, commit)
   }
@@ -176,6 +180,7 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
   private setIfVersion(commit: CommitOf<typeof SetIfVersion>): boolean {
     const key = opaqueText(commit.operation.input.key)
     if (!isOfVersion(this.values.get(key), commit.operation.input.version)) return false
+
     this.set(key, commit)
     return true
   }
@@ -184,6 +189,7 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
     const { by, retention } = commit.operation.input
     const key = opaqueText(commit.operation.input.key)
     this.checkKey(key)
+
     const { sum, value } = incremented(this.values.get(key)?.value, by)
     this.write(key, value, { ...retention, keepsTtl: true, keepsOwner: true }, commit)
     return sum
@@ -198,6 +204,7 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
   private compareAndDelete({ operation, index }: CommitOf<typeof CompareAndDelete>): boolean {
     const key = opaqueText(operation.input.key)
     if (this.values.get(key)?.value !== opaqueText(operation.input.value)) return false
+
     this.delete(key, index)
     return true
   }
@@ -205,6 +212,7 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
   private deleteIfVersion({ operation, index }: CommitOf<typeof DeleteIfVersion>): boolean {
     const key = opaqueText(operation.input.key)
     if (operation.input.version === 0 || !isOfVersion(this.values.get(key), operation.input.version)) return false
+
     this.delete(key, index)
     return true
   }
@@ -216,6 +224,7 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
         this.tell({ type: 'delete', version: index, key, value: undefined, previous: value })
       }
     }
+
     this.values.clear()
     this.subscribers.resume()
   }
@@ -248,12 +257,14 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
 
   private notifyGap(index: number): void {
     if (!this.history.isKept) return
+
     this.history.skip(index)
     this.subscribers.publishGap()
   }
 
   private tell(change: StoredChange): void {
     if (!this.history.isKept) return
+
     this.history.add(change)
     const topic = this.topicOf(change.key)
     if (this.subscribers.admits(topic)) this.subscribers.publish(changed.of(publishedChange(change)), topic)

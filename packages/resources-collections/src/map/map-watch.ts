@@ -88,6 +88,7 @@ export const watchRules: OptionRules<WatchOptions<unknown>> = Object.freeze({
 
 function checkPosition(option: string, value: unknown): void {
   if (typeof value === 'number') return checkInteger(option, value, 0)
+
   const { version, ordinal } = Object(value) as Partial<ChangePosition>
   if (!Number.isSafeInteger(version) || typeof ordinal !== 'number')
     throw new ConfigurationError(option, value, 'must be a version, or a change with version and ordinal')
@@ -214,22 +215,27 @@ export class MapWatch {
   private async *changes(): AsyncGenerator<NumberedChange | undefined, void, undefined> {
     const { signal, initial = false } = this.options
     this.throwIfAborted()
+
     const listener = await this.ports.listen(
       (change) => this.told(change),
       () => this.fallBehind(),
       () => this.fail(this.ports.deletionError()),
     )
+
     const abort = (): void => this.wake()
     signal?.addEventListener('abort', abort)
     const ending = this.ports.onClosing(abort)
     this.leaseEnd = this.ports.onLeaseEnd(this.checkSession)
+
     try {
       let isStateDue = initial
       for (;;) {
         this.throwIfAborted()
         if (this.ports.isClosing()) return
+
         if (this.last.version === 0) await this.begin().catch(this.handleDeletion)
         if (this.isBehind && this.waiting.length === 0) await this.catchUp().catch(this.handleDeletion)
+
         if (this.isGap) {
           this.isGap = false
           isStateDue = initial
@@ -262,6 +268,7 @@ export class MapWatch {
 
   private told(change: PublishedChange): void {
     if (this.isBehind) return
+
     this.waiting.push(change)
     if (this.waiting.length > maxWaiting) this.fallBehind()
     this.wake()
@@ -293,6 +300,7 @@ export class MapWatch {
     this.shown = undefined
     // The application may have begun to close its client while the watch asked the cluster.
     if (this.ports.isClosing()) return Promise.resolve()
+
     return new Promise((resolve) => {
       this.wake = resolve
     })
@@ -304,6 +312,7 @@ export class MapWatch {
       const [first] = this.waiting
       this.last = new ChangeCounter(first === undefined ? positionAfter(through) : { version: first[1], ordinal: 0 })
       if (first !== undefined) return
+
       // Events may have been lost before any change arrived. There is no index to catch up from, so report a gap.
       this.isGap = this.isBehind
       this.isBehind = false
@@ -320,6 +329,7 @@ export class MapWatch {
         let again = 0
         const missed = isWhole ? changes.filter(([, version]) => version !== last.version || ++again > last.ordinal) : []
         this.waiting = [...missed, ...this.waiting.filter(([, version]) => version > through)]
+
         this.isFromEarlierMap = false
         this.isGap = !isWhole
         if (!isWhole) this.last = new ChangeCounter(positionAfter(through))
@@ -336,6 +346,7 @@ export class MapWatch {
    */
   private readonly handleDeletion = (error: unknown): void => {
     if (!CopycatError.is(error, 'COPYCAT_RESOURCE_DELETED')) throw error
+
     this.fail(this.ports.deletionError())
     this.isHistoryLost = this.isBehind
     this.isBehind = false
@@ -345,6 +356,7 @@ export class MapWatch {
   private async *state(): AsyncGenerator<NumberedChange, void, undefined> {
     const shown = new KeyTable<LogIndex>()
     this.shown = shown
+
     for await (const change of this.ports.state()) {
       if (this.ports.isClosing()) return
       shown.set(opaqueText(change[2]), change[1])

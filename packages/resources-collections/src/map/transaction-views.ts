@@ -63,6 +63,7 @@ export function setView<T>(parts: TransactionParts, encode: (value: T) => Uint8A
     add: (value, options) => {
       const key = opaqueText(encode(value))
       const retention = checkedRetention(defaults, options)
+
       const own = parts.written.get(key)
       if (own === undefined) parts.write(new SetIfAbsent({ key, value: '', retention }), key)
       // This write replaces the transaction's earlier removal of the value, so that removal is never sent. Use `SetValue`
@@ -87,9 +88,11 @@ export function mapView<K, V>(
     const text = opaqueText(encodeKey(key))
     const own = parts.written.get(text)
     if (own instanceof Delete) return []
+
     const stored = own instanceof SetValue ? own.input : await parts.readVersioned(new GetVersioned(text))
     return stored === undefined ? [] : [[key, serializer.readObject<V>(opaqueBytes(stored.value))]]
   }
+
   return {
     get: async (key) => (await entriesOf(key))[0]?.[1],
     getAll: async (keys) => {

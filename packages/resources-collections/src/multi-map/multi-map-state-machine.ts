@@ -21,10 +21,12 @@ export class MultiMapStateMachine extends MapStateMachine {
     super.configure(executor)
     executor.register(PairsOf, ({ operation }) => this.pairsOf(opaqueText(operation.input)))
     executor.register(CountOf, ({ operation }) => this.countOf(opaqueText(operation.input)))
+
     executor.register(ReplaceAllOf, (commit) => {
       const { key, pairs, retention } = commit.operation.input
       const kept = new KeyTable<true>()
       const after: string[] = []
+
       for (const pair of pairs.map(opaqueText)) {
         if (kept.has(pair)) continue
         kept.set(pair, true)
@@ -32,10 +34,12 @@ export class MultiMapStateMachine extends MapStateMachine {
         this.checkKey(pair)
         if (!pair.startsWith(opaqueText(key))) throw new RangeError('a pair belongs to a different key')
       }
+
       const before = this.deleteAllOf(opaqueText(key), commit, kept)
       for (const pair of after) this.write(pair, '', retention, commit)
       return before
     })
+
     executor.register(DeleteAllOf, (commit) => this.deleteAllOf(opaqueText(commit.operation.input), commit))
   }
 
@@ -64,6 +68,7 @@ export class MultiMapStateMachine extends MapStateMachine {
       const message = `the key has more than ${maxValues} values: iterate over the entries and remove them one by one`
       throw new ResultTooLargeError(message, { outcome: 'not-applied' })
     }
+
     return this.values.withPrefix(key).map(([pair]) => pair)
   }
 
@@ -75,6 +80,7 @@ export class MultiMapStateMachine extends MapStateMachine {
     const before = this.pairsOf(key)
     // Throws if the previous values are too large for an answer. This must happen before anything is changed.
     optionalsLength(before)
+
     for (const pair of before) if (kept?.has(pair) !== true) this.delete(pair, index)
     return before
   }

@@ -67,6 +67,7 @@ export class QueueStateMachine extends StateMachine implements Snapshottable {
   configure(executor: Executor): void {
     this.loop.configure(executor)
     this.executor = executor
+
     executor.register(Add, this.add, cannotFail)
     executor.register(Poll, this.removeFirst)
     executor.register(AwaitItem, this.awaitItem)
@@ -76,6 +77,7 @@ export class QueueStateMachine extends StateMachine implements Snapshottable {
       return item
     })
     executor.register(StopWaiting, ({ operation, session }) => this.stopWaiting(session.id, operation.input))
+
     executor.register(IsWaiting, ({ operation, session }) => this.waiters.has(session.id, operation.input))
     executor.register(Peek, () => this.items.first()?.[1])
     executor.register(QueueSize, () => this.items.size, cannotFail)
@@ -130,6 +132,7 @@ export class QueueStateMachine extends StateMachine implements Snapshottable {
   private awaitItem({ operation: { input: request }, session, index, timeOfDay }: CommitOf<typeof AwaitItem>): boolean {
     const known = this.waiters.get(session.id, request)
     if (known !== undefined) return known.isNotified
+
     const isNotified = this.waitQueue.size === 0 && this.hasSpareItem
     const waiter: Waiter = { session: session.id, request, isNotified, index, since: timeOfDay }
     this.waiters.set(waiter)
@@ -140,6 +143,7 @@ export class QueueStateMachine extends StateMachine implements Snapshottable {
   private stopWaiting(session: SessionId, request: number): void {
     const waiter = this.waiters.get(session, request)
     if (waiter === undefined) return
+
     this.forget(waiter)
     this.notifyWaiters()
   }
@@ -149,6 +153,7 @@ export class QueueStateMachine extends StateMachine implements Snapshottable {
       if (this.loop.shouldYield(session)) return
       this.forget(waiter)
     }
+
     this.notifyWaiters()
   }
 
@@ -160,6 +165,7 @@ export class QueueStateMachine extends StateMachine implements Snapshottable {
   private notifyWaiters(): void {
     for (const waiter of this.waitQueue) {
       if (!this.hasSpareItem || this.loop.shouldYield()) return
+
       const session = this.executor!.context.sessions.get(waiter.session)
       // Requests of an ended session are removed incrementally, so some may still be here.
       if (session === undefined) this.forget(waiter)

@@ -105,12 +105,14 @@ export async function* readRange(
 ): AsyncGenerator<Uint8Array[], void, undefined> {
   const { pageSize = pageSizeDefault, reverse = false, limit = Infinity } = options
   let { from, to } = boundsOf(options)
+
   for (let left = limit; left > 0;) {
     const query = new ReadRange({ content, from, to, reverse, maxCount: Math.min(pageSize, left) })
     const { fields, next } = await send(query, keptPage, readOptionsOf(options))
     const stoppedAt = next === endsWithKey ? fields.pop() : undefined
     yield fields
     if (next === 0) return
+
     left -= fields.length / fieldsPerEntry[content]
     const last = opaqueText(stoppedAt ?? fields.at(content === 'keys' ? -1 : -2)!)
     if (reverse) to = last

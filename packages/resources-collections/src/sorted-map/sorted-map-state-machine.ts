@@ -48,6 +48,7 @@ export class SortedMapStateMachine extends MapStateMachine {
     const { entries, hasMore } = this.step(input, input.reverse, input.maxCount)
     const fields: string[] = []
     for (const [key, stored] of entries) if (!this.values.isOrphan(stored)) addFields(fields, input.content, key, stored)
+
     const last = entries.at(-1)
     if (hasMore && last !== undefined && this.values.isOrphan(last[1]))
       return { through: 0, next: endsWithKey, fields: [...fields, last[0]] }
@@ -74,12 +75,15 @@ export class SortedMapStateMachine extends MapStateMachine {
     const entries: [string, StoredValue][] = []
     let count = 0
     let bytes = 0
+
     for (const entry of this.values.inRange(from, to, reverse)) {
       if (count >= maxCount || entries.length >= maxStepEntries || bytes >= maxStepBytes) return { entries, hasMore: true }
+
       entries.push(entry)
       if (!this.values.isOrphan(entry[1])) count += 1
       bytes += entry[0].length + entry[1].value.length
     }
+
     return { entries, hasMore: false }
   }
 }

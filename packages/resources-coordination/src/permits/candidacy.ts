@@ -72,20 +72,24 @@ export class Candidacy {
   campaignOnce(retries: boolean): Promise<void> {
     this.isCampaigning = true
     this.isDue = false
+
     return new Promise((resolve, reject) => {
       const onRegistered = (): void => {
         this.isKnown = true
         resolve()
       }
+
       this.ports.campaign({ timeout: Infinity, signal: this.withdrawal.signal, onRegistered, retries }).then(
         (leadership) => this.won(leadership),
         (error: unknown) => {
           this.isCampaigning = false
           reject(error instanceof Error ? error : new Error(String(error)))
+
           if (CopycatError.is(error, 'COPYCAT_RESOURCE_DELETED')) {
             if (this.isKnown && !this.withdrawal.signal.aborted) this.ports.deleted()
             return
           }
+
           // Campaign again if a new session has begun (`isDue`), or if the grant came after the lease ended: the session may be
           // alive.
           if (this.isDue || error instanceof LockLostError) this.campaignAgain()
@@ -100,6 +104,7 @@ export class Candidacy {
 
   campaignAgain(): void {
     if (this.withdrawal.signal.aborted || this.leads) return
+
     this.isDue = this.isCampaigning || this.isBusy
     if (this.isDue) return
     // This fails only if the session is over. The candidate requests the leadership again with the next session.
@@ -124,6 +129,7 @@ export class Candidacy {
   private won(leadership: Leadership): void {
     this.isCampaigning = false
     this.leadership = leadership
+
     if (this.withdrawal.signal.aborted) {
       this.close()
       return
@@ -134,6 +140,7 @@ export class Candidacy {
       this.campaignAgain()
       return
     }
+
     leadership.signal.addEventListener('abort', () => this.campaignAgain(), { once: true })
     let epoch: LogIndex
     try {
@@ -142,6 +149,7 @@ export class Candidacy {
       // The leadership has already ended. Reading `epoch` fired the signal, whose handler above has called `campaignAgain`.
       return
     }
+
     void this.run(epoch, leadership)
   }
 
@@ -149,6 +157,7 @@ export class Candidacy {
   private async run(epoch: LogIndex, { signal, resign }: Leadership): Promise<void> {
     this.isBusy = true
     const done = this.ports.beginWork()
+
     try {
       await this.ports.listener(epoch, signal)
       this.finished()
@@ -157,6 +166,7 @@ export class Candidacy {
         this.finished()
         return
       }
+
       this.ports.logger.error('an election listener failed; this candidate is resigning and will campaign again later', error)
       this.pause = this.ports.after(failurePause, () => this.finished())
       // If this fails, the session has ended, and the leadership with it.
@@ -175,6 +185,7 @@ export class Candidacy {
 /** Whether the listener's error only reflects the end of its leadership: its signal has fired, or its client was closed. */
 function isAborted(error: unknown, signal: AbortSignal): boolean {
   if (!signal.aborted) return false
+
   const { name, cause } = Object(error) as Partial<Error>
   return name === 'AbortError' || [error, cause].includes(signal.reason) || CopycatError.is(error, 'COPYCAT_CLOSED')
 }

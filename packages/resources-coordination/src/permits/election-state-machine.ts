@@ -72,6 +72,7 @@ export class ElectionStateMachine extends PermitStateMachine implements Snapshot
     const [leader] = this.holders()
     const epoch = leader?.[0] ?? 0
     if (epoch === this.known) return
+
     this.known = epoch
     if (this.subscribers.has()) this.subscribers.publish(leaderChanged.of(leader))
   }

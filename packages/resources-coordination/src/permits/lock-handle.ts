@@ -96,6 +96,7 @@ export class LeasedLockHandle implements LockHandle {
 
   async release(options?: CallOptions): Promise<void> {
     checkOptions(options, callRules, 'release(options)')
+
     this.isMissed = false
     this.end(undefined)
     this.releasing ??= withoutAsyncContext(() => this.sendRelease(options))
@@ -105,8 +106,10 @@ export class LeasedLockHandle implements LockHandle {
   /** Marks the lock as lost, and releases it in the cluster in case it is still held there. */
   lose(reason: LockLostError): void {
     if (this.isOver) return
+
     this.isMissed = true
     this.end(reason)
+
     this.releasing = withoutAsyncContext(() => this.sendRelease())
     // This fails only if the session is over, and then the cluster has released the lock.
     this.releasing.catch(() => undefined)
@@ -140,8 +143,10 @@ export class LeasedLockHandle implements LockHandle {
   /** @param reason undefined: the lock was released normally. */
   private end(reason: LockLostError | undefined): void {
     if (this.isOver) return
+
     this.isOver = true
     this.lossReason = reason
+
     this.leaseEnd.close()
     for (const listener of this.listeners) listener.close()
     this.controller?.abort(this.reason)

@@ -80,6 +80,7 @@ export abstract class PermitResource extends CoordinationResource {
     const request = this.nextRequest()
     let asked = 0
     let isJudged = false
+
     const token = await this.awaitEvent<WaitResult, LogIndex | undefined>(
       {
         operation: options.operation ?? 'acquire',
@@ -97,6 +98,7 @@ export abstract class PermitResource extends CoordinationResource {
             ? this.submitWithRetry(acquire, () => !isJudged && options.signal?.aborted !== true)
             : this.submit(acquire, limits))
           options.onRegistered?.()
+
           if (answer === undefined) return { value: undefined }
           return answer % 2 === 1 ? { value: (answer - 1) / 2 } : undefined
         },
@@ -105,8 +107,10 @@ export abstract class PermitResource extends CoordinationResource {
       },
       options,
     )
+
     // The handle may outlive the application request that acquired it, so it must not keep that async context.
     if (token !== undefined) return withoutAsyncContext(() => this.heldBy(token, request))
+
     // A resent request may have arrived after the wait timed out. The cluster would then have a new request that no call waits
     // for, so release it.
     if (asked > 1) this.submitRelease(new Release(request)).catch(() => undefined)
@@ -124,6 +128,7 @@ export abstract class PermitResource extends CoordinationResource {
         onLeaseEnd,
         sendRelease: (how) => this.submitRelease(new Release(request), how),
       })
+
       // Unlike `onEvent`, this is not called for the grants of other requests, of which a client may hold thousands.
       const deletions = this['~context'].onAnswer(request, (event) => {
         if (deletion.match(event) !== undefined) handle.lose(new LockLostError(`'${this.path}' was deleted`))
@@ -133,6 +138,7 @@ export abstract class PermitResource extends CoordinationResource {
       handle.closeAtEnd(deletions, gaps)
       return handle
     }
+
     this.submitRelease(new Release(request)).catch(() => undefined)
     throw new LockLostError('the session may have ended before the grant arrived', { outcome: 'unknown' })
   }

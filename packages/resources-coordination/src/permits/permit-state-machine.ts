@@ -118,6 +118,7 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
   configure(executor: Executor): void {
     this.executor = executor
     this.loop.configure(executor)
+
     executor.register(Acquire, this.acquire)
     executor.register(Release, ({ operation, session }) => this.release(session.id, operation.input))
     executor.register(WaitOver, this.waitOver)
@@ -181,6 +182,7 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
   *installInSlices(chunks: Iterable<Uint8Array>): SnapshotInstallation {
     for (const map of [this.held, this.waiting, this.queues, this.timers]) map.clear()
     yield* this.parts.installInSlices(chunks)
+
     yield* this.requests.forEachInOrder(
       ({ token }) => token,
       (request) => this.index(request),
@@ -193,11 +195,13 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
   private endSession(session: SessionId): void {
     for (const request of this.requests.of(session)) {
       if (this.loop.shouldYield(session)) return this.holdersChanged()
+
       this.remove(request)
       // A later slice would not know which keys this one has freed.
       const key = this.keyOf(request.data)
       if (key !== noKey) this.grant(key)
     }
+
     this.grant(noKey)
     this.holdersChanged()
   }
@@ -208,8 +212,10 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
     // A request for 0 permits would always succeed, and one for too many would block all later ones.
     if (permits < 1 || permits > most) throw new RangeError(`a request must be for 1 to ${most} permits, not ${permits}`)
     if (wait > maxWait) throw new RangeError(`a request must not wait for more than ${maxWait} ms`)
+
     const known = this.requests.get(session.id, request)
     if (known !== undefined) return heldAnswer(known.token, this.held.has(known.token))
+
     const asked: Request = {
       token: index,
       session: session.id,
@@ -220,11 +226,13 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
       since: timeOfDay,
     }
     const key = this.keyOf(asked.data)
+
     if (this.waiterCount(key) === 0 && permits <= this.available(key)) {
       this.add({ ...asked, isHeld: true })
       this.holdersChanged()
       return heldAnswer(index, true)
     }
+
     if (wait === 0) return undefined
     this.add(asked)
     if (wait > 0) this.timers.set(index, this.executor!.schedule(wait, new WaitOver(index)))
@@ -234,6 +242,7 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
   private release(session: SessionId, number: number): boolean {
     const request = this.requests.get(session, number)
     if (request === undefined) return false
+
     this.remove(request)
     this.grant(this.keyOf(request.data))
     this.holdersChanged()
@@ -243,8 +252,10 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
   private waitOver({ operation: { input: token } }: CommitOf<typeof WaitOver>): void {
     const request = this.waiting.get(token)
     if (request === undefined) return
+
     this.remove(request)
     this.tell(request, undefined)
+
     // The next request may need fewer permits, so that it can get them now.
     this.grant(this.keyOf(request.data))
     this.holdersChanged()
@@ -254,6 +265,7 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
     this.checkResize(count)
     if (!Number.isSafeInteger(this.total + count) || this.total + count < 0)
       throw new RangeError(`cannot change the number of permits by ${count}: it is currently ${this.total}`)
+
     // A `count` of 0 only asks for the number of permits.
     return count === 0 ? this.total : this.resize(this.total + count)
   }
@@ -290,11 +302,14 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
   private grant(key: string): void {
     const queue = this.queues.get(key)
     if (queue === undefined) return
+
     for (const request of queue.waiters.values()) {
       if (request.permits > this.total - queue.taken || (key === noKey && this.loop.shouldYield())) return
+
       queue.waiters.delete(request.token)
       this.waiting.delete(request.token)
       this.stopTimer(request.token)
+
       this.add({ ...request, isHeld: true, since: this.executor!.context.timeOfDay() })
       this.tell(request, request.token)
     }
@@ -332,6 +347,7 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
     const { token, permits } = request
     const key = this.keyOf(request.data)
     const queue = this.queues.get(key)!
+
     if (this.held.delete(token)) {
       queue.holders.delete(token)
       queue.taken -= permits
@@ -339,6 +355,7 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
       this.waiting.delete(token)
       queue.waiters.delete(token)
     }
+
     if (queue.holders.size + queue.waiters.size === 0) this.queues.delete(key)
     this.stopTimer(token)
     this.requests.delete(request)

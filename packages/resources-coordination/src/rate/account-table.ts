@@ -101,9 +101,11 @@ export class AccountTable implements MemoryUser {
     const previous = this.accounts.set(id, account)
     this.addTo('bytes', bytesOfAccount(id, account) - (previous === undefined ? 0 : bytesOfAccount(id, previous)))
     if (previous?.position === account.position) return
+
     this.order.set(account.position, id)
     if (previous !== undefined) this.order.delete(previous.position)
     if (previous !== undefined && limitOf(previous) === limitOf(account)) return
+
     this.countKeys(limitOf(account), weightOf(id))
     if (previous !== undefined) this.countKeys(limitOf(previous), -weightOf(id))
   }

@@ -80,6 +80,7 @@ export class KeyTokens {
         isUnreachable: false,
       }
     }
+
     if (refusal === undefined || now >= refusal.until || cost < refusal.cost) return undefined
     return refused({ remaining: refusal.remaining, retryAfter: Math.ceil(refusal.until - now) })
   }
@@ -111,6 +112,7 @@ export class KeyTokens {
         this.calls.clear()
       }
     }
+
     this.isRequesting = false
     this.expire()
   }
@@ -118,11 +120,14 @@ export class KeyTokens {
   /** Requests tokens. The response settles at least the oldest waiting call, unless the granted tokens have already expired. */
   private async request(): Promise<void> {
     this.endBlock()
+
     const costs = Array.from(this.calls, ({ cost }) => cost)
     const least = costs[0]!
     const needed = costs.reduce((sum, cost) => sum + cost)
+
     const begin = this.source.now()
     const response = await this.source.request({ key: this.key, least, needed, wanted: this.isDropped ? 0 : this.wanted })
+
     if (response === 'unreachable') this.settle((cost) => this.source.fallback(this.key, cost))
     else if ('tokens' in response) {
       this.block = { grant: response, begin, used: 0 }
@@ -138,6 +143,7 @@ export class KeyTokens {
     for (const call of this.calls) {
       const result = decide(call.cost)
       if (result === undefined) continue
+
       this.calls.delete(call)
       call.resolve(result)
     }
@@ -145,9 +151,11 @@ export class KeyTokens {
 
   private endBlock(): void {
     if (this.block === undefined) return
+
     const { grant, begin, used } = this.block
     this.block = undefined
     if (used < grant.tokens) this.source.returnTokens(this.key, { ...grant, tokens: grant.tokens - used })
+
     this.wanted = 2 * used
     this.wantedUntil = used > 1 ? grant.end + (grant.end - begin) : 0
   }
@@ -156,9 +164,11 @@ export class KeyTokens {
   private expire(): void {
     this.timer?.cancel()
     if (this.isRequesting) return
+
     const now = this.source.now()
     if (this.isDropped || now >= (this.block?.grant.end ?? 0)) this.endBlock()
     if (this.isDropped) return
+
     const next = this.block?.grant.end ?? Math.max(this.refusal?.until ?? 0, this.wantedUntil)
     if (next > now) this.timer = this.source.after(next - now, () => this.expire())
     else this.source.onIdle(this.key)

@@ -30,18 +30,21 @@ export class LocalCounter {
       const retryAfter = Math.ceil(timeOfReturn(slots, cost - remaining) - now)
       return { allowed: false, remaining, retryAfter, isUnreachable: true }
     }
+
     const updated = withTokens(slots, backAtOf(now, this.rule), cost)
     this.reset(key)
     this.keys.set(key, updated)
     this.bytes += variableBytes(key, updated)
     this.expiry = expiryOf(updated)
     if (this.keys.size > maxKeys || this.bytes > maxBytes) this.evictOldest()
+
     return { allowed: true, remaining: remaining - cost, retryAfter: 0, isUnreachable: true }
   }
 
   reset(key: string): void {
     const slots = this.keys.get(key)
     if (slots === undefined) return
+
     this.keys.delete(key)
     this.bytes -= variableBytes(key, slots)
   }
@@ -49,6 +52,7 @@ export class LocalCounter {
   /** Frees the memory once all tokens are available again. Until then the counts are kept, because the cluster may fail again. */
   clearIfExpired(now: number): void {
     if (this.keys.size === 0 || now < this.expiry) return
+
     this.keys.clear()
     this.bytes = 0
   }

@@ -86,6 +86,7 @@ export class LocalRateLimit implements RateLimit {
     this.max = options.max
     this.host = host
     this.requests = requests
+
     this.source = {
       now: () => context.client.monotonic(),
       after: (milliseconds, callback) => context.after(milliseconds, callback),
@@ -101,6 +102,7 @@ export class LocalRateLimit implements RateLimit {
     checkOptions(options, rateRules, 'take(options)')
     const { cost = 1, ...callOptions } = options
     checkInteger('cost', cost, 1, this.max)
+
     return (
       this.keys.get(key)?.decide(cost)
       // All callers share the requests, timers and listeners of a wait, so these must not keep this caller's async context.
@@ -111,6 +113,7 @@ export class LocalRateLimit implements RateLimit {
   async reset(key: string, options?: CallOptions): Promise<void> {
     checkText('reset(key)', key)
     checkOptions(options, callRules, 'reset(options)')
+
     this.drop(key)
     await this.requests.reset(key, options)
   }
@@ -118,6 +121,7 @@ export class LocalRateLimit implements RateLimit {
   private wait(key: string, cost: number, signal: AbortSignal | undefined): Promise<RateLimitResult> {
     const aborted = (): Error => new AbortedError('the call was aborted', { outcome: 'not-applied', cause: signal?.reason })
     if (signal?.aborted === true) return Promise.reject(aborted())
+
     const { context } = this.host
     const tokens = this.keys.get(key) ?? this.add(key)
     let aborting: Listener | undefined
@@ -127,6 +131,7 @@ export class LocalRateLimit implements RateLimit {
         tokens.withdraw(call)
         reject(aborted())
       }
+
       if (signal !== undefined) aborting = context.onAbort(signal, abort)
       tokens.wait(call)
       if (context.closing.aborted) this.drop(key)
@@ -136,6 +141,7 @@ export class LocalRateLimit implements RateLimit {
   private add(key: string): KeyTokens {
     if (this.keys.size >= maxKeys) this.dropOldest(maxKeys / 100)
     if (this.keys.size === 0) this.listen()
+
     const tokens = new KeyTokens(key, this.source)
     this.keys.set(key, tokens)
     return tokens
@@ -150,6 +156,7 @@ export class LocalRateLimit implements RateLimit {
       if (freed?.value.startsWith(this.prefix) === true) this.drop(freed.value.slice(this.prefix.length))
       else if (deletion.match(event) !== undefined) dropAll()
     }
+
     this.listeners = [context.onEvent(onEvent), context.onGap(dropAll), context.onLeaseEnd(dropAll)]
     if (!context.closing.aborted) this.listeners.push(context.onAbort(context.closing, dropAll))
   }

@@ -16,6 +16,7 @@ const maxSlots = 4 * stepsPerWindow
 /** The time at which a token becomes available again, if it can be spent until `spentAt`: one window later, maybe rounded up. */
 export function backAtOf(spentAt: number, { max, duration }: RateRule): number {
   if (max <= stepsPerWindow) return spentAt + duration
+
   const step = Math.max(1, Math.floor(duration / stepsPerWindow))
   return Math.ceil((spentAt + duration) / step) * step
 }
@@ -46,6 +47,7 @@ export function withTokens(slots: readonly Slot[], backAt: number, tokens: numbe
   const [, before = 0] = slots.find(([time]) => time === backAt) ?? []
   const all: Slot[] = [...slots.filter(([time]) => time !== backAt), [backAt, before + tokens]]
   all.sort(([a], [b]) => a - b)
+
   // Merge the earliest slot into the second. Its tokens become available later than necessary, which cannot exceed the limit.
   if (all.length > maxSlots) all.splice(0, 2, [all[1]![0], all[0]![1] + all[1]![1]])
   return all

@@ -86,9 +86,11 @@ export class TokenRequests {
   async request(demand: Demand): Promise<TokenResponse> {
     // Resolve in a later turn of the event loop. Otherwise a loop of calls would keep the overdue response from being read.
     if (this.overdue > 0) return new Promise((resolve) => this.context.after(0, () => resolve('unreachable')))
+
     const response = this.send(demand)
     const inTime = await this.withinTimeout(response)
     if (inTime !== undefined) return inTime
+
     void this.awaitOverdue(demand.key, response)
     return this.reportUnreachable(this.context.unavailableReason)
   }
@@ -96,6 +98,7 @@ export class TokenRequests {
   /** The result of a call that the cluster cannot count. */
   fallback(key: string, cost: number): RateLimitResult {
     if (this.onUnreachable === 'local') return this.localCounter.take(key, cost, this.context.client.monotonic())
+
     const allowed = this.onUnreachable === 'allow'
     return { allowed, remaining: 0, retryAfter: allowed ? 0 : this.unreachableTimeout, isUnreachable: true }
   }
@@ -129,13 +132,16 @@ export class TokenRequests {
     // The lifetime counts from `sentAt`. The leader's timestamp is later, and logged time never runs faster than real time, so
     // the block expires on this client before it does in the cluster.
     const sentAt = context.client.monotonic()
+
     try {
       const response = await this.submit(new TakeTokens({ ...demand, name, max, duration, life }), requestOptions)
       const now = context.client.monotonic()
+
       // A block must last two round trips. Its lifetime at most doubles, because one slow response may be a pause of this
       // process.
       const roundTrip = Math.ceil(now - sentAt)
       this.life = Math.max(this.minLife, Math.min(2 * roundTrip, 2 * life, maxDuration))
+
       this.hasWarned = false
       this.localCounter.clearIfExpired(now)
       return 'tokens' in response ? { ...response, end: sentAt + life * usablePart } : response
@@ -143,6 +149,7 @@ export class TokenRequests {
       // A client that has lost its session for good would never reach the cluster again, so throw instead of falling back.
       const isLost = !context.client.isOpen && !context.closing.aborted
       if (isLost || !transientCodes.some((code) => CopycatError.is(error, code))) throw error
+
       // A long pause of this process can expire its session although the cluster is healthy. Retry once in the new session.
       if (!isRetry && CopycatError.is(error, 'COPYCAT_SESSION_EXPIRED')) return this.send(demand, true)
       return this.reportUnreachable((error as Error).message)

@@ -74,6 +74,7 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
   override problems(): HealthProblem[] {
     const { count = 0, since = 0 } = this.eviction.get('') ?? {}
     if (count === 0 || !this.executor!.isOverQuota) return []
+
     const message = `the rate limiter is over quota and is evicting its oldest keys: ${count} keys so far`
     return [{ code: 'COPYCAT_RATE_KEYS_EVICTED', message, since }]
   }
@@ -114,13 +115,16 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
     const known = this.table.get(id)
     const slots = slotsInUse(known?.slots ?? [], time)
     const remaining = remainingOf(slots, max)
+
     if (remaining < least) {
       this.noteRefusal(id, known!, session.id)
       return { remaining: Math.max(remaining, 0), retryAfter: timeOfReturn(slots, least - remaining) - time }
     }
+
     const tokens = Math.max(Math.min(needed, remaining), Math.min(wanted, Math.floor(remaining / 10)))
     const backAt = backAtOf(time + life, operation.input)
     const limit = limitId(name, duration)
+
     // If the key still has tokens in use under a longer `duration`, keep its position in that limit's expiry order. In this
     // limit's order it would delay the expiry of the keys after it.
     const stays = known !== undefined && limitOf(known) !== limit && expiryOf(slots) > backAt
@@ -147,6 +151,7 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
     const id = accountId(name, key)
     const account = this.table.get(id)
     if (account === undefined || index < account.since) return
+
     const slots = account.slots.map((slot): Slot => (slot[0] === backAt ? [backAt, slot[1] - tokens] : slot))
     this.table.set(id, { ...account, slots: slots.filter(([, inUse]) => inUse > 0), refused: [] })
     this.notifyRefused(id, account)
@@ -157,6 +162,7 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
     const id = accountId(name, key)
     const account = this.table.get(id)
     if (account === undefined) return
+
     this.table.delete(id)
     this.notifyRefused(id, account)
   }
@@ -164,6 +170,7 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
   private expire({ operation, time }: CommitOf<typeof ExpireKeys>): void {
     const { table, executor } = this
     this.followAlarm()
+
     for (let id = table.oldestOf(operation.input); id !== undefined; id = table.oldestOf(operation.input)) {
       const expiresIn = expiryOf(table.get(id)!.slots) - time
       if (expiresIn > 0 || !executor!.consumeStep()) {
@@ -172,6 +179,7 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
       }
       table.delete(id)
     }
+
     table.deleteLimit(operation.input)
   }
 
@@ -184,6 +192,7 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
   private evict(timeOfDay: number): void {
     const eviction = this.eviction.get('')
     if (eviction === undefined) return
+
     let { count } = eviction
     while (this.table.memoryBytes() > eviction.maxBytes) {
       const id = this.table.nextToEvict()
@@ -191,12 +200,14 @@ export class TokenStateMachine extends StateMachine implements Snapshottable {
       this.table.delete(id)
       count += 1
     }
+
     const since = eviction.count === 0 ? timeOfDay : eviction.since
     if (count > eviction.count) this.eviction.set('', { ...eviction, count, since })
   }
 
   private noteRefusal(id: string, account: Account, session: SessionId): void {
     if (account.refused.includes(session)) return
+
     const refused = account.refused.filter((other) => this.executor!.context.sessions.has(other))
     if (refused.length < maxRefusedSessions) this.table.set(id, { ...account, refused: [...refused, session] })
   }
