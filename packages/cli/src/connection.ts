@@ -134,7 +134,8 @@ function originOf({ members, sources, dataDir, stored }: Settings, path: string,
   const unset = 'neither --members nor COPYCAT_MEMBERS is set'
   if (hasLocalCluster) return `the local cluster in ${path}, because ${unset}`
 
-  const searched = dataDir === undefined ? path : `${path} (${sources.dataDir === 'dataDir' ? '--data-dir' : sources.dataDir})`
+  const dataDirSource = sources.dataDir === 'dataDir' ? '--data-dir' : sources.dataDir
+  const searched = dataDir === undefined ? path : `${path} (${dataDirSource})`
   return `the default address ${defaultMember}, because ${unset} and there is no local cluster in ${searched}`
 }
 

@@ -78,16 +78,18 @@ export function diagnose(asked: readonly MemberReportResult[]): ClusterStatus {
   const revisions = [...new Map(told.map((status) => [status.type, status])).values()]
   const [clusterId, otherId] = new Set(asked.flatMap(({ report }) => report?.clusterId ?? []))
 
+  const responding = asked.filter(({ report }) => report !== undefined && reports.get(report.memberId) === report)
+  const statuses = [
+    ...responding.map(({ address, report }) => answered(report!, address, members, commitIndex)),
+    ...silent.map(({ address, member, isReached }) => unanswered(address, member, isReached)),
+  ]
+  statuses.sort((a, b) => (a.memberId ?? Infinity) - (b.memberId ?? Infinity))
+
   return {
     ...leadership,
     ...(clusterId !== undefined && otherId === undefined && { clusterId }),
     summary: summaryOf(leadership, votes, newest) + singleVoterNote(members),
-    members: [
-      ...asked
-        .filter(({ report }) => report !== undefined && reports.get(report.memberId) === report)
-        .map(({ address, report }) => answered(report!, address, members, commitIndex)),
-      ...silent.map(({ address, member, isReached }) => unanswered(address, member, isReached)),
-    ].sort((a, b) => (a.memberId ?? Infinity) - (b.memberId ?? Infinity)),
+    members: statuses,
     problems: [
       ...severalClusters(asked),
       ...silent.map(silence),
@@ -194,8 +196,13 @@ function answered(report: MemberReport, address: Address, members: readonly Clus
     lag: Math.max(0, commitIndex - lastApplied),
     bytesOnDisk,
     sessions,
-    health: health.isReady ? 'ready' : health.isLive ? 'unready' : 'failed',
+    health: healthLabel(health),
   }
+}
+
+function healthLabel({ isReady, isLive }: MemberReport['health']): MemberStatus['health'] {
+  if (isReady) return 'ready'
+  return isLive ? 'unready' : 'failed'
 }
 
 function unanswered(address: Address, member: ClusterMember | undefined, isReached: boolean | undefined): MemberStatus {

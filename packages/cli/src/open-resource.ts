@@ -6,7 +6,9 @@ import { CommandFailure } from './failure.ts'
  * @throws {CommandFailure} if there is none.
  */
 export async function openResource<R extends Resource>(copycat: Copycat, path: string, type: ResourceType<R>): Promise<R> {
-  return (await copycat.get(path, type)) ?? missing(path)
+  const resource = await copycat.get(path, type)
+  if (resource === undefined) missing(path)
+  return resource
 }
 
 /** @throws {CommandFailure} always. */

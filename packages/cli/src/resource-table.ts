@@ -54,9 +54,10 @@ function stateText({ counts, users = [], isOverQuota }: ResourceStatus): string 
   const state = Object.entries(counts).map(([what, count]) => `${what} ${count}`)
   const named = (role: ResourceUserStatus['role'], verb: string): string[] => {
     const names = users.filter((user) => user.role === role).map(nameOf)
-    return names.length === 0
-      ? []
-      : [`${verb} by ${names.slice(0, maxNamed).join(', ')}${names.length > maxNamed ? ', ...' : ''}`]
+    if (names.length === 0) return []
+
+    const more = names.length > maxNamed ? ', ...' : ''
+    return [`${verb} by ${names.slice(0, maxNamed).join(', ')}${more}`]
   }
 
   // `OVER QUOTA` comes first, because a narrow terminal cuts off the end of the cell.

@@ -273,7 +273,8 @@ export class AdminClient extends ClusterAdmin implements AsyncDisposable {
   private async read(address: Address, { index }: ReadableSnapshot, offset: number): Promise<Uint8Array> {
     const connection = await this.connect(address)
     const asked = encodeSnapshotRead({ index, offset })
-    return decodeResponse(await connection.request(MessageType.readSnapshot, [asked], { timeout: this.timeout }))
+    const response = await connection.request(MessageType.readSnapshot, [asked], { timeout: this.timeout })
+    return decodeResponse(response)
   }
 
   private async connect(address: Address, timeout: number = Math.min(this.timeout, quickDialMillis)): Promise<Connection> {

@@ -37,7 +37,7 @@ import { submitOperation } from './submit-operation.ts'
 import { Unregistration } from './unregistration.ts'
 
 /**
- * The engine behind `RaftClient` and `CopycatClient`: it connects the session, the senders and the receiver of events. Members
+ * The engine of `RaftClient` and `CopycatClient`: it connects the session, the senders and the receiver of events. Members
  * that `RaftClient` forwards are documented there. The others are what resources need: encoded operations and events, timers, and
  * work for which a drain waits.
  */
@@ -357,7 +357,6 @@ export class ClientCore {
     })
     this.opening = opening
     try {
-
       await opening.step(async () => this.connection.start())
       await opening.succeeded
     } catch (error) {

@@ -152,7 +152,8 @@ export class EventReceiver {
     const isAnother = this.binding > 0
     const { early } = this
 
-    this.session = this.lastSession = session
+    this.session = session
+    this.lastSession = session
     this.early = []
     this.binding = firstBinding
     this.isChained = false
@@ -263,7 +264,10 @@ export class EventReceiver {
       return
     }
 
-    for (const batch of batches) if (!this.take(batch)) break
+    for (const batch of batches) {
+      const canContinue = this.take(batch)
+      if (!canContinue) break
+    }
 
     // With no request in flight, no response can precede these events, so deliver them in this turn of the event loop. This saves
     // one turn per lock handover.

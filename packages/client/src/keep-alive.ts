@@ -84,7 +84,9 @@ export class KeepAlive {
     this.holds += 1
     if (this.holds === 1 && this.dueAt < this.timerAt) this.start()
 
-    return listenerOf(() => void (this.holds -= 1))
+    return listenerOf(() => {
+      this.holds -= 1
+    })
   }
 
   start(): void {

@@ -300,7 +300,10 @@ export class SessionTracker implements RaftSessionSource {
     if (this.isNotifying) return
 
     this.isNotifying = true
-    for (let next = this.pendingStates.shift(); next !== undefined; next = this.pendingStates.shift()) this.listeners.notify(next)
+    while (this.pendingStates.length > 0) {
+      const next = this.pendingStates.shift()!
+      this.listeners.notify(next)
+    }
     this.isNotifying = false
   }
 }

@@ -108,9 +108,8 @@ export class SessionManager {
       name: this.options.name,
     })
 
-    const response = decodeRegisterResponse(
-      decodeResponse(await connection.request(MessageType.register, [request], { timeout: requestTimeout })),
-    )
+    const answer = await connection.request(MessageType.register, [request], { timeout: requestTimeout })
+    const response = decodeRegisterResponse(decodeResponse(answer))
     if (this.ports.isStopping()) return
 
     this.connection.learn(response)
@@ -151,10 +150,8 @@ export class SessionManager {
    * @throws (rejects) as {@link register}.
    */
   async renew(connection: Connection, binds: boolean): Promise<void> {
-    const {
-      receiver,
-      options: { context },
-    } = this
+    const { receiver } = this
+    const { context } = this.options
     const session = this.current!
     const { eventIndex } = receiver
     const binding = binds ? receiver.bind() : 0
@@ -204,7 +201,9 @@ export class SessionManager {
    * @throws (rejects) as {@link register}.
    */
   async unregister(connection: Connection, timeout: number): Promise<void> {
-    decodeResponse(await connection.request(MessageType.unregister, [encodeUnregisterRequest(this.current!.id)], { timeout }))
+    const request = encodeUnregisterRequest(this.current!.id)
+    const response = await connection.request(MessageType.unregister, [request], { timeout })
+    decodeResponse(response)
   }
 
   /** The session has ended, and another one will replace it. */

@@ -169,8 +169,12 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
     if (this.closing === undefined) this.changedAt = Math.floor(this.options.context.wall())
     this.opening.abort()
 
-    // The opening may still succeed, if the answer of the server has arrived already.
-    this.closing = this.parts?.client.close(failure) ?? this.lifecycle.close(async () => this.parts?.client.close(failure))
+    if (this.parts === undefined) {
+      // The opening may still succeed, if the answer of the server has arrived already.
+      this.closing = this.lifecycle.close(async () => this.parts?.client.close(failure))
+    } else {
+      this.closing = this.parts.client.close(failure)
+    }
     return this.closing
   }
 
@@ -217,9 +221,10 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
     const { parts, lifecycle } = this
     const isStarting = lifecycle.state === 'new' || lifecycle.state === 'opening'
     const isDraining = parts !== undefined && !parts.client.session.hasEnded
+    const closedMessage = isDraining ? 'the client is draining' : 'the client is closed'
     const problem = isStarting
       ? { code: 'COPYCAT_STARTING', message: 'the client is not open yet' }
-      : { code: 'COPYCAT_CLOSED', message: isDraining ? 'the client is draining' : 'the client is closed' }
+      : { code: 'COPYCAT_CLOSED', message: closedMessage }
 
     return {
       isLive: isStarting || isDraining,

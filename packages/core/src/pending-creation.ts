@@ -69,7 +69,9 @@ export class PendingCreation {
    */
   onSettled(register: () => Listener | undefined): Listener {
     let registered: Listener | undefined
-    const waiting = this.listeners.add(() => void (registered = register()))
+    const waiting = this.listeners.add(() => {
+      registered = register()
+    })
     return listenerOf(() => {
       waiting.close()
       registered?.close()

@@ -62,7 +62,9 @@ export class ResourceClient {
 
   async typeOf(path: string, options?: ReadOptions): Promise<string | undefined> {
     checkOptions(options, readRules, 'typeOf(options)')
-    return (await namingCall('typeOf', path, this.creationAt(path, options)))?.type
+
+    const creation = await namingCall('typeOf', path, this.creationAt(path, options))
+    return creation?.type
   }
 
   async get<R extends Resource>(path: string, type: ResourceType<R>, options?: ReadOptions): Promise<R | undefined> {
@@ -78,7 +80,8 @@ export class ResourceClient {
     checkOptions(options, callRules, 'create(options)')
     checkResourceType(type, 'type')
 
-    return this.instance(path, type, await namingCall('create', path, this.creator.create(path, type, options ?? {})))
+    const id = await namingCall('create', path, this.creator.create(path, type, options ?? {}))
+    return this.instance(path, type, id)
   }
 
   /** Resolves when the cluster has answered a linearizable read that touches no resource, and so needs no permission. */

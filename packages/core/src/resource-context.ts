@@ -346,13 +346,11 @@ export class ResourceContext {
 
     const { client } = this
     const scope = { resource: this.id, key }
-    return namingCall(
-      operation,
-      this.path,
+    const call =
       tag === ManagerTag.query
         ? client.submitQuery(writeAll, decode, options, scope)
-        : client.submitCommand(writeAll, decode, options, scope),
-    )
+        : client.submitCommand(writeAll, decode, options, scope)
+    return namingCall(operation, this.path, call)
   }
 
   private callOptions(options: OperationOptions | undefined): OperationOptions | undefined {

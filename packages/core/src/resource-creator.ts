@@ -146,7 +146,8 @@ export class ResourceCreator {
     const { client, events } = this
     const { creations } = pendingType
 
-    for (let warnAt = 0; creations.size > 0 && client.isOpen;) {
+    let warnAt = 0
+    while (creations.size > 0 && client.isOpen) {
       // Warn periodically: a type that is missing from `resources` by mistake never arrives, and an application that only listens
       // would see no error.
       if (client.monotonic() >= warnAt) {
@@ -155,7 +156,12 @@ export class ResourceCreator {
       }
 
       await this.pause()
-      for (const pending of creations.values()) if (!client.isOpen || !(await this.tryToCreate(key, pendingType, pending))) break
+      for (const pending of creations.values()) {
+        if (!client.isOpen) break
+
+        const isSettled = await this.tryToCreate(key, pendingType, pending)
+        if (!isSettled) break
+      }
     }
 
     for (const path of creations.keys()) this.settle(key, path, closedBefore(path))

@@ -169,11 +169,16 @@ export class Subscription {
     this.events?.close()
     this.events = this.ports.context.onEvent((event) => {
       const start = subscribed.match(event)
-      if (start !== undefined) return start.value === this.id ? begin() : undefined
+      if (start !== undefined) {
+        if (start.value === this.id) begin()
+        return undefined
+      }
+
       if (redacted.match(event) !== undefined) return this.forbidden()
       if (deletion.match(event) !== undefined) {
         isDeleted = true
-        return hasBegun ? this.deleted() : undefined
+        if (hasBegun) this.deleted()
+        return undefined
       }
 
       // A listener may have closed this subscription.

@@ -99,6 +99,12 @@ interface Feed<K, V> {
  * Both rest on one rule of the client: it delivers all events of earlier log entries before it settles an answer. So when a
  * command or a linearizable query is answered, and no event was lost, the copy has everything that was committed before the
  * request was sent. A session that ends drops its events, so an answer counts only while the session lease lasts.
+ *
+ * A copy goes through these steps:
+ * 1. `load` subscribes and reads the whole state into a {@link Feed}.
+ * 2. The client's `CopyGroup` passes events to `receive`, and calls `prepare` to apply them to all its copies together.
+ * 3. `keepFresh` regularly confirms that the copy is up to date.
+ * 4. When events are lost, `dropFeed` discards the feed, and the next `refresh` loads again. The old content stays readable.
  */
 export class CopySync<K, V> implements GroupedCopy {
   readonly listeners: Listeners<LocalChange<K, V>>
@@ -171,7 +177,7 @@ export class CopySync<K, V> implements GroupedCopy {
 
   /** Resolves when the copy has everything that was committed before the call. */
   refresh(options: CallOptions = {}): Promise<void> {
-    const { client, path, callDefaults } = this.context
+    const { client, callDefaults } = this.context
     const { signal, timeout = callDefaults.timeout ?? client.callTimeout } = options
 
     return withinLimit(this.context, { timeout, ...(signal && { signal }) }, async (limits, meanwhile) => {
@@ -179,14 +185,11 @@ export class CopySync<K, V> implements GroupedCopy {
         const failure = this.end ?? this.context.refusal
         if (failure !== undefined) throw failure
 
-        if (this.feed?.isLoaded !== true)
-          await meanwhile((this.loading ??= withoutAsyncContext(() => this.load().finally(() => (this.loading = undefined)))))
-        if (this.isHeld) await meanwhile(new Promise<void>((resolve) => this.held.push(resolve)))
+        if (!this.isLoaded) await meanwhile(this.startOrJoinLoad())
+        if (this.isHeld) await meanwhile(this.waitForHeldUpdates())
 
         const sentAt = client.monotonic()
-        // Any linearizable query proves freshness. `exists` is the cheapest one that also checks the read permission.
-        const scope = { resource: this.context.id }
-        await client.submitQuery((out) => out.writeUint8(ManagerTag.exists).writeString(path), ignore, limits, scope)
+        await this.sendProbe(limits)
         if (this.confirm(sentAt)) return
 
         await meanwhile(client.backoff())
@@ -219,11 +222,15 @@ export class CopySync<K, V> implements GroupedCopy {
     feed.state = undefined
     feed.pending = new LatestUpdates()
 
-    // The pages were read at different times. That is safe, because every key that changed meanwhile has its latest value in
-    // `pending`.
-    if (state !== undefined) for (const update of pending.all) state.add(update)
-    const decoded = content.decode(state === undefined ? pending.all : content.differencesTo(state))
+    let updates = pending.all
+    if (state !== undefined) {
+      // The pages were read at different times. That is safe, because every key that changed meanwhile has its latest value in
+      // `pending`.
+      for (const update of pending.all) state.add(update)
+      updates = content.differencesTo(state)
+    }
 
+    const decoded = content.decode(updates)
     let changes: EntryChange<K, V>[] = []
     return {
       apply: () => {
@@ -232,7 +239,8 @@ export class CopySync<K, V> implements GroupedCopy {
         this.releaseHeld()
       },
       notify: () => {
-        if (this.listeners.size > 0) for (const change of changes) this.listeners.notify(localChangeOf(change))
+        if (this.listeners.size === 0) return
+        for (const change of changes) this.listeners.notify(localChangeOf(change))
       },
     }
   }
@@ -244,10 +252,26 @@ export class CopySync<K, V> implements GroupedCopy {
     for (const attachment of this.attachments) attachment.close()
   }
 
+  private get isLoaded(): boolean {
+    return this.feed?.isLoaded === true
+  }
+
+  private get hasLeaseEnded(): boolean {
+    return this.context.lease.signal.aborted
+  }
+
   /** Whether the copy is holding back updates, because another copy of its group is reloading. */
   private get isHeld(): boolean {
     const { feed } = this
-    return feed?.isLoaded === true && (feed.state !== undefined || feed.pending.all.length > 0)
+    if (feed?.isLoaded !== true) return false
+
+    return feed.state !== undefined || feed.pending.all.length > 0
+  }
+
+  /** Any linearizable query proves freshness. `exists` is the cheapest one that also checks the read permission. */
+  private sendProbe(limits: CallOptions): Promise<void> {
+    const { client, path, id } = this.context
+    return client.submitQuery((out) => out.writeUint8(ManagerTag.exists).writeString(path), ignore, limits, { resource: id })
   }
 
   /**
@@ -255,10 +279,20 @@ export class CopySync<K, V> implements GroupedCopy {
    * @returns false, and records nothing, if the copy may be missing earlier events.
    */
   private confirm(sentAt: number): boolean {
-    if (this.feed?.isLoaded !== true || this.isHeld || this.context.lease.signal.aborted) return false
+    if (!this.isLoaded || this.isHeld || this.hasLeaseEnded) return false
 
     this.confirmedAt = Math.max(this.confirmedAt, sentAt)
     return true
+  }
+
+  /** Concurrent calls of {@link refresh} share one load, so it must not keep the async context of the first. */
+  private startOrJoinLoad(): Promise<void> {
+    const forget = (): void => {
+      this.loading = undefined
+    }
+
+    this.loading ??= withoutAsyncContext(() => this.load().finally(forget))
+    return this.loading
   }
 
   /**
@@ -281,7 +315,7 @@ export class CopySync<K, V> implements GroupedCopy {
         // process for seconds.
         if (!this.isOpen) this.content.apply(this.content.decode([update]))
       }
-      if (this.feed !== feed || this.context.lease.signal.aborted) return
+      if (this.feed !== feed || this.hasLeaseEnded) return
 
       if (feed.pending.all.length > 0) cover('copy-sync.changed-while-read')
       if (this.confirmedAt > -Infinity) cover('copy-sync.read-again')
@@ -289,14 +323,25 @@ export class CopySync<K, V> implements GroupedCopy {
       feed.isLoaded = true
       copies.loadEnded(this)
     } catch (error) {
-      if (CopycatError.is(error, 'COPYCAT_RESOURCE_DELETED')) this.deleted()
-      // After a permanent error, such as a lost read permission, the other copies must stop waiting for this one.
-      else if (!transientCodes.some((code) => CopycatError.is(error, code))) copies.loadEnded(this)
+      this.handleLoadFailure(error)
       throw error
     } finally {
-      if (!feed.isLoaded) feed.subscription?.close()
-      if (!feed.isLoaded && this.feed === feed) this.feed = undefined
+      if (!feed.isLoaded) {
+        feed.subscription?.close()
+        if (this.feed === feed) this.feed = undefined
+      }
     }
+  }
+
+  private handleLoadFailure(error: unknown): void {
+    if (CopycatError.is(error, 'COPYCAT_RESOURCE_DELETED')) {
+      this.deleted()
+      return
+    }
+
+    // After a permanent error, such as a lost read permission, the other copies must stop waiting for this one.
+    const isTransient = transientCodes.some((code) => CopycatError.is(error, code))
+    if (!isTransient) this.context.events.copies.loadEnded(this)
   }
 
   /** Subscribes so that the cluster sends the change events. The callback ignores them: `CopyGroup` delivers them to the copy. */
@@ -304,16 +349,27 @@ export class CopySync<K, V> implements GroupedCopy {
     const { context, source } = this
     const submitWithRetry = (command: Command, applied: () => void, isWanted?: () => boolean): Promise<void> =>
       context.submitWithRetry(false, (out) => writeOperation(command, out, context.serializer), applied, isWanted)
-    const ports = { context, submitWithRetry, send: (command: Command, applied: () => void) => submitWithRetry(command, applied) }
-    return Subscription.open(ports, source.topic, ignore, { onGap: () => this.dropFeed(), onDelete: () => this.deleted() })
+    const send = (command: Command, applied: () => void): Promise<void> => submitWithRetry(command, applied)
+
+    return Subscription.open({ context, submitWithRetry, send }, source.topic, ignore, {
+      onGap: () => this.dropFeed(),
+      onDelete: () => this.deleted(),
+    })
   }
 
   private dropFeed(): void {
     this.feed?.subscription?.close()
     this.feed = undefined
-    if (this.hasState && this.end === undefined) this.context.events.copies.reloadStarted(this)
+
+    const willReload = this.hasState && this.end === undefined
+    if (willReload) this.context.events.copies.reloadStarted(this)
+
     this.releaseHeld()
     this.wake?.()
+  }
+
+  private waitForHeldUpdates(): Promise<void> {
+    return new Promise((resolve) => this.held.push(resolve))
   }
 
   private releaseHeld(): void {
@@ -337,13 +393,16 @@ export class CopySync<K, V> implements GroupedCopy {
     const interval = Math.min(confirmationInterval, this.maxAge / 4)
     if (!this.hasState) await this.context.waitUntilCreated().catch((error: CopycatError) => this.notCreated(error))
 
-    for (let wait = this.hasState ? interval : 0; this.end === undefined;) {
-      await this.pause(wait)
-      wait = await this.refresh({ timeout: Infinity }).then(
-        () => interval,
-        // Without a session, set no timer: it would keep the process alive. The gap callback of a new session wakes this loop.
-        (error: unknown) => (isEndOfSession(error) && this.context.lease.signal.aborted ? Infinity : interval),
-      )
+    const delayAfterFailure = (error: unknown): number => {
+      // Without a session, set no timer: it would keep the process alive. The gap callback of a new session wakes this loop.
+      const hasNoSession = isEndOfSession(error) && this.hasLeaseEnded
+      return hasNoSession ? Infinity : interval
+    }
+
+    let delay = this.hasState ? interval : 0
+    while (this.end === undefined) {
+      await this.pause(delay)
+      delay = await this.refresh({ timeout: Infinity }).then(() => interval, delayAfterFailure)
     }
   }
 
@@ -356,7 +415,7 @@ export class CopySync<K, V> implements GroupedCopy {
 
     const wake = (): void => this.wake?.()
     const timer = milliseconds === Infinity ? undefined : context.after(milliseconds, wake)
-    const leaseEnd = context.lease.signal.aborted ? undefined : context.onLeaseEnd(wake)
+    const leaseEnd = this.hasLeaseEnded ? undefined : context.onLeaseEnd(wake)
 
     await over
     timer?.cancel()

@@ -46,7 +46,9 @@ export class ExpiryIndex {
    * @throws {TypeError} when `ttl` is not finite.
    */
   after(ttl: number): Expiry {
-    return { due: this.executor!.addDeadline(ttl), sequence: ++this.lastSequence }
+    const due = this.executor!.addDeadline(ttl)
+    this.lastSequence += 1
+    return { due, sequence: this.lastSequence }
   }
 
   /** @param ordinal identifies a value that is not in the index. */
@@ -57,7 +59,8 @@ export class ExpiryIndex {
 
   remove({ due, sequence }: Expiry): void {
     const first = this.ordinals.firstValue
-    if (this.ordinals.delete(due, sequence) === first) this.setTimer()
+    const removed = this.ordinals.delete(due, sequence)
+    if (removed === first) this.setTimer()
   }
 
   /** Adds a value from a snapshot. It sets no timer, because the executor restores that. */

@@ -42,7 +42,10 @@ export class KeySequence {
    */
   append(ordinal: number, key: string): void {
     let last = this.chunks.at(-1)
-    if (last === undefined || last.keys.length === maxChunkKeys) this.chunks.push((last = { ordinals: [], keys: [] }))
+    if (last === undefined || last.keys.length === maxChunkKeys) {
+      last = { ordinals: [], keys: [] }
+      this.chunks.push(last)
+    }
 
     last.ordinals.push(ordinal)
     last.keys.push(key)
@@ -62,7 +65,8 @@ export class KeySequence {
     this.count += 1
 
     if (keys.length <= maxChunkKeys) return
-    this.chunks.splice(at + 1, 0, { ordinals: ordinals.splice(maxChunkKeys / 2), keys: keys.splice(maxChunkKeys / 2) })
+    const upperHalf = { ordinals: ordinals.splice(maxChunkKeys / 2), keys: keys.splice(maxChunkKeys / 2) }
+    this.chunks.splice(at + 1, 0, upperHalf)
   }
 
   /** Does nothing when there is no such key. */

@@ -145,8 +145,10 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
     }
 
     // Ascending keys are the common case: on an append, split off only the new entry, so that the old leaf stays full.
-    if (leaf.keys.length > maxLeafLength)
-      this.split(index, at === maxLeafLength && index === this.leaves.length - 1 ? at : maxLeafLength / 2)
+    if (leaf.keys.length > maxLeafLength) {
+      const isAppend = at === maxLeafLength && index === this.leaves.length - 1
+      this.split(index, isAppend ? at : maxLeafLength / 2)
+    }
     return undefined
   }
 
@@ -289,8 +291,8 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
   }
 
   /**
-   * The entry at position `at` of leaf `index`.
-   * @param at may be the leaf's length, which means the start of the next leaf.
+   * The entry at `position` of leaf `index`.
+   * @param position may be the leaf's length, which means the start of the next leaf.
    */
   private entryAt(index: number, at: number): NumberEntry<V> | undefined {
     const leaf = this.leaves[index]
@@ -304,7 +306,9 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
     const { epoch } = this
     if (leaf.epoch === epoch) return leaf
 
-    return (this.leaves[index] = { keys: leaf.keys.slice(), subkeys: leaf.subkeys.slice(), values: leaf.values.slice(), epoch })
+    const copy = { keys: leaf.keys.slice(), subkeys: leaf.subkeys.slice(), values: leaf.values.slice(), epoch }
+    this.leaves[index] = copy
+    return copy
   }
 
   private split(index: number, at: number): void {

@@ -49,7 +49,8 @@ export class RequestTable<T extends SessionRequest> implements Snapshottable {
 
   /** Adds or replaces a request. Do not change it afterwards. */
   set(request: T): void {
-    if (this.requests.set(keyOf(request.session, request.request), request) === undefined) this.count(request.session, 1)
+    const previous = this.requests.set(keyOf(request.session, request.request), request)
+    if (previous === undefined) this.count(request.session, 1)
   }
 
   delete({ session, request }: T): void {

@@ -20,7 +20,9 @@ export function usersOf(
   for (const request of requests) {
     const { session, since } = typeof request === 'number' ? { session: request, since: undefined } : request
     if (!users.has(session)) users.set(session, since === undefined ? { session, role } : { session, role, since })
-    if (users.size === maxUsers || ++seen === maxRequests) break
+
+    seen += 1
+    if (users.size === maxUsers || seen === maxRequests) break
   }
   return [...users.values()]
 }

@@ -343,8 +343,11 @@ function encodeStored(entry: Entry): Uint8Array {
   const { value, version, ordinal, owner } = entry
   const expiryLength = entry.due === undefined ? 1 : varintLength(entry.sequence) + varintLength(entry.due)
   const length = varintLength(version) + varintLength(ordinal) + varintLength(owner) + expiryLength + value.length
+
   const out = new OpaqueWriter(length).varint(version).varint(ordinal).varint(owner)
-  return (entry.due === undefined ? out.varint(0) : out.varint(entry.sequence).varint(entry.due)).raw(value).bytes
+  if (entry.due === undefined) out.varint(0)
+  else out.varint(entry.sequence).varint(entry.due)
+  return out.raw(value).bytes
 }
 
 /** The version identifies the command that wrote the value, so hashing a few of its characters is enough. */

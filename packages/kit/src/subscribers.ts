@@ -113,7 +113,9 @@ export class Subscribers implements Snapshottable {
   /** How many sessions would receive an event on `topic`, at most. */
   count(topic: string | readonly string[] = ''): number {
     let count = this.sessions.get('')?.size ?? 0
-    for (const each of typeof topic === 'string' ? [topic] : topic) if (each !== '') count += this.sessions.get(each)?.size ?? 0
+    for (const each of toList(topic)) {
+      if (each !== '') count += this.sessions.get(each)?.size ?? 0
+    }
     return count
   }
 
@@ -141,8 +143,9 @@ export class Subscribers implements Snapshottable {
 
     const open = this.executor!.context.sessions
     const receivers = new Set(this.sessions.get('')?.keys())
-    for (const each of typeof topic === 'string' ? [topic] : topic)
+    for (const each of toList(topic)) {
       for (const id of this.sessions.get(each)?.keys() ?? []) receivers.add(id)
+    }
 
     const [name, value] = event
     const plain = new SharedEvent(event)
@@ -225,4 +228,8 @@ export class Subscribers implements Snapshottable {
 
 function sizeOf(topic: string): number {
   return topic.length + sizeOfEach
+}
+
+function toList(topic: string | readonly string[]): readonly string[] {
+  return typeof topic === 'string' ? [topic] : topic
 }

@@ -12,7 +12,7 @@ import { type CopycatInstance, openCopycat, type OpenCopycatOptions } from '../s
 export class Box {
   readonly dataDir: string = mkdtempSync(join(tmpdir(), 'copycat-box-'))
   readonly address: string
-  /** Each line of the log, behind its level. */
+  /** Each line of the log, after its level. */
   readonly lines: string[] = []
   private readonly opened: CopycatInstance[] = []
 

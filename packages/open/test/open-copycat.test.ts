@@ -16,7 +16,7 @@ import { freePorts } from '@copycat-tooling/vitest-config/free-ports'
 
 interface Project {
   readonly dataDir: string
-  /** Each line of the log, behind its level. */
+  /** Each line of the log, after its level. */
   readonly lines: string[]
   open(options?: OpenCopycatOptions): Promise<CopycatInstance>
 }

@@ -166,8 +166,9 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
         return { ...(await this.openingServer.health()), isReady: false, canWrite: false }
 
       const isDraining = this.draining !== undefined && this.lifecycle.state === 'closing'
+      const closedMessage = isDraining ? 'the replica is draining' : 'the replica was closed'
       const problem = isClosed
-        ? { code: 'COPYCAT_CLOSED', message: isDraining ? 'the replica is draining' : 'the replica was closed' }
+        ? { code: 'COPYCAT_CLOSED', message: closedMessage }
         : { code: 'COPYCAT_STARTING', message: 'the replica is not open yet' }
       return {
         isLive: !isClosed || isDraining,

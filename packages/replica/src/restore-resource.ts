@@ -97,5 +97,6 @@ export async function restoreResource(copycat: Copycat, options: RestoreResource
     )
 
   const resource = await copycat.create(to, type)
-  return { type: type.type, commands: await submitAll(resource, commands), timeOfDay }
+  const count = await submitAll(resource, commands)
+  return { type: type.type, commands: count, timeOfDay }
 }

@@ -52,7 +52,10 @@ export function handleStopSignals(target: StopTarget): () => void {
     if (isHandled && sharedSignals.includes(signal)) return
 
     if (signal === 'SIGHUP') ignoreClosedTerminal()
-    if (drainingSince !== undefined) return performance.now() - drainingSince < sameSignal ? undefined : exitAs(signal)
+    if (drainingSince !== undefined) {
+      if (performance.now() - drainingSince >= sameSignal) exitAs(signal)
+      return
+    }
 
     target.quiesce?.()
     if (!target.isRequested && (isHandled || ownListeners(signal).includes('requested'))) return

@@ -23,7 +23,9 @@ export async function submitAll(resource: Resource, commands: Iterable<Command<u
         () => undefined,
       ),
     )
-    ;[batch, bytes] = [[], 0]
+
+    batch = []
+    bytes = 0
     await Promise.all(results)
   }
 

@@ -139,7 +139,8 @@ export class DefinedResources {
     const at = start + operationHeaderBytes
     if (bytes[start] === ManagerTag.verdict) {
       const input = new OpaqueReader(bytes, at, end)
-      if (input.varint() === stamp) return { isMet: input.varint() === 1, error: undefined }
+      const base = input.varint()
+      if (base === stamp) return { isMet: input.varint() === 1, error: undefined }
     } else if (bytes[start] === ManagerTag.outcome) {
       const outcome = readOutcome(bytes, at, end)
       if (outcome.base === stamp) return { isMet: true, error: outcome.hasFailed ? errorOf(outcome) : undefined }
@@ -165,7 +166,8 @@ export class DefinedResources {
     if (this.defers(key, own?.version ?? 0, isUnknown ? Infinity : state.version)) throw new DeferredQueryError()
 
     const definition = this.definitionFor(resource, state.version)
-    const timeLimit = this.slowHandlers.limitOf((meter.request ??= timedRequestOf(bytes, part)), resource)
+    meter.request ??= timedRequestOf(bytes, part)
+    const timeLimit = this.slowHandlers.limitOf(meter.request, resource)
     const call = this.callOf({ definition, timeLimit }, bytes, part, true)
     const now = this.surroundings.timeOfDay(position)
     const draft = definition.draft({

@@ -108,7 +108,8 @@ export class OutcomeChains {
       writers: new Map(),
       fence: undefined,
     }
-    if (chain.length++ === 0) this.chains.set(resource, chain)
+    if (chain.length === 0) this.chains.set(resource, chain)
+    chain.length += 1
 
     if (stamp !== base) {
       chain.head = stamp

@@ -39,7 +39,10 @@ export class TimedRequest {
 /** The request in these bytes. They are hashed only if a handler has been slow. */
 export function timedRequestOf(bytes: Uint8Array, { start, end }: Part, id?: CommandId): TimedRequest {
   let hash: number | undefined
-  return new TimedRequest(id, () => (hash ??= hashBytes(bytes.subarray(start, end))))
+  return new TimedRequest(id, () => {
+    hash ??= hashBytes(bytes.subarray(start, end))
+    return hash
+  })
 }
 
 /** One run of an application's code. */
@@ -107,8 +110,12 @@ export class SlowHandlers {
 
           // The last of many fast handlers in a transaction is not to blame, nor is one that was only slow to store. But any
           // call can start a migration again, so that needs a breaker in case its outcome is lost.
-          if (millis > limit && (now > deadline || isMigration)) this.countBlocking(run, millis, now)
-          else if (this.breakers.size > 0) for (const key of [handlerOf(run), callOf(run)]) this.breakers.delete(key)
+          if (millis > limit && (now > deadline || isMigration)) {
+            this.countBlocking(run, millis, now)
+          } else if (this.breakers.size > 0) {
+            for (const key of [handlerOf(run), callOf(run)]) this.breakers.delete(key)
+          }
+
           if (request[spent] > limit || now > deadline) this.overran(run, request[spent], limit, now > deadline)
         }
       },
@@ -124,7 +131,8 @@ export class SlowHandlers {
     if (overrun?.handler === handlerOf(run)) throw overrun.error
 
     if (this.breakers.size === 0) return
-    const left = Math.max(...[handlerOf(run), callOf(run)].map((key) => this.breakers.get(key)?.openUntil ?? now)) - now
+    const openUntil = [handlerOf(run), callOf(run)].map((key) => this.breakers.get(key)?.openUntil ?? now)
+    const left = Math.max(...openUntil) - now
     if (left <= 0) return
 
     const message =

@@ -103,7 +103,7 @@ describe('a transaction on defined resources', () => {
     ['changes all of them', 5, 3, [2, 3]],
     ['changes none if a condition is not met', 4, 3, [5, 0]],
     ['changes none if its last handler fails', 5, 6, [5, 0]],
-  ])('%s, as the commands behind it see', (_, expected, amount, balances) => {
+  ])('%s, as the commands after it see', (_, expected, amount, balances) => {
     const { leader, a, b } = openBank()
     const transfer = transaction({ [a]: expected }, add(b, amount), add(a, -amount))
     expect(leader.run(add(a, 5), transfer, add(a, 0), add(b, 0)).slice(2)).toEqual(balances)
@@ -116,7 +116,7 @@ describe('a transaction on defined resources', () => {
     expect(leader.run(add(a, 1))).toEqual([1])
   })
 
-  it('voids the outcomes behind it if another resource refuses it, and no handler runs until those are applied', () => {
+  it('voids the outcomes after it if another resource refuses it, and no handler runs until those are applied', () => {
     const { leader, a, b, vault } = openBank()
     leader.propose(transaction({ [vault]: 9 }, add(a, 5)))
     leader.propose(add(a, 1))

@@ -170,7 +170,8 @@ export class DistributedAtomicValue<T> extends Resource {
       }
 
       const write = new SetIfVersion({ version: present?.version ?? 0, value: this.bytesOf(value), retention })
-      return (await this.submit(write, limits)) ? { value } : undefined
+      const isStored = await this.submit(write, limits)
+      return isStored ? { value } : undefined
     })
   }
 

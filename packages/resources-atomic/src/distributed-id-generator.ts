@@ -140,7 +140,8 @@ export class DistributedIdGenerator extends Resource {
     const [block] = this.blocks
     if (block === undefined) return undefined
 
-    const id = block.next++
+    const id = block.next
+    block.next += 1
     if (block.next === block.end) this.blocks.shift()
     return id
   }

@@ -87,7 +87,8 @@ export class ValueStateMachine extends StateMachine implements Snapshottable {
   private compareAndSet(commit: CommitOf<typeof CompareAndSet>): boolean {
     const { expected, acceptsNone } = commit.operation.input
     const present = this.values.get(key)?.value
-    if (present === undefined ? !acceptsNone : present !== opaqueText(expected)) return false
+    const matches = present === undefined ? acceptsNone : present === opaqueText(expected)
+    if (!matches) return false
 
     this.write(commit)
     return true

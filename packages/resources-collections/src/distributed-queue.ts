@@ -67,7 +67,8 @@ export class DistributedQueue<T> extends Resource {
 
     const { client } = this['~context']
     const end = client.monotonic() + (options.timeout ?? Infinity)
-    for (let limits = options; ;) {
+    let limits = options
+    for (;;) {
       const taken = await this.takeWhenAvailable(limits)
       if (taken !== undefined) return taken.item
       // Another client has polled the item or cleared the queue.
@@ -121,8 +122,10 @@ export class DistributedQueue<T> extends Resource {
           request,
           isForWork: true,
           answer: () => undefined,
-          ask: async (callOptions) =>
-            (await this.submit(new AwaitItem(request), callOptions)) ? { value: undefined } : undefined,
+          ask: async (callOptions) => {
+            const isAvailable = await this.submit(new AwaitItem(request), callOptions)
+            return isAvailable ? { value: undefined } : undefined
+          },
           isPending: () => this.submitWithRetry(new IsWaiting(request)),
           withdraw,
         },

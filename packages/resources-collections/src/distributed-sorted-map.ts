@@ -109,7 +109,8 @@ export class DistributedSortedMap<V> extends MapResource<string, V> {
 
     const step = new DeleteRange(boundsOf(options))
     await this.withinLimit({ ...options, operation: 'clear' }, async (limits) => {
-      for (let hasMore = true; hasMore;) hasMore = await this.submit(step, limits)
+      let hasMore = true
+      while (hasMore) hasMore = await this.submit(step, limits)
     })
   }
 

@@ -171,11 +171,17 @@ export class DistributedCountDownLatch extends CoordinationResource {
         type: opened,
         request,
         answer: () => undefined,
-        ask: async (limits) => ((await this.submit(new AwaitOpen(request), limits)) ? { value: undefined } : undefined),
+        ask: async (limits) => {
+          const isOpen = await this.submit(new AwaitOpen(request), limits)
+          return isOpen ? { value: undefined } : undefined
+        },
         isPending: () => this.submitWithRetry(new IsWaiting(request)),
         isKept: false,
         // If the event was lost, the count still shows whether the latch is open.
-        recall: async () => ((await this.submitWithRetry(new GetCount())) === 0 ? { value: undefined } : undefined),
+        recall: async () => {
+          const count = await this.submitWithRetry(new GetCount())
+          return count === 0 ? { value: undefined } : undefined
+        },
         withdraw: () => this.submitRelease(new LeaveLatch(request)),
       },
       options,

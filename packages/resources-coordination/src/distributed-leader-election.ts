@@ -189,7 +189,8 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
   }
 
   private async elected(options: ObtainOptions): Promise<Leadership> {
-    return this.leadership((await this.obtain(1, 'forever', { ...options, operation: 'campaign', isForWork: true }))!)
+    const handle = await this.obtain(1, 'forever', { ...options, operation: 'campaign', isForWork: true })
+    return this.leadership(handle!)
   }
 
   private encoded(data: T | undefined): Uint8Array | undefined {

@@ -105,7 +105,8 @@ export class DistributedLock extends PermitResource {
 
     const { handle } = this
     this.lost = this.lost.filter(({ isMissed }) => isMissed)
-    if (this.lost.shift() !== undefined) {
+    const lostHandle = this.lost.shift()
+    if (lostHandle !== undefined) {
       throw new NotHeldError(
         `the lock '${this.path}' was lost, and another task now holds it: call release() on the handle from lock()`,
       )

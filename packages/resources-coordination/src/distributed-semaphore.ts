@@ -10,8 +10,8 @@ import { type AcquireOptions, PermitResource, tryRules } from './permits/permit-
 
 /**
  * A number of permits that clients hold and release. Permits are granted strictly in request order, so a small request waits
- * behind an earlier large one. At first there are no permits: call {@link initialize}. When a session ends, its permits are
- * released.
+ * until an earlier large one is granted. At first there are no permits: call {@link initialize}. When a session ends, its permits
+ * are released.
  */
 export class DistributedSemaphore extends PermitResource {
   static override readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'DistributedSemaphore')

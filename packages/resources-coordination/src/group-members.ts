@@ -54,8 +54,10 @@ export function groupSource<T>(
     topic: '',
     updateOf: (event) => {
       const joining = joined.match(event)
+      if (joining !== undefined) return update('set', joining.value)
+
       const leaving = left.match(event)
-      return joining === undefined ? leaving && update('delete', leaving.value) : update('set', joining.value)
+      return leaving && update('delete', leaving.value)
     },
     async *state(options) {
       for (const member of await read(options)) yield update('set', member)

@@ -13,7 +13,8 @@ export function limitedList<T extends { readonly data: string }>(items: Iterable
   let bytes = 0
   for (const item of items) {
     bytes += item.data.length
-    if (list.push(item) > maxItems || bytes > maxBytes)
+    list.push(item)
+    if (list.length > maxItems || bytes > maxBytes)
       throw new ResultTooLargeError(`a response can list at most ${maxItems} items totaling ${maxBytes} bytes`, {
         outcome: 'not-applied',
       })

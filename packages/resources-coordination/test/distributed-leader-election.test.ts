@@ -151,7 +151,7 @@ describe('DistributedLeaderElection', () => {
     expect(told).toEqual(['one', 'lost true', 'other', 'one'])
   })
 
-  it('keeps its candidates in a new session, behind all others', async () => {
+  it('keeps its candidates in a new session, after all others', async () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedLeaderElection)

@@ -66,7 +66,7 @@ export const definedResources: readonly Mutant[] = [
     bug: 'Members accept a verdict without checking its base.',
     caughtBy: [],
     test: { file: outcomes, title: 'a condition that holds only in the overlay' },
-    edits: [{ file: defined, replace: 'if (input.varint() === stamp) return', by: 'if (input.varint() >= 0) return' }],
+    edits: [{ file: defined, replace: 'if (base === stamp) return', by: 'if (base >= 0) return' }],
   },
   {
     name: 'Z64-no-overlay',

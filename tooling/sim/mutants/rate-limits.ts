@@ -92,7 +92,7 @@ export const rateLimits: readonly Mutant[] = [
     edits: [
       {
         file: requests,
-        replace: 'half, () => void (timer = context.after(half, () => resolve(undefined)))',
+        replace: 'half, () => { timer = context.after(half, () => resolve(undefined)) }',
         by: '2 * half, () => resolve(undefined)',
       },
     ],

@@ -76,10 +76,8 @@ async function get(cli: Cli, path: string, key: string | undefined, parse: boole
     const resource = await existing(copycat, path)
     if (isMap(resource) && key === undefined) return printEntries(cli, resource)
 
-    const value = await cli.wait(
-      'the value',
-      isMap(resource) ? resource.get(parseValue(key!, parse)) : withoutKey(resource, key).get(),
-    )
+    const reading = isMap(resource) ? resource.get(parseValue(key!, parse)) : withoutKey(resource, key).get()
+    const value = await cli.wait('the value', reading)
     if (value === undefined) throw new CommandFailure(key === undefined ? `${path} has no value.` : `${path} has no key ${key}.`)
 
     // Print a single string with its newlines unescaped: there is no other output that they could be confused with.
@@ -130,7 +128,8 @@ async function deleteEntry(cli: Cli, path: string, key: unknown): Promise<void> 
 async function deleteResource(cli: Cli, path: string, { force = false, yes }: { force?: boolean; yes?: boolean }): Promise<void> {
   await cli.confirm(`This deletes ${path} and everything in it.`, yes)
   await cli.useResources(async (copycat) => {
-    if (!(await cli.change('the deletion', copycat.delete(path, { force })))) throw new CommandFailure(`${path} does not exist.`)
+    const isDeleted = await cli.change('the deletion', copycat.delete(path, { force }))
+    if (!isDeleted) throw new CommandFailure(`${path} does not exist.`)
     cli.print({ deleted: path }, 'Deleted.\n')
   })
 }
@@ -196,7 +195,9 @@ function printChange(cli: Cli, change: object, text: string): void {
  * @throws {CommandFailure} if there is none.
  */
 async function existing(copycat: Copycat, path: string): Promise<AnyMap | AnyValue> {
-  const type = (await copycat.typeOf(path)) ?? missing(path)
+  const type = await copycat.typeOf(path)
+  if (type === undefined) missing(path)
+
   if (type === DistributedMap.type) return openResource(copycat, path, DistributedMap<unknown, unknown>)
   if (type === DistributedSortedMap.type) return openResource(copycat, path, DistributedSortedMap<unknown>)
   if (type === DistributedAtomicValue.type) return openResource(copycat, path, DistributedAtomicValue<unknown>)

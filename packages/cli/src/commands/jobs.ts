@@ -132,8 +132,8 @@ function addList(jobs: Command, cli: Cli, state: JobState): void {
       const { jobs: listed, next } = await useQueue(cli, path, (queue) => cli.wait('the jobs', find(queue, state, options)))
       const found = await withWorkers(cli, listed)
 
-      const more =
-        next === undefined ? '' : `There ${options.search === undefined ? 'are' : 'may be'} more: add --after ${next}\n`
+      const verb = options.search === undefined ? 'are' : 'may be'
+      const more = next === undefined ? '' : `There ${verb} more: add --after ${next}\n`
       cli.print({ jobs: found, next }, `${jobsText(state, found)}${more}`)
     })
 }
@@ -158,8 +158,8 @@ function addChange(jobs: Command, cli: Cli, change: Change): void {
   if (canBeAll) addFilterOptions(command.option('--all', 'all failed jobs that match the following options'))
 
   command.action(async (path: string, ids: number[], { all = false, ...filter }: JobFilter & { all?: boolean }) => {
-    if (all === ids.length > 0)
-      throw new CommandFailure(`Specify one or more job ids${canBeAll ? ', or --all' : ''}.`, ExitCode.usage)
+    const hasIds = ids.length > 0
+    if (all === hasIds) throw new CommandFailure(`Specify one or more job ids${canBeAll ? ', or --all' : ''}.`, ExitCode.usage)
     if (!all && Object.keys(filter).length > 0)
       throw new CommandFailure('--name, --group and --age require --all.', ExitCode.usage)
 
@@ -176,7 +176,11 @@ async function changeEach(cli: Cli, queue: DistributedJobQueue, change: Change, 
 
   try {
     for (let at = 0; at < ids.length; at += batchSize) {
-      const calls = ids.slice(at, at + batchSize).map(async (id) => ((await queue[method](id)) ? changed : unchanged).push(id))
+      const calls = ids.slice(at, at + batchSize).map(async (id) => {
+        const isChanged = await queue[method](id)
+        if (isChanged) changed.push(id)
+        else unchanged.push(id)
+      })
       await cli.change('the queue', Promise.all(calls))
     }
   } catch (failure) {
@@ -198,9 +202,9 @@ function addClean(jobs: Command, cli: Cli): void {
   addFilterOptions(command)
     .option('--yes', 'do not ask for confirmation')
     .action(async (path: string, state: JobState, { yes, ...filter }: JobFilter & { yes?: boolean }) => {
-      const [does, done] = ['completed', 'failed', 'cancelled'].includes(state)
-        ? ['removes', 'Removed']
-        : ['cancels', 'Cancelled']
+      const isFinished = ['completed', 'failed', 'cancelled'].includes(state)
+      const does = isFinished ? 'removes' : 'cancels'
+      const done = isFinished ? 'Removed' : 'Cancelled'
 
       const count = await useQueue(cli, path, async (queue) => {
         const all = (await cli.wait('the queue', queue.counts()))[state]

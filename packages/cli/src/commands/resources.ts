@@ -92,7 +92,8 @@ async function top(cli: Cli): Promise<void> {
 
 async function statusOf(cli: Cli, path: string): Promise<ResourceStatus> {
   const [status] = await cli.useAdmin((admin) => cli.wait('the resource', admin.resources({ prefix: path, limit: 1 })))
-  return status?.path === path ? status : missing(path)
+  if (status?.path !== path) missing(path)
+  return status
 }
 
 /**
@@ -100,12 +101,13 @@ async function statusOf(cli: Cli, path: string): Promise<ResourceStatus> {
  * and it gets a new session.
  */
 async function release(cli: Cli, path: string, { session, yes }: { session?: number; yes?: boolean }): Promise<void> {
-  const holders = async (): Promise<ResourceUserStatus[]> =>
-    ((await statusOf(cli, path)).users ?? []).filter(
-      (user) => user.role === 'holder' && (session === undefined || user.session === session),
-    )
+  const holders = async (): Promise<ResourceUserStatus[]> => {
+    const { users = [] } = await statusOf(cli, path)
+    return users.filter((user) => user.role === 'holder' && (session === undefined || user.session === session))
+  }
 
-  if ((await statusOf(cli, path)).users?.some(({ role }) => role === 'worker') === true)
+  const status = await statusOf(cli, path)
+  if (status.users?.some(({ role }) => role === 'worker') === true)
     throw new CommandFailure(`A worker keeps its jobs when its session ends. Use \`copycat jobs requeue ${path} ID\`.`)
 
   const seen = await holders()
@@ -140,9 +142,10 @@ type Details = Readonly<Record<string, unknown>>
 
 /** Details that need a query to the resource itself. */
 async function contentOf(cli: Cli, { path, type }: ResourceStatus): Promise<Details> {
-  if (type === DistributedAtomicLong.type)
-    return cli.useResources(async (copycat) => ({
-      value: await (await openResource(copycat, path, DistributedAtomicLong)).get(),
-    }))
-  return {}
+  if (type !== DistributedAtomicLong.type) return {}
+
+  return cli.useResources(async (copycat) => {
+    const counter = await openResource(copycat, path, DistributedAtomicLong)
+    return { value: await counter.get() }
+  })
 }

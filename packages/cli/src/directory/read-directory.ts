@@ -25,7 +25,9 @@ export async function readDirectory(
   const inspecting = inspectDirectory(directory, {
     ...options,
     context: new SystemContext(),
-    onSnapshot: (firstChunk) => void (snapshot = firstChunk),
+    onSnapshot: (firstChunk) => {
+      snapshot = firstChunk
+    },
     onStart: () => {
       dates = new LogDates()
       options.onStart?.()

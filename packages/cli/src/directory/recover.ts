@@ -62,17 +62,18 @@ function warnings(report: DatedReport): readonly string[] {
   const newer = acknowledged.filter(({ term, index }) => term > last.term || (term === last.term && index > last.index))
   const missing = newer.sort((a, b) => (a.term === b.term ? b.index - a.index : b.term - a.term))[0]
 
+  const losses: string[] = []
+  if (missing?.server === identity!.incarnation) {
+    losses.push(`Some data will be lost: this member once had the entries up to ${missing.index}.`)
+  } else if (missing !== undefined) {
+    const entry = `entry ${missing.index} of term ${missing.term}`
+    losses.push(`Some data will be lost: another member had ${entry}. Use its directory if you can.`)
+  }
+
   const place = `entry ${lastEntryText(report)}`
   return [
     `The last entry of member ${identity!.memberId} is ${place}. Anything the cluster acknowledged after that will be lost.`,
-    ...(missing === undefined
-      ? []
-      : [
-          missing.server === identity!.incarnation
-            ? `Some data will be lost: this member once had the entries up to ${missing.index}.`
-            : `Some data will be lost: another member had entry ${missing.index} of term ${missing.term}. `
-              + 'Use its directory if you can.',
-        ]),
+    ...losses,
     'A write that was never acknowledged may still take effect. All locks and sessions will end.',
     'Continue only if a majority of the members can never be started again, and stop any that are still running.',
   ]

@@ -90,7 +90,8 @@ export async function runServer(cli: Cli, flags: ServerFlags): Promise<void> {
       await memberFile?.update(givenSecrets)
     }
     await Promise.race([serve(replica, shared, opened, logger), ended]).catch(async (error: unknown) => {
-      isIdle = options.join === true && CopycatError.is(error instanceof CommandFailure ? error.cause : error, 'COPYCAT_REMOVED')
+      const cause = error instanceof CommandFailure ? error.cause : error
+      isIdle = options.join === true && CopycatError.is(cause, 'COPYCAT_REMOVED')
       if (!isIdle) throw withSource(error, settings)
 
       // The member was removed. Stay alive and idle: after an exit or a failed probe, a supervisor's restart would rejoin it.

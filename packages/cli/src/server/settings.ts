@@ -180,9 +180,12 @@ function readAll(
   const stored = readSettings(file as GivenSettings, {})
 
   const sources = { ...stored.sources }
-  for (const name of Object.keys(sources) as (keyof Settings['sources'])[])
-    if (given[name] !== undefined)
-      sources[name] = (name in flagged ? (flagNames as Environment)[name] : undefined) ?? given.sources[name]
+  for (const name of Object.keys(sources) as (keyof Settings['sources'])[]) {
+    if (given[name] === undefined) continue
+
+    const flag = name in flagged ? (flagNames as Environment)[name] : undefined
+    sources[name] = flag ?? given.sources[name]
+  }
 
   const { secrets, insecure } = file
   // The flags only name files, so they must not drop the file's `requestCert` and `members`.
@@ -204,8 +207,10 @@ function readConfiguration(file: string, named: string[]): Configuration {
   try {
     const configuration: unknown = JSON.parse(text, (key, value: unknown) => {
       if (typeof value !== 'string' || !['file', 'key', 'cert', 'ca'].includes(key)) return value
-      named.push(resolve(dirname(file), value))
-      return named.at(-1)
+
+      const path = resolve(dirname(file), value)
+      named.push(path)
+      return path
     })
 
     if (typeof configuration === 'object' && configuration !== null && !Array.isArray(configuration)) return configuration

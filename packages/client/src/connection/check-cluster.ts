@@ -9,7 +9,8 @@ import { ConfigurationError } from '@copycat/utils'
  * @throws (rejects) {ConfigurationError} if it belongs to another cluster.
  */
 export async function checkCluster(connection: Connection, clusterId: string, timeout: number): Promise<boolean> {
-  const view = decodeClusterView(decodeResponse(await connection.request(MessageType.cluster, [], { timeout })))
+  const response = await connection.request(MessageType.cluster, [], { timeout })
+  const view = decodeClusterView(decodeResponse(response))
   if (view.clusterId === undefined || view.clusterId === clusterId) return view.clusterId === clusterId
 
   const rule = `must be the id of the server's cluster, ${view.clusterId}`

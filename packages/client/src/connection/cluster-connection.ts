@@ -230,7 +230,11 @@ export class ClusterConnection {
     this.awaitedDial = undefined
 
     const spare = this.spares.shift()
-    if (spare !== undefined) return spare.connection.isOpen ? this.use(spare.connection, spare.address) : this.tryNext()
+    if (spare !== undefined) {
+      if (spare.connection.isOpen) this.use(spare.connection, spare.address)
+      else this.tryNext()
+      return
+    }
 
     const address = this.round.shift()
     if (address === undefined) this.startRound()

@@ -87,12 +87,8 @@ export class CommandSender extends Sender<Frame> {
 
     if (this.open !== undefined && (buggify('command-sender.frame-of-one') || this.open.isFull)) this.closeFrames()
     this.open ??= new Frame(this.lastBytes, this.lastOrder + 1)
-    this.open.add(
-      operation,
-      this.open.operations.length === 0 ? firstHeaderBytes : recordHeaderBytes,
-      write,
-      this.options.maxEntrySize,
-    )
+    const headerBytes = this.open.operations.length === 0 ? firstHeaderBytes : recordHeaderBytes
+    this.open.add(operation, headerBytes, write, this.options.maxEntrySize)
 
     if (this.open.operations.length > 1 && this.open.bytes > maxFrameBytes) {
       // A server accepts a larger frame only if it holds a single command.
@@ -227,7 +223,8 @@ export class CommandSender extends Sender<Frame> {
     const parts = [header, ...sent.records()]
 
     sent.outstanding += 1
-    const attempt = ++sent.attempts
+    sent.attempts += 1
+    const attempt = sent.attempts
     const { requestTimeout } = this.options
     const timeout = buggify('command-sender.impatient') ? requestTimeout / 50 : requestTimeout
 
@@ -282,7 +279,11 @@ export class CommandSender extends Sender<Frame> {
 
   /** Settles the oldest frames for as long as their answers are already here. */
   private settleEarlyAnswers(): void {
-    for (let settle; (settle = this.sent[0]?.earlyAnswers?.shift()) !== undefined;) settle()
+    for (;;) {
+      const settle = this.sent[0]?.earlyAnswers?.shift()
+      if (settle === undefined) return
+      settle()
+    }
   }
 
   private settle(sent: NumberedFrame, { operations, firstSequence }: Asked, response: Uint8Array, connection: Connection): void {
@@ -303,10 +304,16 @@ export class CommandSender extends Sender<Frame> {
 
     const count = firstSequence + results.count - sent.firstSequence
     if (count < sent.operations.length) {
-      if (count > 0) this.window.ended(count, sent.dropAnswered(count))
+      if (count > 0) {
+        const freedBytes = sent.dropAnswered(count)
+        this.window.ended(count, freedBytes)
+      }
+
       // The remaining results did not fit into the response: request them, unless another request already does.
       if (sent.outstanding === 0 && this.connection === connection) this.transmit(sent, connection)
-    } else this.remove(sent)
+    } else {
+      this.remove(sent)
+    }
 
     this.events.answered(sent.sentAt, results.appliedIndex)
     this.send()
@@ -330,26 +337,27 @@ export class CommandSender extends Sender<Frame> {
       return
     }
 
-    if (CopycatError.is(error, 'COPYCAT_SESSION_EXPIRED')) this.events.lost(error)
-    else if (error instanceof SequenceError && error.expected < this.sent[0]!.firstSequence) {
-      this.events.lost(
-        new CopycatError(
-          'COPYCAT_SESSION_EXPIRED',
-          `the cluster has lost the state of this session: it expects command ${error.expected}, which it already answered`,
-          { outcome: 'unknown', cause: error },
-        ),
-      )
-    } else {
-      if (isRefused && isPermanent(error) && !sent.isRefused) this.refuse(sent, error)
-      if (CopycatError.is(error, 'COPYCAT_OVERLOADED')) this.overload = { error, connection }
-      if (error instanceof SequenceError) cover('command-sender.gap-told')
-      cover('command-sender.interrupted')
-
-      if (CopycatError.is(error, 'COPYCAT_OVERLOADED') || CopycatError.is(error, 'COPYCAT_TRANSPORT_REQUEST_TIMEOUT'))
-        this.window.close()
-      this.pause()
-      this.events.interrupted(connection, error)
+    if (CopycatError.is(error, 'COPYCAT_SESSION_EXPIRED')) {
+      this.events.lost(error)
+      return
     }
+
+    if (error instanceof SequenceError && error.expected < this.sent[0]!.firstSequence) {
+      const reason = `it expects command ${error.expected}, which it already answered`
+      const message = `the cluster has lost the state of this session: ${reason}`
+      this.events.lost(new CopycatError('COPYCAT_SESSION_EXPIRED', message, { outcome: 'unknown', cause: error }))
+      return
+    }
+
+    if (isRefused && isPermanent(error) && !sent.isRefused) this.refuse(sent, error)
+    if (CopycatError.is(error, 'COPYCAT_OVERLOADED')) this.overload = { error, connection }
+    if (error instanceof SequenceError) cover('command-sender.gap-told')
+    cover('command-sender.interrupted')
+
+    if (CopycatError.is(error, 'COPYCAT_OVERLOADED') || CopycatError.is(error, 'COPYCAT_TRANSPORT_REQUEST_TIMEOUT'))
+      this.window.close()
+    this.pause()
+    this.events.interrupted(connection, error)
   }
 
   /**
@@ -376,10 +384,11 @@ export class CommandSender extends Sender<Frame> {
     this.overload = undefined
 
     const { budget } = this.options
-    if (overload === undefined || budget.trySpend(this.sent.length)) {
-      if (overload === undefined && this.sent.length > 0) budget.forceSpend(this.sent.length)
+    if (overload === undefined) {
+      if (this.sent.length > 0) budget.forceSpend(this.sent.length)
       return
     }
+    if (budget.trySpend(this.sent.length)) return
 
     let kept = this.sent.length
     while (kept > 0 && this.sent[kept - 1]!.outstanding === 0 && !this.sent[kept - 1]!.mayBeLogged) kept -= 1

@@ -231,14 +231,17 @@ export class QuerySender extends Sender<QueryFrame> {
     const { overload } = this
     this.overload = undefined
 
-    if (overload === undefined) this.options.budget.forceSpend(this.sent.size)
-    else if (!this.options.budget.trySpend(this.sent.size)) {
-      cover('query-sender.overload-is-told')
-      for (const query of [...this.sent]) {
-        this.remove(query)
-        for (const { operation } of query.operations)
-          operation.reject(new OverloadedError(overload.error.message, { cause: overload.error }))
-      }
+    if (overload === undefined) {
+      this.options.budget.forceSpend(this.sent.size)
+      return
+    }
+    if (this.options.budget.trySpend(this.sent.size)) return
+
+    cover('query-sender.overload-is-told')
+    for (const query of [...this.sent]) {
+      this.remove(query)
+      for (const { operation } of query.operations)
+        operation.reject(new OverloadedError(overload.error.message, { cause: overload.error }))
     }
   }
 

@@ -23,8 +23,8 @@ export interface QueueLimitOptions {
 
 /**
  * Limits the queue to what the server can answer within `maxQueueDelay` at its current rate, and to `maxQueueSize`. With only a
- * fixed length, the queue could hold minutes of work for a slow server, and later calls would wait behind it long after the
- * overload has ended (FAULTS K4).
+ * fixed length, the queue could hold minutes of work for a slow server, and later calls would wait for it long after the
+ * overload has ended.
  *
  * While disconnected there is no rate, so only `maxQueueSize` applies. Operations beyond the previous server's limit are then
  * admitted provisionally: if the next server is just as slow, they are rejected after all.
@@ -92,7 +92,9 @@ export class QueueLimit {
 
     const { maxQueueSize, maxQueueDelay, maxInFlight } = this.options
     const pace = this.answers / elapsed
-    this.max = Math.min(maxQueueSize, Math.ceil(Math.max(maxInFlight * spared, Math.max(pace, this.lastRate) * maxQueueDelay)))
+    const answerable = Math.max(pace, this.lastRate) * maxQueueDelay
+    const allowed = Math.ceil(Math.max(maxInFlight * spared, answerable))
+    this.max = Math.min(maxQueueSize, allowed)
 
     this.lastRate = pace
     this.since = now

@@ -27,7 +27,7 @@ export function backoff(
 
 /**
  * Limits how many frames a client sends again after an overload, to a tenth of what it sends (a token bucket). Without the limit,
- * retries can keep an overload alive after its cause is gone (FAULTS K4).
+ * retries can keep an overload alive after its cause is gone.
  */
 export class RetryBudget {
   private readonly context: Pick<Context, 'monotonic'>

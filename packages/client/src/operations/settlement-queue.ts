@@ -51,7 +51,8 @@ export class SettlementQueue {
   private settleThroughWrite(): boolean {
     const waiting = this.waiting!
     while (this.next < waiting.length) {
-      const { settle, value, isWrite } = waiting[this.next++]!
+      const { settle, value, isWrite } = waiting[this.next]!
+      this.next += 1
       settle(value as never)
       if (!isWrite) continue
 

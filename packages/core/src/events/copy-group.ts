@@ -46,7 +46,8 @@ export class CopyGroup {
   /** Registers a local copy: it gets the resource's events, and this client's writes resolve only once the copy shows them. */
   add(resource: ResourceId, copy: GroupedCopy): Listener {
     this.batches ??= this.listen()
-    const copies = (this.byResource.get(resource) ?? new Set<GroupedCopy>()).add(copy)
+    const copies = this.byResource.get(resource) ?? new Set<GroupedCopy>()
+    copies.add(copy)
     this.byResource.set(resource, copies)
 
     return listenerOf(() => {
@@ -58,7 +59,7 @@ export class CopyGroup {
 
   /**
    * Sends a command, and holds its result back until the local copies of these resources show the write. Later writes wait
-   * behind it, so that they still resolve in order.
+   * for it, so that they still resolve in order.
    */
   write<R>(resources: Iterable<ResourceId>, send: () => Promise<R>, options: CallOptions | undefined): Promise<R> {
     if (this.byResource.size === 0 && this.heldWrites === undefined) return send()

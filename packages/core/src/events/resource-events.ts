@@ -125,7 +125,9 @@ export class ResourceEvents {
     this.isListening = true
     withoutAsyncContext(() => {
       this.client.onEvent((bytes) => this.dispatch(bytes))
-      this.client.onGap(() => void (this.gaps += 1))
+      this.client.onGap(() => {
+        this.gaps += 1
+      })
     })
   }
 

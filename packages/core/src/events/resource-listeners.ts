@@ -35,12 +35,17 @@ export class ResourceListeners {
   }
 
   add(callback: (event: unknown) => void, interest?: Interest): Listener {
-    const entry: Entry = { order: this.added++, callbacks: new Listeners(this.logger) }
+    const entry: Entry = { order: this.added, callbacks: new Listeners(this.logger) }
+    this.added += 1
     entry.callbacks.add(callback)
 
     const keys = interest === undefined || interest.topic === '' ? [''] : [interest.topic, interest.id]
     this.all.add(entry)
-    for (const key of keys) this.byKey.set(key, (this.byKey.get(key) ?? new Set<Entry>()).add(entry))
+    for (const key of keys) {
+      const entries = this.byKey.get(key) ?? new Set<Entry>()
+      entries.add(entry)
+      this.byKey.set(key, entries)
+    }
 
     const close = (): void => {
       if (!this.all.delete(entry)) return
@@ -60,7 +65,8 @@ export class ResourceListeners {
   }
 
   private entriesFor(event: unknown): Entry[] {
-    const key = subscribed.match(event)?.value ?? (Array.isArray(event) ? (event[2] as PublishedEvent<unknown>[2]) : undefined)
+    const topic = Array.isArray(event) ? (event[2] as PublishedEvent<unknown>[2]) : undefined
+    const key = subscribed.match(event)?.value ?? topic
     if (key === undefined || key === '') return [...this.all]
 
     const keys = [...new Set(['', key].flat())]

@@ -23,9 +23,14 @@ export class WaitingRequests {
 
   dispatch(event: unknown): void {
     const request = requestOf(event)
-    if (request !== undefined) this.byRequest.get(request)?.(event)
-    else if ((deletion.match(event) ?? redacted.match(event)) !== undefined)
-      for (const callback of [...this.byRequest.values()]) callback(event)
+    if (request !== undefined) {
+      this.byRequest.get(request)?.(event)
+      return
+    }
+
+    const isForAll = deletion.match(event) !== undefined || redacted.match(event) !== undefined
+    if (!isForAll) return
+    for (const callback of [...this.byRequest.values()]) callback(event)
   }
 }
 

@@ -116,7 +116,8 @@ export class TransactionAttempt implements Transaction {
     let answer = this.answers.get(text)
     if (answer === undefined) {
       this.checkLimit()
-      this.answers.set(text, (answer = this.ask(context.path, text, isVersioned)))
+      answer = this.ask(context.path, text, isVersioned)
+      this.answers.set(text, answer)
     }
     return answer
   }
@@ -164,14 +165,14 @@ export class TransactionAttempt implements Transaction {
     const { client, moment, options } = this
     this.readsInFlight += 1
     try {
-      const answer =
-        moment?.has(query) === true
-          ? moment.get(query)
-          : await namingCall(
-              'transaction',
-              path,
-              client.submitQuery((out) => out.writeLatin1(query), optionalText, options),
-            )
+      let answer: string | undefined
+      if (moment?.has(query) === true) {
+        answer = moment.get(query)
+      } else {
+        const call = client.submitQuery((out) => out.writeLatin1(query), optionalText, options)
+        answer = await namingCall('transaction', path, call)
+      }
+
       if (!this.isOver) this.conditions.push(conditionOf(query, answer, isVersioned))
       return answer
     } catch (error) {

@@ -58,13 +58,11 @@ export class TransactionCall<T> {
       return await this.repeatAcrossSessions()
     } catch (error) {
       // The error of a later run must not claim that the transaction had no effect.
-      if (this.uncertain !== undefined)
-        throw error instanceof LockLostError
-          ? new LockLostError(`${error.message}; an earlier run may have taken effect`, {
-              outcome: 'unknown',
-              cause: this.uncertain.error,
-            })
-          : this.uncertain.error
+      if (this.uncertain !== undefined) {
+        const cause = this.uncertain.error
+        if (!(error instanceof LockLostError)) throw cause
+        throw new LockLostError(`${error.message}; an earlier run may have taken effect`, { outcome: 'unknown', cause })
+      }
 
       if (error instanceof TimeoutError) throw errorForCaller(error, 'transaction')
       // Servers send only the error code, so construct the `ResourceDeletedError` here.
@@ -91,7 +89,8 @@ export class TransactionCall<T> {
   }
 
   private async repeat(): Promise<T> {
-    for (let moment: ReadSnapshot | undefined; ;) {
+    let moment: ReadSnapshot | undefined
+    for (;;) {
       const attempt = new TransactionAttempt(this.client, this.options, moment)
       let result: T | undefined
       try {

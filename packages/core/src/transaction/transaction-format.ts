@@ -100,7 +100,8 @@ export function readTransaction(bytes: Uint8Array, start: number, end: number): 
     const conditionCount = input.varint()
     const commandCount = input.varint()
     checkPartCount(conditionCount + commandCount)
-    if (commandCount > 0 !== isLogged(bytes[start]))
+    const hasCommands = commandCount > 0
+    if (hasCommands !== isLogged(bytes[start]))
       throw new RangeError('a transaction must be logged if and only if it has commands')
 
     while (conditions.length < conditionCount) {
@@ -135,8 +136,14 @@ export type Answer = EncodedResult | null
 
 /** Each answer is a varint: 0 for `null`, 1 for no bytes, or else the length plus 2, followed by the bytes. */
 export function encodeAnswers(answers: readonly Answer[]): Uint8Array {
-  const codeOf = (answer: Answer): number => (answer === null ? 0 : answer === undefined ? 1 : answer.length + 2)
-  const out = new OpaqueWriter(answers.reduce((sum, answer) => sum + varintLength(codeOf(answer)) + (answer?.length ?? 0), 0))
+  const codeOf = (answer: Answer): number => {
+    if (answer === null) return 0
+    if (answer === undefined) return 1
+    return answer.length + 2
+  }
+
+  const length = answers.reduce((sum, answer) => sum + varintLength(codeOf(answer)) + (answer?.length ?? 0), 0)
+  const out = new OpaqueWriter(length)
   for (const answer of answers) out.varint(codeOf(answer)).raw(opaqueText(answer ?? ''))
   return out.bytes
 }

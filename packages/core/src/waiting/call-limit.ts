@@ -45,16 +45,16 @@ export async function withinLimit<O extends CallOptions, R>(
   const aborting = signal === undefined || signal.aborted ? undefined : context.onAbort(signal, () => limit.abort(signal.reason))
   if (signal?.aborted === true) limit.abort(signal.reason)
 
+  const meanwhile: AwaitWithinLimit = async (work, reason = 'the callback has not returned') => {
+    waitingFor = reason
+    const result = await Promise.race([work, over])
+    waitingFor = undefined
+    return result
+  }
+
   try {
-    return await run(
-      { ...options, signal: limit.signal, ...(timeout === undefined ? {} : { timeout: Infinity }) },
-      async (work, reason = 'the callback has not returned') => {
-        waitingFor = reason
-        const result = await Promise.race([work, over])
-        waitingFor = undefined
-        return result
-      },
-    )
+    const limited = { ...options, signal: limit.signal, ...(timeout === undefined ? {} : { timeout: Infinity }) }
+    return await run(limited, meanwhile)
   } catch (error) {
     // The inner call only sees an abort. Report it as the timeout that it was, with the same outcome.
     if (!isLate || !CopycatError.is(error, 'COPYCAT_ABORTED')) throw error

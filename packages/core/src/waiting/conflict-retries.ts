@@ -5,7 +5,7 @@ import type { AwaitWithinLimit } from './call-limit.ts'
 
 /**
  * Milliseconds after which a call lets the next one in its queue begin. Its attempts run code of the application, which may hang,
- * wait for a call that is queued behind it, or be too slow ever to win against other clients. The queue only saves work, so
+ * wait for a call that is queued after it, or be too slow ever to win against other clients. The queue only saves work, so
  * overlapping attempts are safe.
  */
 const maxTurn = 1_000
@@ -50,7 +50,9 @@ export async function retryInTurns<R>(
 /** Also stops waiting when the cluster becomes unreachable, so that queued calls time out together and not one after another. */
 async function waitForTurn(context: ResourceContext, begins: Promise<void>, meanwhile: AwaitWithinLimit): Promise<void> {
   let proceed!: () => void
-  const mayProceed = new Promise<void>((resolve) => (proceed = resolve))
+  const mayProceed = new Promise<void>((resolve) => {
+    proceed = resolve
+  })
   void begins.then(proceed)
 
   const leaseEnd = context.onLeaseEnd(proceed)

@@ -121,11 +121,8 @@ export class EventWait<E extends { readonly request: number }, T> {
    * {ResourceDeletedError} when the resource is deleted. Then the request is withdrawn, unless it never reached the cluster.
    */
   async run(): Promise<T> {
-    const {
-      context,
-      request,
-      limits: { signal, timeout },
-    } = this
+    const { context, request } = this
+    const { signal, timeout } = this.limits
 
     if (timeout !== Infinity) checkDuration('timeout', timeout)
     if (signal?.aborted === true)

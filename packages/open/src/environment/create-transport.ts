@@ -20,9 +20,9 @@ export async function createTransport(
 ): Promise<Transport> {
   if (source === undefined) return new TcpTransport(settings)
 
-  const made: unknown = await (typeof source === 'function'
-    ? source(settings)
-    : loadReference({ module: source, export: 'default' }, 'transport', settings))
+  const making =
+    typeof source === 'function' ? source(settings) : loadReference({ module: source, export: 'default' }, 'transport', settings)
+  const made: unknown = await making
 
   const name = typeof source === 'function' ? 'a function' : source.href
   if (!isTransport(made)) throw new ConfigurationError('transport', name, 'must create a Transport')

@@ -21,14 +21,19 @@ export function parseMembers(list: string, source: string): Member[] {
   const members = entries.map((entry, at) => {
     const [, id, address] = /^(?:(\d+)=)?((?:[\w.-]+|\[[\w:.%]+\])(?::\d{1,5})?)$/.exec(entry) ?? []
     if (address === undefined) throw wrong(`must be a list of addresses, ${example}`)
-    if ((id === undefined) === entries[0]!.includes('=')) throw wrong('must give an id to either all of its members or none')
+
+    const hasId = id !== undefined
+    const firstHasId = entries[0]!.includes('=')
+    if (hasId !== firstHasId) throw wrong('must give an id to either all of its members or none')
     return { id: id === undefined ? at + 1 : Number(id), ...parseAddress(address, source) }
   })
 
-  if (members.some(({ id }) => id < 1 || id > 0xffff_ffff) || new Set(members.map(({ id }) => id)).size < members.length)
-    throw wrong('must give each member a different id, 1 or higher')
-  if (new Set(members.map(({ host, port }) => `${host.toLowerCase()} ${port}`)).size < members.length)
-    throw wrong('must give each member a different address')
+  const ids = new Set(members.map(({ id }) => id))
+  const isOutOfRange = members.some(({ id }) => id < 1 || id > 0xffff_ffff)
+  if (isOutOfRange || ids.size < members.length) throw wrong('must give each member a different id, 1 or higher')
+
+  const addresses = new Set(members.map(({ host, port }) => `${host.toLowerCase()} ${port}`))
+  if (addresses.size < members.length) throw wrong('must give each member a different address')
 
   return members
 }

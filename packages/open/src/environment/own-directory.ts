@@ -10,18 +10,13 @@ import { ConfigurationError } from '@copycat/utils'
  */
 export function checkOwnDirectory(directory: string): void {
   // The directory itself may be a link, as long as this user owns both ends.
-  checkOwner(
-    directory,
-    directory,
-    attempt(() => lstatSync(directory)),
-  )
-  checkOwner(
-    directory,
-    directory,
-    attempt(() => statSync(directory)),
-  )
+  const link = attempt(() => lstatSync(directory))
+  checkOwner(directory, directory, link)
+  const target = attempt(() => statSync(directory))
+  checkOwner(directory, directory, target)
 
-  for (const folder of checkEntries(directory, directory)) checkEntries(directory, folder)
+  const folders = checkEntries(directory, directory)
+  for (const folder of folders) checkEntries(directory, folder)
 }
 
 /** @returns the subfolders of `folder`. */

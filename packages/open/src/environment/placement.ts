@@ -152,17 +152,21 @@ function signOfDeployment(settings: Settings, env: Environment, dataDir: string)
   // `dataDir` and `restore` do not indicate a deployment if they are given as options, in a test, or if the directory already
   // has a local cluster. As environment variables they otherwise do.
   const isTest = testRunnerOf(env) !== undefined
-  const isHarmless = (name: keyof typeof variables): boolean =>
-    name === 'ignoreHashesBefore'
-    || name === 'electionTimeout'
-    || ((name === 'dataDir' || name === 'restore')
-      && (sources[name] !== variables[name] || isTest || existsSync(localFile(dataDir))))
+  const isHarmless = (name: keyof typeof variables): boolean => {
+    if (name === 'ignoreHashesBefore' || name === 'electionTimeout') return true
+    if (name !== 'dataDir' && name !== 'restore') return false
+
+    const isOption = sources[name] !== variables[name]
+    return isOption || isTest || existsSync(localFile(dataDir))
+  }
+
   const names = Object.keys(variables) as (keyof typeof variables)[]
   const given = names.find((name) => settings[name] !== undefined && !isHarmless(name))
   if (given !== undefined) return `${sources[given]} is set`
 
   const orchestrator = orchestratorVariables.find((name) => env[name] !== undefined)
-  return orchestrator === undefined || isTest || mode === 'development' || mode === 'test' ? undefined : `${orchestrator} is set`
+  const isDevelopment = isTest || mode === 'development' || mode === 'test'
+  return orchestrator === undefined || isDevelopment ? undefined : `${orchestrator} is set`
 }
 
 function ownEntry({ memberId, sources }: Settings, members: readonly Member[], hostname: string): Member | undefined {

@@ -51,7 +51,9 @@ export async function requestId(
   let dialedBy: Address | undefined
   const listener = await transport.listen(listen, (connection) => {
     wasReached = true
-    onDialingMember(connection, (member) => (dialedBy = member))
+    onDialingMember(connection, (member) => {
+      dialedBy = member
+    })
   })
 
   try {

@@ -70,8 +70,12 @@ export class SharedDirectory {
       return this.listening?.lock === owner.id
     }
     const retry = async (): Promise<void> => {
-      do await delay(recordInterval, undefined, { ref: false })
-      while ((await this.owner())?.id === owner.id && !write())
+      for (;;) {
+        await delay(recordInterval, undefined, { ref: false })
+        const current = await this.owner()
+        if (current?.id !== owner.id) return
+        if (write()) return
+      }
     }
 
     if (!write()) void retry()

@@ -30,7 +30,8 @@ export interface SetUpPorts {
  */
 export function clientSettings(given: Settings): Settings {
   const { members, secret, dataDir, sources } = given
-  const file = dataDir === undefined || (members !== undefined && secret !== undefined) ? undefined : readMemberFile(dataDir)
+  const isComplete = members !== undefined && secret !== undefined
+  const file = dataDir === undefined || isComplete ? undefined : readMemberFile(dataDir)
   if (file !== undefined) {
     const stored = { secrets: file.secrets, hasMembers: members === undefined }
     if (members !== undefined) return { ...given, stored }
@@ -67,7 +68,8 @@ export async function memberSettings(given: Settings, ports: SetUpPorts): Promis
   }
 
   checkWithoutList(given, file)
-  return withFile(given, file ?? (await setUp({ ...given, address }, directory, ports)), directory, ports)
+  const completeFile = file ?? (await setUp({ ...given, address }, directory, ports))
+  return withFile(given, completeFile, directory, ports)
 }
 
 function tokenOf({ join: token }: Settings): JoinToken | undefined {
@@ -90,8 +92,10 @@ async function clusterIdIn(directory: string): Promise<string | undefined> {
 /** The member's file, unless its first start ended before it had bootstrapped. Such a directory still counts as empty. */
 async function readCompleteFile(directory: string): Promise<MemberFile | undefined> {
   const file = readMemberFile(directory)
-  const clusterId = file && (file.clusterId ?? (await clusterIdIn(directory)))
-  return clusterId === undefined ? undefined : { ...file!, clusterId }
+  if (file === undefined) return undefined
+
+  const clusterId = file.clusterId ?? (await clusterIdIn(directory))
+  return clusterId === undefined ? undefined : { ...file, clusterId }
 }
 
 /** Rejects the settings that only make sense with a member list, because ignoring them would hide a misunderstanding. */

@@ -182,7 +182,8 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
   }
 
   private end(): Promise<void> {
-    this.changedAt = this.closed === undefined ? Math.round(this.context.wall()) : this.changedAt
+    if (this.closed === undefined) this.changedAt = Math.round(this.context.wall())
+
     this.closed ??= withoutAsyncContext(async () => {
       await this.prepared.catch(() => undefined)
       await this.runner?.close().catch((error: unknown) => this.logger.error('failed to close cleanly', error))
@@ -199,8 +200,10 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
       plan = await planOf(request)
       this.runner = new RoleRunner(request, plan, logger, {
         // The default logger shows only warnings, so write this informational line to the standard error directly.
-        announce: (line) =>
-          request.options.logger === undefined ? void process.stderr.write(`Copycat ${line}\n`) : logger.info(line),
+        announce: (line) => {
+          if (request.options.logger === undefined) process.stderr.write(`Copycat ${line}\n`)
+          else logger.info(line)
+        },
         failed: (failure) => this.failed(failure),
       })
       return this.runner

@@ -57,7 +57,7 @@ export async function openWithResources(
   options: OpenCopycatOptions,
 ): Promise<CopycatInstance> {
   const request = await requestOf(options, defaultResources)
-  const registry = ((globalThis as { [registryKey]?: Map<string, Registered> })[registryKey] ??= new Map<string, Registered>())
+  const registry = ensureRegistry()
   const key = clusterKey(request)
 
   let known = registry.get(key)
@@ -67,9 +67,10 @@ export async function openWithResources(
   }
 
   // An instance that is being closed still holds the directory and the port, so wait for it.
-  for (; known?.instance.closed !== undefined; known = registry.get(key)) {
+  while (known?.instance.closed !== undefined) {
     await known.instance.closed
     if (registry.get(key) === known) registry.delete(key)
+    known = registry.get(key)
   }
 
   const instance = known === undefined ? register(request, registry, key) : reuse(known, request)
@@ -81,6 +82,12 @@ export async function openWithResources(
     throw error
   }
   return instance
+}
+
+function ensureRegistry(): Map<string, Registered> {
+  const globals = globalThis as { [registryKey]?: Map<string, Registered> }
+  globals[registryKey] ??= new Map()
+  return globals[registryKey]
 }
 
 async function requestOf(options: OpenCopycatOptions, defaultResources: readonly ResourceType[]): Promise<Request> {

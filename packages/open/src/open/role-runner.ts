@@ -7,28 +7,30 @@ import type { AnyReplicaOptions } from '@copycat/replica/internal'
 import { StorageLockedError } from '@copycat/storage'
 import type { LockOwner } from '@copycat/storage/internal'
 import { TransportError } from '@copycat/transport'
-import { ClosedError, ConfigurationError, CopycatError, type Logger, TimeoutError } from '@copycat/utils'
+import { ClosedError, CopycatError, type Logger, TimeoutError } from '@copycat/utils'
 import { checkDirectoryMember } from '../environment/directory-member.ts'
 import { issueJoinToken, noTokenWithoutAddress } from '../environment/issue-token.ts'
 import { localMember, unreachableReason } from '../environment/local-cluster.ts'
 import { MemberFileUpdater } from '../environment/member-file.ts'
-import { withSource } from '../environment/settings.ts'
 import type { SharedDirectory } from '../environment/shared-directory.ts'
 import type { CopycatInstance } from './copycat-instance.ts'
+import { adviceForClient, explainOpeningError } from './opening-errors.ts'
+import { OpeningProgress } from './opening-progress.ts'
 import { describePlace, type Plan, type Request } from './plan.ts'
-import { isOutdatedCode, Standby } from './standby.ts'
+import { Standby } from './standby.ts'
 
 /** Milliseconds after which a client that has found no cluster gives up, or, if it may wait longer, warns and tries again. */
 const clientOpenTimeout = 30_000
 
-/** Milliseconds after which a member that is still opening logs its role. By then it knows whether it got the directory lock. */
-const announceDelay = 2_000
-
-/** Milliseconds after which a member says what it is waiting for, once for each reason. */
-const waitingDelay = 4_000
-
 /** Milliseconds that a client allows for a standby to take over, before it concludes that nobody runs the local cluster. */
 const takeoverDelay = 500
+
+/** How the attempt to open this process's member ended. */
+type MemberOpening =
+  | { readonly kind: 'opened' }
+  | { readonly kind: 'not-a-member' }
+  /** Another process has the data directory. `pid` is 0 if that process is unknown. */
+  | { readonly kind: 'locked'; readonly pid: number }
 
 /** What a {@link RoleRunner} tells its owner. */
 export interface RoleEvents {
@@ -56,10 +58,11 @@ export class RoleRunner {
   private readonly logger: Logger
   private readonly events: RoleEvents
   /** The replica or client that handles the application's calls. */
-  private current: CopycatReplica | CopycatClient | undefined
+  private current: CopycatReplica | CopycatClient
   private standby: Standby | undefined
   private memberFile: MemberFileUpdater | undefined
   private begin!: () => void
+  /** Why the standby gave up during the opening. It closes the client, whose own error would hide this cause. */
   private openingFailure: unknown
   private hasOpened = false
   private isClosing = false
@@ -70,7 +73,9 @@ export class RoleRunner {
     this.#plan = plan
     this.logger = logger
     this.events = events
-    this.begun = new Promise((resolve) => (this.begin = resolve))
+    this.begun = new Promise((resolve) => {
+      this.begin = resolve
+    })
     this.current = plan.member === undefined ? new CopycatClient(plan.client) : new CopycatReplica(plan.member)
   }
 
@@ -80,44 +85,52 @@ export class RoleRunner {
     const { kind } = this.#request.placement
     if (kind === 'member' || kind === 'client') return { members, transport }
 
-    return { members: [localMember(this.replica?.server.address.port ?? this.#plan.directory?.listening?.port)], transport }
+    const port = this.replica?.server.address.port ?? this.#plan.directory?.listening?.port
+    return { members: [localMember(port)], transport }
   }
 
   /** Resolves, once the cluster is found, with the replica or client that handles the application's calls. */
   async open(): Promise<CopycatReplica | CopycatClient> {
     try {
-      const owner = await this.openMember()
+      const member = await this.openMember()
       this.begin()
-      if (owner !== undefined) await checkDirectoryMember(this.#request, owner)
-      if (this.replica === undefined) await this.openClient(await this.findOwner(owner))
+
+      if (member.kind === 'locked') await checkDirectoryMember(this.#request, member.pid)
+      if (member.kind !== 'opened') {
+        const owner = await this.describeOwner(member)
+        await this.openClient(owner)
+      }
     } catch (error) {
-      throw this.explained(this.openingFailure ?? error)
+      throw explainOpeningError(this.openingFailure ?? error, this.#request)
     }
 
     this.hasOpened = true
-    if (this.replica !== this.current) this.current!.onFailure((failure) => this.events.failed(failure))
-    return this.current!
+    if (this.replica !== this.current) this.current.onFailure((failure) => this.events.failed(failure))
+    return this.current
   }
 
   async health(): Promise<Health> {
     const { current, replica } = this
-    const health = await current!.health()
-    return replica === undefined || replica === current || !health.isReady ? health : replica.health()
+    const health = await current.health()
+
+    const hasTakenOver = replica !== undefined && replica !== current
+    return hasTakenOver && health.isReady ? replica.health() : health
   }
 
   /** @throws (rejects) as `CopycatInstance.joinToken`. */
   async joinToken(): Promise<string> {
     const { server } = this
-    const request = this.#request
     const plan = this.#plan
-    if (request.placement.kind === 'local' || request.placement.kind === 'temporary') throw noTokenWithoutAddress()
+    const { kind } = this.#request.placement
+    if (kind === 'local' || kind === 'temporary') throw noTokenWithoutAddress()
 
     return issueJoinToken(plan.secrets, async () => {
       if (server !== undefined) return { ...server.status, members: server.cluster.members }
 
       const { members, transport, clusterId } = plan.client
       await using admin = new AdminClient({ members, transport, ...(clusterId !== undefined && { clusterId }) })
-      const reports = (await admin.reports()).flatMap(({ report }) => report ?? [])
+      const results = await admin.reports()
+      const reports = results.flatMap(({ report }) => report ?? [])
       if (reports.length === 0)
         throw new TransportError('COPYCAT_TRANSPORT_CONNECT_FAILED', 'no member is responding. Start one to get a join token')
 
@@ -130,7 +143,7 @@ export class RoleRunner {
    * and it needs a member to record its last jobs.
    */
   quiesce(): void {
-    if (this.hasOpened) this.current!.quiesce()
+    if (this.hasOpened) this.current.quiesce()
   }
 
   /** @param timeout milliseconds for the work in progress. */
@@ -142,7 +155,7 @@ export class RoleRunner {
 
     this.quiesce()
     if (this.memberFile !== undefined) await this.memberFile.close()
-    await this.current!.drain({ timeout: left() })
+    await this.current.drain({ timeout: left() })
     await this.standby?.stop()
     await this.replica?.drain({ timeout: Math.max(left(), 1_000) })
     await this.close()
@@ -153,7 +166,7 @@ export class RoleRunner {
     const stopped = this.standby?.stop()
     try {
       if (this.memberFile !== undefined) await this.memberFile.close()
-      await this.current?.close()
+      await this.current.close()
       await stopped
       await this.replica?.close()
     } finally {
@@ -161,29 +174,16 @@ export class RoleRunner {
     }
   }
 
-  /**
-   * Opens the replica, if this process is a member and gets the directory lock.
-   * @returns the pid that holds the lock instead.
-   */
-  private async openMember(): Promise<number | undefined> {
-    const { current: replica } = this
-    const request = this.#request
-    const plan = this.#plan
-    if (!(replica instanceof CopycatReplica)) return undefined
+  /** Opens the replica, if this process is a member and gets the directory lock. */
+  private async openMember(): Promise<MemberOpening> {
+    const replica = this.current
+    if (!(replica instanceof CopycatReplica)) return { kind: 'not-a-member' }
 
-    const { directory } = plan
+    const { directory } = this.#plan
     const owner = await directory?.owner({ wait: false })
-    if (owner !== undefined) return owner.pid
+    if (owner !== undefined) return { kind: 'locked', pid: owner.pid }
 
-    let line: string | undefined = describePlace(request)
-    const announce = (): void => {
-      if (line !== undefined) this.events.announce(line)
-      line = undefined
-    }
-    const timer = setTimeout(announce, announceDelay)
-    const announced = new Set<string>()
-    const waiting = setInterval(() => void this.announceWaiting(replica, announced), waitingDelay)
-
+    const progress = new OpeningProgress(this.#request, replica, (line) => this.events.announce(line))
     try {
       await replica.open(() => {
         this.server = replica.server
@@ -191,56 +191,45 @@ export class RoleRunner {
       })
     } catch (error) {
       this.server = undefined
-      if (CopycatError.is(error, 'COPYCAT_STORAGE_MISMATCH')) await checkDirectoryMember(request)
+      if (CopycatError.is(error, 'COPYCAT_STORAGE_MISMATCH')) await checkDirectoryMember(this.#request)
       if (!CopycatError.is(error, 'COPYCAT_STORAGE_LOCKED')) throw error
-      return error instanceof StorageLockedError ? error.pid : ((await directory?.owner())?.pid ?? 0)
+
+      // The check above cannot rule out that another process gets the lock first.
+      const winner = error instanceof StorageLockedError ? error : await directory?.owner()
+      return { kind: 'locked', pid: winner?.pid ?? 0 }
     } finally {
-      clearTimeout(timer)
-      clearInterval(waiting)
+      progress.stop()
     }
 
-    announce()
+    progress.announceRole()
     await this.run(replica)
-    return undefined
+    return { kind: 'opened' }
   }
 
   /**
-   * Names the process that runs the member, for the log line.
-   * @param pid the process that had the lock when this one tried to take it.
+   * Names the process that runs the member, for the log line. Undefined if none is known.
    * @throws (rejects) {TransportError} if it is already certain that the local cluster will not answer.
    */
-  private async findOwner(pid: number | undefined): Promise<string | undefined> {
+  private async describeOwner(opening: MemberOpening): Promise<string | undefined> {
     const { placement, options } = this.#request
     const { directory, member } = this.#plan
-    if (placement.kind !== 'local' || directory === undefined) return pid === undefined ? undefined : `process ${pid}`
+    const lastKnown = opening.kind === 'locked' ? `process ${opening.pid}` : undefined
+    if (placement.kind !== 'local' || directory === undefined) return lastKnown
 
     // Without an owner, a standby starts the member itself, and a client that does not wait for its cluster can be patient.
     const needsOwner = member === undefined && options.waitForCluster !== false
     let owner: LockOwner | undefined = await directory.owner()
-    if (owner === undefined && needsOwner) owner = await delay(takeoverDelay).then(() => directory.owner({ wait: false }))
-    if (owner === undefined && !needsOwner) return pid === undefined ? undefined : `process ${pid}`
+    if (owner === undefined) {
+      if (!needsOwner) return lastKnown
+      owner = await delay(takeoverDelay).then(() => directory.owner({ wait: false }))
+    }
 
     const reason = unreachableReason(directory.path, owner)
     if (reason !== undefined) throw new TransportError('COPYCAT_TRANSPORT_CONNECT_FAILED', reason)
 
+    const { id, pid } = owner!
     const { listening } = directory
-    return `process ${owner!.pid}${listening?.lock === owner!.id ? ` (${listening.program})` : ''}`
-  }
-
-  /** The server logs whom it waits for as info, which the default logger drops, and warns only much later. */
-  private async announceWaiting(replica: CopycatReplica, announced: Set<string>): Promise<void> {
-    if (this.#request.options.logger !== undefined || this.#request.placement.kind === 'local') return
-
-    const health = await replica.health().catch(() => undefined)
-    const { message = '' } = health?.problems[0] ?? {}
-
-    // While the others are simply not started yet, the errors of connecting to them are noise.
-    const reason = /member \d+ is waiting for [^;]* to bootstrap the cluster/.exec(message)?.[0] ?? message.replace(/^.*?: /, '')
-    const kind = reason.replace(/\d+/g, '')
-    if (reason === '' || replica.isOpen || announced.has(kind)) return
-
-    announced.add(kind)
-    this.events.announce(`is still opening; ${reason}`)
+    return listening?.lock === id ? `process ${pid} (${listening.program})` : `process ${pid}`
   }
 
   private async openClient(owner: string | undefined): Promise<void> {
@@ -262,25 +251,11 @@ export class RoleRunner {
       } catch (error) {
         if (!CopycatError.is(error, 'COPYCAT_TIMEOUT')) throw error
 
-        const message = `no cluster was found: ${error.message}. ${this.adviceForClient}`
+        const message = `no cluster was found: ${error.message}. ${adviceForClient(request)}`
         if (left <= clientOpenTimeout) throw new TimeoutError(message, { outcome: 'not-applied', cause: error })
         logger.warn(message)
       }
     }
-  }
-
-  private get adviceForClient(): string {
-    const { placement, settings } = this.#request
-    if (placement.kind === 'local' || placement.kind === 'temporary')
-      return 'Check that the application hosting the local cluster is running and is not paused in a debugger'
-    if (settings.stored?.hasMembers === true)
-      return 'Check that a majority of the members are running. If they are gone for good, see "Lost majority" in the manual'
-
-    const { members, secret, clusterId } = settings.sources
-    const names = settings.clusterId === undefined ? `${members} and ${secret}` : `${members}, ${secret} and ${clusterId}`
-    const advice = `Check that a majority of the members are running, and that ${names} match their settings`
-    // A data directory suggests that it was meant to be a member.
-    return settings.dataDir === undefined ? advice : `${advice}. This process is a client, because ${placement.reason}`
   }
 
   private standBy(options: AnyReplicaOptions, directory: SharedDirectory): Standby {
@@ -293,11 +268,12 @@ export class RoleRunner {
       },
       failed: (error) => {
         this.openingFailure = error
-        void this.current?.close()
+        void this.current.close()
       },
     })
   }
 
+  /** Takes charge of an open member: watches for its failure, and keeps the files in its directory up to date. */
   private async run(replica: CopycatReplica): Promise<void> {
     const { directory } = this.#plan
     this.replica = replica
@@ -316,26 +292,5 @@ export class RoleRunner {
     if (settings.stored === undefined) return
     this.memberFile = new MemberFileUpdater(directory!.path, replica.server, this.logger)
     await this.memberFile.update(settings.stored.givenSecrets)
-  }
-
-  private explained(error: unknown): unknown {
-    const { placement, settings } = this.#request
-    const isListed = placement.kind === 'member' && settings.stored?.hasMembers !== true
-    if (isListed && CopycatError.is(error, 'COPYCAT_TRANSPORT_ADDRESS_IN_USE')) {
-      const { memberId, members } = settings.sources
-      const message =
-        `the port of member ${placement.memberId} is in use. Is another process running with `
-        + `${memberId}=${placement.memberId}? Each member needs its own id. If not, stop the program that is using the port, `
-        + `or choose another port in ${members}. Cause: ${error.message}`
-      return new ConfigurationError(memberId, placement.memberId, 'must be a member whose port is free', message)
-    }
-
-    if (placement.kind !== 'local') return withSource(error, settings)
-    if (isOutdatedCode(error)) {
-      const rule = `must include the code that wrote the data in ${placement.dataDir}`
-      const advice = `Restore that code, or delete ${placement.dataDir} to start over without its data`
-      return new ConfigurationError('resources', undefined, rule, `option resources ${rule}. ${advice}. Cause: ${error.message}`)
-    }
-    return withSource(error, settings)
   }
 }

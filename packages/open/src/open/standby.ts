@@ -53,7 +53,9 @@ export class Standby {
   private async watch(): Promise<void> {
     const { directory, ports, logger } = this
     const { signal } = this.stopping
-    for (let failures = 0; ;) {
+
+    let failures = 0
+    for (;;) {
       await delay(backoffDelay(failures, pollInterval, maxPause), undefined, { signal }).catch(() => undefined)
       const isFree = (await directory.owner({ wait: false })) === undefined
       if (signal.aborted) return
@@ -67,8 +69,10 @@ export class Standby {
         if (signal.aborted) return
         if (CopycatError.is(error, 'COPYCAT_STORAGE_LOCKED')) continue
         // This process lacks a type or code revision that the log needs, but another one may have it.
-        if (isOutdatedCode(error))
-          return logger.warn(`will not take over the member in ${directory.path} and remains a client`, error)
+        if (isOutdatedCode(error)) {
+          logger.warn(`will not take over the member in ${directory.path} and remains a client`, error)
+          return
+        }
 
         directory.recordFailure(error)
         failures += 1

@@ -25,11 +25,8 @@ export interface ModuleReference {
  */
 export function plainReference(given: unknown, option: string): ModuleReference {
   const reference = typeof given === 'object' && given !== null && 'moduleReference' in given ? given.moduleReference : given
-  const {
-    module,
-    export: name,
-    options,
-  } = (typeof reference === 'object' && reference !== null ? reference : {}) as Partial<ModuleReference>
+  const fields = typeof reference === 'object' && reference !== null ? reference : {}
+  const { module, export: name, options } = fields as Partial<ModuleReference>
   if (!(typeof module === 'string' || module instanceof URL) || typeof name !== 'string') {
     throw new ConfigurationError(
       option,

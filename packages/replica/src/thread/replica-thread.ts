@@ -119,7 +119,8 @@ class ReplicaThread {
 
   private async serve({ call, method, argument }: ThreadCall): Promise<void> {
     try {
-      this.send({ type: 'answer', call, value: await this.carryOut({ method, argument }) })
+      const value = await this.carryOut({ method, argument })
+      this.send({ type: 'answer', call, value })
     } catch (error) {
       this.send({ type: 'refusal', call, error: thrownError(error) })
     }

@@ -161,10 +161,8 @@ export class ServerThread implements ReplicaServer, HostedServer {
         new AbortedError('opening the replica was aborted', { outcome: 'not-applied', cause: signal.reason }),
       )
 
-    this.inTime(
-      this.call('abandon', undefined).then(() => this.ended),
-      closeTimeout,
-    ).then(aborted, aborted)
+    const ended = this.call('abandon', undefined).then(() => this.ended)
+    this.inTime(ended, closeTimeout).then(aborted, aborted)
   }
 
   get server(): ReplicaServer {
@@ -255,8 +253,9 @@ export class ServerThread implements ReplicaServer, HostedServer {
     if (this.hasEnded) return Promise.reject(this.closedError('not-applied'))
 
     return new Promise((resolve, reject) => {
-      const call = ++this.lastCall
-      this.calls.set(call, { resolve: resolve, reject })
+      this.lastCall += 1
+      const call = this.lastCall
+      this.calls.set(call, { resolve, reject })
       this.worker.postMessage({ call, method, argument } satisfies ThreadCall)
     })
   }

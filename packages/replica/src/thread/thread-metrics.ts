@@ -24,7 +24,11 @@ export class ThreadMetrics {
 
   start(): void {
     const { hasSubscribers } = this.channel
-    if (hasSubscribers !== this.isOn) this.switchTo((this.isOn = hasSubscribers))
+    if (hasSubscribers !== this.isOn) {
+      this.isOn = hasSubscribers
+      this.switchTo(hasSubscribers)
+    }
+
     this.timer = this.context.timer(this.context.monotonic() + checkInterval, () => this.start())
   }
 

@@ -4,7 +4,7 @@ import type { ResourceId } from '@copycat/core/internal'
 import { maxSnapshotChunkBytes, type SnapshotInstallation } from '@copycat/state-machine'
 import { hashFormat } from '@copycat/state-machine/runtime'
 import { joinBytes, type SessionId } from '@copycat/utils'
-import type { ResourceCapture } from './resource-capture.ts'
+import type { CapturedResource, ResourceCapture } from './resource-capture.ts'
 import type { SmallState } from './small-state.ts'
 
 /** Version of the layout below; a reader refuses a newer one. */
@@ -54,67 +54,114 @@ export interface RestoredResource {
  * - the end: u8 0.
  */
 export function writeResources(nextTimer: number, capture: ResourceCapture): IterableIterator<Uint8Array> {
-  const chunks = chunksOf(nextTimer, capture)
+  const chunks = generateChunks(nextTimer, capture)
   // A generator runs its `finally` only once it has started, so start it. Its first step yields at once.
   chunks.next()
   return chunks as IterableIterator<Uint8Array>
 }
 
-function* chunksOf(nextTimer: number, capture: ResourceCapture): Generator<Uint8Array | undefined, void> {
-  let state: Iterator<Uint8Array> | undefined
+function* generateChunks(nextTimer: number, capture: ResourceCapture): Generator<Uint8Array | undefined, void> {
+  let unfinishedState: Iterator<Uint8Array> | undefined
+
   try {
     yield undefined
-    let out = HeapBuffer.allocate().writeUint8(version).writeUint8(hashFormat).writeSafeInteger(nextTimer)
-    const take = (): Uint8Array => {
-      const chunk = out.flip().readBytes(out.remaining)
-      out = HeapBuffer.allocate()
-      return chunk
-    }
+
+    const writer = new RecordWriter()
+    writer.writeHeader(nextTimer)
+
     for (let captured = capture.take(); captured !== undefined; captured = capture.take()) {
-      const { resource, hash, owners } = captured
-      const isSmall = typeof captured.state === 'string'
-      out
-        .writeUint8(isSmall ? kinds.idle : kinds.resource)
-        .writeSafeInteger(resource.id)
-        .writeString(resource.path)
-      out
-        .writeString(resource.type.type)
-        .writeUint8(resource.isDefined ? 1 : 0)
-        .writeVarint(captured.oldestRevision)
-        .writeInt32(hash)
-      if (typeof captured.state === 'string') {
-        out.writeVarint(captured.state.length).writeLatin1(captured.state)
+      const { state } = captured
+      if (typeof state === 'string') {
+        writer.writeIdleResource(captured, state)
       } else {
-        state = captured.state
-        for (const owner of owners) {
-          if (out.position >= chunkBytes) yield take()
-          out.writeUint8(kinds.owner).writeSafeInteger(owner)
-        }
-        for (let step = state.next(); step.done !== true; step = state.next()) {
-          const bytes = step.value
-          if (out.position > 0 && out.position + stateHeaderBytes + bytes.length > maxSnapshotChunkBytes) yield take()
-          let at = 0
-          for (; bytes.length - at > maxPieceBytes; at += maxPieceBytes) {
-            writeState(out, kinds.piece, bytes.subarray(at, at + maxPieceBytes))
-            yield take()
-          }
-          writeState(out, kinds.state, bytes.subarray(at))
-          if (out.position >= chunkBytes) yield take()
-        }
-        state = undefined
+        writer.writeResource(kinds.resource, captured)
+
+        unfinishedState = state
+        yield* writer.writeOwners(captured.owners)
+        yield* writer.writeState(state)
+        unfinishedState = undefined
       }
-      if (out.position >= chunkBytes) yield take()
+
+      if (writer.isChunkFull) yield writer.takeChunk()
     }
-    out.writeUint8(kinds.end)
-    yield take()
+
+    writer.writeEnd()
+    yield writer.takeChunk()
   } finally {
-    state?.return?.()
+    unfinishedState?.return?.()
     capture.close()
   }
 }
 
-function writeState(out: HeapBuffer, kind: number, bytes: Uint8Array): void {
-  out.writeUint8(kind).writeUint32(bytes.length).writeBytes(bytes)
+/** Collects records in a chunk. Methods that write many records yield each chunk that they fill. */
+class RecordWriter {
+  private out = HeapBuffer.allocate()
+
+  get isChunkFull(): boolean {
+    return this.out.position >= chunkBytes
+  }
+
+  /** Returns the current chunk, and starts a new one. */
+  takeChunk(): Uint8Array {
+    this.out.flip()
+    const chunk = this.out.readBytes(this.out.remaining)
+
+    this.out = HeapBuffer.allocate()
+    return chunk
+  }
+
+  writeHeader(nextTimer: number): void {
+    this.out.writeUint8(version).writeUint8(hashFormat).writeSafeInteger(nextTimer)
+  }
+
+  writeResource(kind: number, { resource, oldestRevision, hash }: CapturedResource): void {
+    this.out
+      .writeUint8(kind)
+      .writeSafeInteger(resource.id)
+      .writeString(resource.path)
+      .writeString(resource.type.type)
+      .writeUint8(resource.isDefined ? 1 : 0)
+      .writeVarint(oldestRevision)
+      .writeInt32(hash)
+  }
+
+  writeIdleResource(captured: CapturedResource, state: SmallState): void {
+    this.writeResource(kinds.idle, captured)
+    this.out.writeVarint(state.length).writeLatin1(state)
+  }
+
+  *writeOwners(owners: readonly SessionId[]): Generator<Uint8Array, void> {
+    for (const owner of owners) {
+      if (this.isChunkFull) yield this.takeChunk()
+      this.out.writeUint8(kinds.owner).writeSafeInteger(owner)
+    }
+  }
+
+  *writeState(state: Iterator<Uint8Array>): Generator<Uint8Array, void> {
+    for (let step = state.next(); step.done !== true; step = state.next()) {
+      const bytes = step.value
+      const fits = this.out.position + stateHeaderBytes + bytes.length <= maxSnapshotChunkBytes
+      if (!fits && this.out.position > 0) yield this.takeChunk()
+
+      let offset = 0
+      while (bytes.length - offset > maxPieceBytes) {
+        this.writeSized(kinds.piece, bytes.subarray(offset, offset + maxPieceBytes))
+        yield this.takeChunk()
+        offset += maxPieceBytes
+      }
+
+      this.writeSized(kinds.state, bytes.subarray(offset))
+      if (this.isChunkFull) yield this.takeChunk()
+    }
+  }
+
+  writeEnd(): void {
+    this.out.writeUint8(kinds.end)
+  }
+
+  private writeSized(kind: number, bytes: Uint8Array): void {
+    this.out.writeUint8(kind).writeUint32(bytes.length).writeBytes(bytes)
+  }
 }
 
 /**
@@ -128,47 +175,28 @@ export function* readResources(
   chunks: Iterable<Uint8Array>,
   restore: (resource: RestoredResource) => SnapshotInstallation | undefined,
 ): SnapshotInstallation<number> {
-  const input = new RecordReader(chunks)
-  const format = input.buffer.readUint8()
-  if (format !== version) throw new RangeError(`a snapshot of resources has format ${format}; this version reads ${version}`)
+  const reader = new RecordReader(chunks)
+  const { hasUsableHashes, nextTimer } = reader.readHeader()
 
-  const hasUsableHashes = input.buffer.readUint8() === hashFormat
-  const nextTimer = input.buffer.readSafeInteger()
+  while (reader.kind === kinds.resource || reader.kind === kinds.idle) {
+    const resource = reader.readResource(hasUsableHashes)
+    const installation = restore(resource)
+    if (installation !== undefined) yield* installation
 
-  let kind = input.next()
-  while (kind === kinds.resource || kind === kinds.idle) {
-    const { buffer } = input
-    const id = buffer.readSafeInteger()
-    const path = buffer.readString()
-    const type = buffer.readString()
-    const isDefined = buffer.readUint8() === 1
-    const oldestRevision = buffer.readVarint()
-    const hash = buffer.readInt32()
-    const resource = { id, path, type, isDefined, oldestRevision, hash: hasUsableHashes ? hash : undefined }
-
-    if (kind === kinds.idle) {
-      const state = latin1FromBytes(buffer.readView(buffer.readVarint()))
-      kind = input.next()
-      yield* restore({ ...resource, owners: [], state }) ?? []
-    } else {
-      const owners: SessionId[] = []
-      for (kind = input.next(); kind === kinds.owner; kind = input.next()) owners.push(input.buffer.readSafeInteger())
-      const states = function* (): Generator<Uint8Array, void, undefined> {
-        for (; kind === kinds.state || kind === kinds.piece; kind = input.next()) yield input.state(kind === kinds.piece)
-      }
-      yield* restore({ ...resource, owners, state: states() }) ?? []
-      // Skip the state records that `restore` did not read.
-      for (; kind === kinds.state || kind === kinds.piece; kind = input.next()) input.state(kind === kinds.piece)
-    }
+    // `restore` need not have read the state records.
+    if (typeof resource.state !== 'string') reader.skipState()
     yield
   }
 
-  if (kind !== kinds.end) throw new RangeError(`a snapshot of resources has an unexpected record of kind ${kind}`)
+  if (reader.kind !== kinds.end) throw new RangeError(`a snapshot of resources has an unexpected record of kind ${reader.kind}`)
   return nextTimer
 }
 
+/** Reads records across chunks. After each record, it looks ahead at the kind of the next one. */
 class RecordReader {
-  buffer: HeapBuffer
+  /** The kind of the next record, once the header has been read. */
+  kind: number = kinds.end
+  private buffer: HeapBuffer
   private readonly chunks: Iterator<Uint8Array>
 
   constructor(chunks: Iterable<Uint8Array>) {
@@ -176,31 +204,90 @@ class RecordReader {
     this.buffer = this.nextChunk()
   }
 
-  /**
-   * Continues to the next record.
-   * @returns its kind.
-   */
-  next(): number {
-    if (this.buffer.remaining === 0) this.buffer = this.nextChunk()
-    return this.buffer.readUint8()
+  readHeader(): { readonly hasUsableHashes: boolean; readonly nextTimer: number } {
+    const format = this.buffer.readUint8()
+    if (format !== version) throw new RangeError(`a snapshot of resources has format ${format}; this version reads ${version}`)
+
+    const hasUsableHashes = this.buffer.readUint8() === hashFormat
+    const nextTimer = this.buffer.readSafeInteger()
+
+    this.advance()
+    return { hasUsableHashes, nextTimer }
   }
 
-  /**
-   * Reads a chunk of a state machine.
-   * @param isPiece whether this record has only a piece of it.
-   */
-  state(isPiece: boolean): Uint8Array {
-    const first = this.buffer.readBytes(this.buffer.readUint32())
-    if (!isPiece) return first
+  /** Reads a resource and its owners. Its state records are only read when the caller iterates over them. */
+  readResource(hasUsableHash: boolean): RestoredResource {
+    const { buffer } = this
+    const id = buffer.readSafeInteger()
+    const path = buffer.readString()
+    const type = buffer.readString()
+    const isDefined = buffer.readUint8() === 1
+    const oldestRevision = buffer.readVarint()
+    const hash = buffer.readInt32()
+    const resource = { id, path, type, isDefined, oldestRevision, hash: hasUsableHash ? hash : undefined }
+
+    if (this.kind === kinds.idle) {
+      const length = buffer.readVarint()
+      const state = latin1FromBytes(buffer.readView(length))
+      this.advance()
+      return { ...resource, owners: [], state }
+    }
+
+    this.advance()
+    const owners = this.readOwners()
+    return { ...resource, owners, state: this.readState() }
+  }
+
+  skipState(): void {
+    while (isStateRecord(this.kind)) {
+      this.readStateChunk()
+      this.advance()
+    }
+  }
+
+  private readOwners(): SessionId[] {
+    const owners: SessionId[] = []
+    while (this.kind === kinds.owner) {
+      owners.push(this.buffer.readSafeInteger())
+      this.advance()
+    }
+    return owners
+  }
+
+  private *readState(): Generator<Uint8Array, void, undefined> {
+    while (isStateRecord(this.kind)) {
+      yield this.readStateChunk()
+      this.advance()
+    }
+  }
+
+  /** Reads one chunk of a state machine, and joins its pieces if it was cut. */
+  private readStateChunk(): Uint8Array {
+    const first = this.readSized()
+    if (this.kind !== kinds.piece) return first
 
     const pieces = [first]
-    for (let kind: number = kinds.piece; kind === kinds.piece;) {
-      kind = this.next()
-      if (kind !== kinds.piece && kind !== kinds.state)
-        throw new RangeError('a snapshot of resources is missing a piece of state')
-      pieces.push(this.buffer.readBytes(this.buffer.readUint32()))
+    let kind: number = kinds.piece
+    while (kind === kinds.piece) {
+      kind = this.readKind()
+      if (!isStateRecord(kind)) throw new RangeError('a snapshot of resources is missing a piece of state')
+      pieces.push(this.readSized())
     }
     return joinBytes(pieces)
+  }
+
+  private readSized(): Uint8Array {
+    const length = this.buffer.readUint32()
+    return this.buffer.readBytes(length)
+  }
+
+  private advance(): void {
+    this.kind = this.readKind()
+  }
+
+  private readKind(): number {
+    if (this.buffer.remaining === 0) this.buffer = this.nextChunk()
+    return this.buffer.readUint8()
   }
 
   private nextChunk(): HeapBuffer {
@@ -208,4 +295,8 @@ class RecordReader {
     if (step.done === true) throw new RangeError('a snapshot of resources is truncated')
     return HeapBuffer.wrap(step.value)
   }
+}
+
+function isStateRecord(kind: number): boolean {
+  return kind === kinds.state || kind === kinds.piece
 }

@@ -22,7 +22,11 @@ export class ResourceStats {
 
   add(resource: ManagedResource): void {
     const { type } = resource
-    if (type.hasMetrics === true) this.byType.set(type, (this.byType.get(type) ?? new Set()).add(resource))
+    if (type.hasMetrics !== true) return
+
+    const resources = this.byType.get(type) ?? new Set()
+    resources.add(resource)
+    this.byType.set(type, resources)
   }
 
   delete(resource: ManagedResource): void {
@@ -37,7 +41,8 @@ export class ResourceStats {
     return Array.from(this.byType, ([type, all]) => {
       const resources = []
       for (const resource of all) {
-        if (resources.push({ path: resource.path, stats: this.statsOf(resource) }) === maxResources) break
+        resources.push({ path: resource.path, stats: this.statsOf(resource) })
+        if (resources.length === maxResources) break
       }
       return { type: type.type, count: all.size, resources }
     })

@@ -227,7 +227,8 @@ export class ResourceTable {
       if (isShort && this.schedule.endRegularUse(resource)) this.passivate(resource)
 
       const { executor, path, passivated, users } = resource
-      const bytes = userBytes * (users?.size ?? 0) + (executor === undefined ? 0 : yield* executor.countMemory())
+      let bytes = userBytes * (users?.size ?? 0)
+      if (executor !== undefined) bytes += yield* executor.countMemory()
       visit?.(resource, bytes)
       loadedBytes += bytes
       tableBytes += resourceBytes + memoryOf(path) + memoryOf(passivated)

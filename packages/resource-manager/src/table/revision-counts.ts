@@ -11,7 +11,9 @@ export class RevisionCounts {
     const key = type.type
     const byType = isDefined ? this.versions : this.counts
     const counts = byType.get(key) ?? new Map<number, number>()
-    byType.set(key, counts.set(oldestRevision, (counts.get(oldestRevision) ?? 0) + change))
+
+    counts.set(oldestRevision, (counts.get(oldestRevision) ?? 0) + change)
+    byType.set(key, counts)
   }
 
   /** The oldest code revision that any resource of this type needs. Undefined when there is no resource of the type. */

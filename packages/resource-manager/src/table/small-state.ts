@@ -36,7 +36,13 @@ function rest(taken: readonly Uint8Array[], chunks: Iterator<Uint8Array>): Itera
   let at = 0
   const iterator: IterableIterator<Uint8Array> = {
     [Symbol.iterator]: () => iterator,
-    next: () => (at < taken.length ? { done: false, value: taken[at++]! } : chunks.next()),
+    next: () => {
+      if (at >= taken.length) return chunks.next()
+
+      const value = taken[at]!
+      at += 1
+      return { done: false, value }
+    },
     return: () => {
       at = taken.length
       return chunks.return?.() ?? { done: true, value: undefined }

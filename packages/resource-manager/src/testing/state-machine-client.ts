@@ -242,7 +242,8 @@ export class StateMachineClient implements OperationClient {
 
       if (latest.index !== this.cluster.index) latest = { index: this.cluster.index, events: [] }
       const { events } = latest
-      const isFirst = events.push(event) === 1
+      const isFirst = events.length === 0
+      events.push(event)
 
       this.delivered = this.delivered.then(() => {
         if (isFirst) this.batches.notify(events)

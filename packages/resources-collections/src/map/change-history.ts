@@ -76,7 +76,10 @@ export class ChangeHistory implements Snapshottable {
     let dropped = 0
     while (dropped < this.changes.length && (this.changes.length - dropped > maxChanges || this.bytes > maxBytes)) {
       this.since = this.changes[dropped]!.version
-      for (; this.changes[dropped]?.version === this.since; dropped++) this.bytes -= bytesOf(this.changes[dropped]!)
+      while (this.changes[dropped]?.version === this.since) {
+        this.bytes -= bytesOf(this.changes[dropped]!)
+        dropped += 1
+      }
     }
     this.changes = this.changes.slice(dropped)
   }

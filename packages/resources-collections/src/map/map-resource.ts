@@ -63,7 +63,15 @@ import {
 } from './map-operations.ts'
 import { decodeFields, type SendQuery } from './map-pages.ts'
 import { allKeys, oneKey, type Selection } from './map-selection.ts'
-import { ChangeCounter, type MapChange, type MapGap, MapWatch, retryInNewSession, type WatchOptions } from './map-watch.ts'
+import {
+  ChangeCounter,
+  type MapChange,
+  type MapGap,
+  MapWatch,
+  retryInNewSession,
+  type WatchOptions,
+  type WatchPorts,
+} from './map-watch.ts'
 import { type MapView, mapView } from './transaction-views.ts'
 import { guardSize } from '../size-guard.ts'
 
@@ -328,7 +336,10 @@ export abstract class MapResource<K, V> extends Resource {
 
         made ??= { value: await meanwhile(make()) }
         const { value } = made
-        if (value === undefined || (await this.setIfAbsent(key, value, { ...options, ...limits }))) return value
+        if (value === undefined) return undefined
+
+        const isStored = await this.setIfAbsent(key, value, { ...options, ...limits })
+        if (isStored) return value
       }
     })
   }
@@ -375,7 +386,8 @@ export abstract class MapResource<K, V> extends Resource {
       }
 
       const write = new SetIfVersion({ key: keyText, version: present?.version ?? 0, value: this.bytesOf(value), retention })
-      return (await this.submit(write, limits)) ? { value } : undefined
+      const isStored = await this.submit(write, limits)
+      return isStored ? { value } : undefined
     })
   }
 
@@ -406,44 +418,41 @@ export abstract class MapResource<K, V> extends Resource {
     options: WatchOptions<K>,
   ): AsyncGenerator<MapChange<K, V> | MapGap, void, undefined> {
     const { signal } = options
-    const reading: ReadOptions = { ...upToDate, timeout: Infinity, ...(signal === undefined ? {} : { signal }) }
+    const withSignal = signal === undefined ? {} : { signal }
+    const reading: ReadOptions = { ...upToDate, timeout: Infinity, ...withSignal }
 
     try {
-      if (this.isCreationPending) await this.waitUntilCreated(signal === undefined ? {} : { signal })
+      if (this.isCreationPending) await this.waitUntilCreated(withSignal)
     } catch (error) {
       if (this.isClosing && CopycatError.is(error, 'COPYCAT_CLOSED')) return
       throw error
     }
 
-    const watch = new MapWatch(
-      {
-        created: this.created,
-        listen: (told, onGap, onDelete) =>
-          retryInNewSession(() =>
-            this.subscribe(
-              changed,
-              topic,
-              (change) => {
-                if (includes(change)) told(change)
-              },
-              { onGap, onDelete, ...(signal === undefined ? {} : { signal }) },
-            ),
-          ),
-        changes: (from, received) =>
-          retryInNewSession(() =>
-            this.submit(new ReadChanges({ topic: key, from }), reading).then((all) =>
-              received({ ...all, changes: all.changes.filter(includes) }),
-            ),
-          ),
-        state: () => state((...query) => retryInNewSession(() => this.query(...query)), reading),
-        deletionError: () => new ResourceDeletedError(this.path),
-        onLeaseEnd: (callback) => this.onLeaseEnd(callback),
-        isClosing: () => this.isClosing,
-        onClosing: (callback) => this.onClosing(callback),
-        confirm: () => retryInNewSession(() => this.submitWithRetry(new Size())),
-      },
-      options,
-    )
+    const listen: WatchPorts['listen'] = (told, onGap, onDelete) => {
+      const handleChange = (change: PublishedChange): void => {
+        if (includes(change)) told(change)
+      }
+      return retryInNewSession(() => this.subscribe(changed, topic, handleChange, { onGap, onDelete, ...withSignal }))
+    }
+
+    const changes: WatchPorts['changes'] = (from, received) =>
+      retryInNewSession(() => {
+        const answer = this.submit(new ReadChanges({ topic: key, from }), reading)
+        return answer.then((all) => received({ ...all, changes: all.changes.filter(includes) }))
+      })
+
+    const ports: WatchPorts = {
+      created: this.created,
+      listen,
+      changes,
+      state: () => state((...query) => retryInNewSession(() => this.query(...query)), reading),
+      deletionError: () => new ResourceDeletedError(this.path),
+      onLeaseEnd: (callback) => this.onLeaseEnd(callback),
+      isClosing: () => this.isClosing,
+      onClosing: (callback) => this.onClosing(callback),
+      confirm: () => retryInNewSession(() => this.submitWithRetry(new Size())),
+    }
+    const watch = new MapWatch(ports, options)
 
     const decoder = new ValueDecoder(this, options)
     for await (const numbered of watch.read()) {
@@ -491,7 +500,9 @@ export abstract class MapResource<K, V> extends Resource {
     const decoder = new ValueDecoder(this, options)
     const tell = (published: PublishedChange): void => {
       if (!includes(published)) return undefined
-      const change = this.decodeChange(decoder, published, counter.count(published[1]))
+
+      const ordinal = counter.count(published[1])
+      const change = this.decodeChange(decoder, published, ordinal)
       return change === undecodable ? undefined : listener(change)
     }
 

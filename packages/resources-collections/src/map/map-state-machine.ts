@@ -197,7 +197,10 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
 
   private deleteAll({ operation, index }: CommitOf<typeof DeleteAll>): number {
     let count = 0
-    for (const key of operation.input) if (this.delete(opaqueText(key), index) !== undefined) count += 1
+    for (const key of operation.input) {
+      const previous = this.delete(opaqueText(key), index)
+      if (previous !== undefined) count += 1
+    }
     return count
   }
 
@@ -232,7 +235,9 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
   /** A watch that resumes from before a backup restore may have seen changes that the backup lacks, so it gets a gap. */
   private changesFrom({ operation, index }: CommitOf<typeof ReadChanges>, restoredAtIndex: LogIndex): Changes {
     const { topic, from } = operation.input
-    const changes = from === 0 ? [] : from < restoredAtIndex ? undefined : this.history.from(from, topic)
+    if (from === 0) return { through: index, isComplete: true, changes: [] }
+
+    const changes = from < restoredAtIndex ? undefined : this.history.from(from, topic)
     return { through: index, isComplete: changes !== undefined, changes: changes?.map(publishedChange) ?? [] }
   }
 

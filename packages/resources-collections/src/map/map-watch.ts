@@ -243,18 +243,16 @@ export class MapWatch {
         } else if (isStateDue) {
           isStateDue = false
           yield* this.state()
+        } else if (this.waiting.length > 0) {
+          const change = this.waiting.shift()!
+          const ordinal = this.last.count(change[1])
+          if (this.isNewChange(change)) yield [change, ordinal]
+        } else if (this.isHistoryLost) {
+          this.isHistoryLost = false
+          yield undefined
         } else {
-          const change = this.waiting.shift()
-          if (change === undefined && this.isHistoryLost) {
-            this.isHistoryLost = false
-            yield undefined
-          } else if (change === undefined) {
-            if (this.failure !== undefined) throw this.failure
-            await this.more()
-          } else {
-            const ordinal = this.last.count(change[1])
-            if (this.isNewChange(change)) yield [change, ordinal]
-          }
+          if (this.failure !== undefined) throw this.failure
+          await this.more()
         }
       }
     } finally {
@@ -325,9 +323,7 @@ export class MapWatch {
     try {
       await this.ports.changes(this.last.version, ({ through, isComplete, changes }) => {
         const isWhole = isComplete && !this.isFromEarlierMap
-        const { last } = this
-        let again = 0
-        const missed = isWhole ? changes.filter(([, version]) => version !== last.version || ++again > last.ordinal) : []
+        const missed = isWhole ? changesAfter(this.last, changes) : []
         this.waiting = [...missed, ...this.waiting.filter(([, version]) => version > through)]
 
         this.isFromEarlierMap = false
@@ -381,6 +377,17 @@ function startOf(from: LogIndex | ChangePosition | undefined, created: LogIndex)
 /** The position after all changes of a version. */
 function positionAfter(version: LogIndex): ChangePosition {
   return { version, ordinal: Infinity }
+}
+
+/** Leaves out the changes up to `last`, from a list that starts at its version. */
+function changesAfter(last: ChangePosition, changes: readonly PublishedChange[]): PublishedChange[] {
+  let ordinal = 0
+  return changes.filter(([, version]) => {
+    if (version !== last.version) return true
+
+    ordinal += 1
+    return ordinal > last.ordinal
+  })
 }
 
 /**

@@ -54,11 +54,14 @@ export function setView<T>(parts: TransactionParts, encode: (value: T) => Uint8A
       return own === undefined ? parts.read(new Has(key)) : !(own instanceof Delete)
     },
     size: async () => {
-      const changes = Array.from(
-        parts.written,
-        async ([key, own]) => Number(!(own instanceof Delete)) - Number(await parts.read(new Has(String(key)))),
-      )
-      return (await Promise.all([parts.read(new Size()), ...changes])).reduce((sum, count) => sum + count)
+      const changes = Array.from(parts.written, async ([key, own]) => {
+        const willExist = !(own instanceof Delete)
+        const exists = await parts.read(new Has(String(key)))
+        return Number(willExist) - Number(exists)
+      })
+
+      const counts = await Promise.all([parts.read(new Size()), ...changes])
+      return counts.reduce((sum, count) => sum + count)
     },
     add: (value, options) => {
       const key = opaqueText(encode(value))

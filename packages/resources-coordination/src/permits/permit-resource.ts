@@ -94,13 +94,16 @@ export abstract class PermitResource extends CoordinationResource {
         ask: async (limits) => {
           asked += 1
           const acquire = new Acquire({ request, permits, wait: wait === 'forever' ? -1 : wait, data: options.data ?? this.key })
-          const answer = await (options.retries === true
-            ? this.submitWithRetry(acquire, () => !isJudged && options.signal?.aborted !== true)
-            : this.submit(acquire, limits))
+          const submitted =
+            options.retries === true
+              ? this.submitWithRetry(acquire, () => !isJudged && options.signal?.aborted !== true)
+              : this.submit(acquire, limits)
+          const answer = await submitted
           options.onRegistered?.()
 
           if (answer === undefined) return { value: undefined }
-          return answer % 2 === 1 ? { value: (answer - 1) / 2 } : undefined
+          const isHeld = answer % 2 === 1
+          return isHeld ? { value: (answer - 1) / 2 } : undefined
         },
         isPending: () => this.submitWithRetry(new IsPending(request)),
         withdraw: () => this.submitRelease(new Release(request)),
@@ -119,28 +122,28 @@ export abstract class PermitResource extends CoordinationResource {
 
   private heldBy(token: LogIndex, request: number): LeasedLockHandle {
     const { lease } = this
-    if (lease.isValid()) {
-      const onLeaseEnd = (callback: () => void): Listener => this.onLeaseEnd(callback)
-      const handle = new LeasedLockHandle({
-        granted: token,
-        lease,
-        required: { resource: this, query: new IsPending(request), answer: true },
-        onLeaseEnd,
-        sendRelease: (how) => this.submitRelease(new Release(request), how),
-      })
-
-      // Unlike `onEvent`, this is not called for the grants of other requests, of which a client may hold thousands.
-      const deletions = this['~context'].onAnswer(request, (event) => {
-        if (deletion.match(event) !== undefined) handle.lose(new LockLostError(`'${this.path}' was deleted`))
-      })
-      // A gap means that events were lost, possibly the resource's deletion event. So ask the cluster if the lock is still held.
-      const gaps = this.onGap(() => this.confirm(handle, request))
-      handle.closeAtEnd(deletions, gaps)
-      return handle
+    if (!lease.isValid()) {
+      this.submitRelease(new Release(request)).catch(() => undefined)
+      throw new LockLostError('the session may have ended before the grant arrived', { outcome: 'unknown' })
     }
 
-    this.submitRelease(new Release(request)).catch(() => undefined)
-    throw new LockLostError('the session may have ended before the grant arrived', { outcome: 'unknown' })
+    const onLeaseEnd = (callback: () => void): Listener => this.onLeaseEnd(callback)
+    const handle = new LeasedLockHandle({
+      granted: token,
+      lease,
+      required: { resource: this, query: new IsPending(request), answer: true },
+      onLeaseEnd,
+      sendRelease: (how) => this.submitRelease(new Release(request), how),
+    })
+
+    // Unlike `onEvent`, this is not called for the grants of other requests, of which a client may hold thousands.
+    const deletions = this['~context'].onAnswer(request, (event) => {
+      if (deletion.match(event) !== undefined) handle.lose(new LockLostError(`'${this.path}' was deleted`))
+    })
+    // A gap means that events were lost, possibly the resource's deletion event. So ask the cluster if the lock is still held.
+    const gaps = this.onGap(() => this.confirm(handle, request))
+    handle.closeAtEnd(deletions, gaps)
+    return handle
   }
 
   private confirm(handle: LeasedLockHandle, request: number): void {

@@ -103,11 +103,11 @@ export class LocalRateLimit implements RateLimit {
     const { cost = 1, ...callOptions } = options
     checkInteger('cost', cost, 1, this.max)
 
-    return (
-      this.keys.get(key)?.decide(cost)
-      // All callers share the requests, timers and listeners of a wait, so these must not keep this caller's async context.
-      ?? this.host.withinLimit(callOptions, ({ signal }) => withoutAsyncContext(() => this.wait(key, cost, signal)))
-    )
+    const decided = this.keys.get(key)?.decide(cost)
+    if (decided !== undefined) return decided
+
+    // All callers share the requests, timers and listeners of a wait, so these must not keep this caller's async context.
+    return this.host.withinLimit(callOptions, ({ signal }) => withoutAsyncContext(() => this.wait(key, cost, signal)))
   }
 
   async reset(key: string, options?: CallOptions): Promise<void> {
@@ -164,14 +164,17 @@ export class LocalRateLimit implements RateLimit {
   private dropOldest(count: number): void {
     let dropped = 0
     for (const key of this.keys.keys()) {
-      if (dropped++ === count) return
+      if (dropped === count) return
       this.drop(key)
+      dropped += 1
     }
   }
 
   private drop(key: string): void {
     this.keys.get(key)?.drop()
     this.keys.delete(key)
-    if (this.keys.size === 0) for (const listener of this.listeners.splice(0)) listener.close()
+    if (this.keys.size > 0) return
+
+    for (const listener of this.listeners.splice(0)) listener.close()
   }
 }

@@ -34,7 +34,11 @@ export function remainingOf(slots: readonly Slot[], max: number): number {
 /** The time at which `tokens` of the used tokens are available again. The slots must hold at least that many. */
 export function timeOfReturn(slots: readonly Slot[], tokens: number): number {
   let returned = 0
-  return slots.find((slot) => (returned += slot[1]) >= tokens)![0]
+  const lastNeeded = slots.find(([, count]) => {
+    returned += count
+    return returned >= tokens
+  })
+  return lastNeeded![0]
 }
 
 /** The time at which all tokens are available again; 0 if none is in use. */
@@ -49,6 +53,10 @@ export function withTokens(slots: readonly Slot[], backAt: number, tokens: numbe
   all.sort(([a], [b]) => a - b)
 
   // Merge the earliest slot into the second. Its tokens become available later than necessary, which cannot exceed the limit.
-  if (all.length > maxSlots) all.splice(0, 2, [all[1]![0], all[0]![1] + all[1]![1]])
+  if (all.length > maxSlots) {
+    const [, firstTokens] = all[0]!
+    const [secondBackAt, secondTokens] = all[1]!
+    all.splice(0, 2, [secondBackAt, firstTokens + secondTokens])
+  }
   return all
 }

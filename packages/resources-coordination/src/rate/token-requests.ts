@@ -79,7 +79,8 @@ export class TokenRequests {
     this.onUnreachable = options.onUnreachable ?? 'local'
     this.unreachableTimeout = options.unreachableTimeout ?? 1_000
     this.localCounter = new LocalCounter(options)
-    this.life = this.minLife = Math.min(Math.floor(options.duration / 100), maxUsualLife)
+    this.minLife = Math.min(Math.floor(options.duration / 100), maxUsualLife)
+    this.life = this.minLife
   }
 
   /** Requests a block. */
@@ -121,7 +122,9 @@ export class TokenRequests {
     const { context } = this
     const half = this.unreachableTimeout / 2
     return new Promise((resolve, reject) => {
-      let timer = context.after(half, () => void (timer = context.after(half, () => resolve(undefined))))
+      let timer = context.after(half, () => {
+        timer = context.after(half, () => resolve(undefined))
+      })
       void response.then(resolve, reject).finally(() => timer.cancel())
     })
   }
