@@ -144,7 +144,7 @@ function originOf({ members, sources, dataDir, stored }: Settings, path: string,
  * @throws {CommandFailure} if the secret file cannot be read.
  */
 export function connectionSettings({ members, dataDir, clusterId, client, secretFile }: ConnectionOptions): GivenSettings {
-  const secret = secretFile === undefined ? undefined : textOf(secretFile).trimEnd()
+  const secret = secretFile === undefined ? undefined : readText(secretFile).trimEnd()
   return definedOptions({ members, dataDir, clusterId, client, secret }) as GivenSettings
 }
 
@@ -156,15 +156,15 @@ export function tlsOptions({
   tlsServername,
 }: ConnectionOptions): NonNullable<TcpTransportOptions['tls']> {
   return {
-    ...(tlsCa === undefined ? {} : { ca: textOf(tlsCa) }),
-    ...(tlsCert === undefined ? {} : { cert: textOf(tlsCert) }),
-    ...(tlsKey === undefined ? {} : { key: textOf(tlsKey) }),
+    ...(tlsCa === undefined ? {} : { ca: readText(tlsCa) }),
+    ...(tlsCert === undefined ? {} : { cert: readText(tlsCert) }),
+    ...(tlsKey === undefined ? {} : { key: readText(tlsKey) }),
     ...(tlsServername === undefined ? {} : { servername: tlsServername }),
   }
 }
 
 /** @throws {CommandFailure} if the file cannot be read. */
-export function textOf(file: string): string {
+export function readText(file: string): string {
   try {
     return readFileSync(file, 'utf8')
   } catch (error) {

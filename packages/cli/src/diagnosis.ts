@@ -110,10 +110,10 @@ function noCluster(asked: readonly MemberReportResult[]): ClusterStatus {
     term: 0,
     summary: `Nothing is responding at ${asked.map(({ address }) => formatAddress(address)).join(', ')}.`,
     members: asked.map(({ address }) => unanswered(address, undefined, false)),
-    problems: asked.map(({ error }, at) => ({
+    problems: asked.map(({ error }, index) => ({
       code: 'COPYCAT_TRANSPORT_CONNECT_FAILED',
       message: error!.message,
-      ...(at === asked.length - 1 && { advice }),
+      ...(index === asked.length - 1 && { advice }),
     })),
   }
 }

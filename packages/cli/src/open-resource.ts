@@ -7,11 +7,11 @@ import { CommandFailure } from './failure.ts'
  */
 export async function openResource<R extends Resource>(copycat: Copycat, path: string, type: ResourceType<R>): Promise<R> {
   const resource = await copycat.get(path, type)
-  if (resource === undefined) missing(path)
+  if (resource === undefined) throwMissing(path)
   return resource
 }
 
 /** @throws {CommandFailure} always. */
-export function missing(path: string): never {
+export function throwMissing(path: string): never {
   throw new CommandFailure(`${path} does not exist. Run \`copycat resources\` to see what does.`)
 }

@@ -14,12 +14,12 @@ export function table(head: readonly string[], rows: readonly (readonly (string 
   const texts = [head, ...rows].map((row) => row.map((text) => escapeControls(String(text))))
 
   // No spread into `Math.max`: very many rows would overflow the stack.
-  const widths = head.map((_, at) => texts.reduce((widest, row) => Math.max(widest, row[at]!.length), 0))
-  const isNumeric = head.map((_, at) => rows.length > 0 && rows.every((row) => quantity.test(String(row[at]))))
+  const widths = head.map((_, column) => texts.reduce((widest, row) => Math.max(widest, row[column]!.length), 0))
+  const isNumeric = head.map((_, column) => rows.length > 0 && rows.every((row) => quantity.test(String(row[column]))))
   if (columns !== undefined) shrink(widths, isNumeric, columns)
 
   return texts
-    .map((row) => row.map((text, at) => cell(text, widths[at]!, isNumeric[at]!)).join(gap))
+    .map((row) => row.map((text, column) => cell(text, widths[column]!, isNumeric[column]!)).join(gap))
     .map((line) => `${line.trimEnd()}\n`)
     .join('')
 }
@@ -28,7 +28,7 @@ export function table(head: readonly string[], rows: readonly (readonly (string 
 function shrink(widths: number[], isNumeric: readonly boolean[], columns: number): void {
   const available = columns - gap.length * (widths.length - 1)
   for (let excess = widths.reduce((sum, width) => sum + width, 0) - available; excess > 0; excess--) {
-    const ofTexts = widths.map((width, at) => (isNumeric[at] === true ? 0 : width))
+    const ofTexts = widths.map((width, column) => (isNumeric[column] === true ? 0 : width))
     const widest = ofTexts.indexOf(Math.max(...ofTexts))
     if (ofTexts[widest]! <= minColumn) return
     widths[widest]! -= 1

@@ -181,12 +181,12 @@ export class AdminClient extends ClusterAdmin implements AsyncDisposable {
       const next = this.addresses.filter((address) => !asked.has(formatAddress(address)))
       if (next.length === 0) return Promise.all(asked.values())
 
-      for (const address of next) asked.set(formatAddress(address), this.reportOf(address, dialTimeout))
+      for (const address of next) asked.set(formatAddress(address), this.fetchReport(address, dialTimeout))
       await Promise.all(asked.values())
     }
   }
 
-  private async reportOf(address: Address, dialTimeout?: number): Promise<MemberReportResult> {
+  private async fetchReport(address: Address, dialTimeout?: number): Promise<MemberReportResult> {
     try {
       await this.connect(address, dialTimeout)
       const report = (await this.request(address, 'report', [], this.timeout)) as MemberReport

@@ -71,17 +71,17 @@ export class ClientCore {
     const { context, logger } = this.options
     this.senderOptions = { ...byteLimits, ...this.options, budget: new RetryBudget(context) }
     this.senderEvents = {
-      settling: () => this.current?.assess(),
-      answered: (sentAt, appliedIndex) => {
-        this.queries.wasAnswered(appliedIndex)
-        this.sessionManager.renewed(sentAt)
+      onSettling: () => this.current?.assess(),
+      onAnswered: (sentAt, appliedIndex) => {
+        this.queries.recordAnswered(appliedIndex)
+        this.sessionManager.recordRenewal(sentAt)
       },
-      commandsSent: () => this.queries.commandsSent(),
-      progressed: () => this.connection.progressed(),
+      onCommandsSent: () => this.queries.handleCommandsSent(),
+      onProgress: () => this.connection.recordProgress(),
       mustWait: (eventIndex) => this.receiver.mustWait(eventIndex),
       hold: (eventIndex, settle) => this.receiver.hold(eventIndex, settle),
-      interrupted: (connection, error) => this.connection.retry(connection, error),
-      lost: (error) => this.expire(error),
+      onInterrupted: (connection, error) => this.connection.retry(connection, error),
+      onSessionLost: (error) => this.expire(error),
     }
 
     this.limits = {
@@ -104,25 +104,25 @@ export class ClientCore {
     this.commands = new CommandSender(this.senderOptions, this.senderEvents)
     this.queries = new QuerySender(this.senderOptions, this.senderEvents, this.commands)
     this.receiver = new EventReceiver(this.options, {
-      delivering: (index) => this.queries.saw(index),
+      onDelivering: (index) => this.queries.recordSeen(index),
       isAwaitingAnswers: () => this.commands.isAwaitingAnswers || this.queries.isAwaitingAnswers,
       rebind: () => void this.sessionManager.renewNow(true),
       leave: () => this.serving?.close(),
       acknowledge: () => void this.sessionManager.renewNow(false),
-      ended: (error) => this.expire(error),
+      onEnded: (error) => this.expire(error),
     })
 
     this.connection = new ClusterConnection(this.options, {
       handshake: (connection) => this.handshake(connection),
-      ready: (connection) => this.resume(connection),
-      lost: () => this.pause(),
+      onReady: (connection) => this.resume(connection),
+      onLost: () => this.pause(),
     })
     this.sessionManager = new SessionManager(this.options, this.connection, this.receiver, {
       isStopping: () => this.isStopping,
       serving: () => this.serving,
       acknowledgedSequence: () => this.commands.acknowledgedSequence,
-      recovered: (previous, session) => this.recovered(previous.view, session.view),
-      expired: (error) => this.expire(error),
+      onRecovered: (previous, session) => this.handleRecovery(previous.view, session.view),
+      onExpired: (error) => this.expire(error),
     })
   }
 
@@ -387,7 +387,7 @@ export class ClientCore {
     else await this.sessionManager.renew(connection, true)
   }
 
-  private recovered(previous: RaftSession, session: RaftSession): void {
+  private handleRecovery(previous: RaftSession, session: RaftSession): void {
     cover('raft-client.recovered')
     this.recoveries.notify({ previous, session, missed: { after: this.queries.seen, through: session.id } })
     this.options.context.nextTurn(() => this.receiver.resume())

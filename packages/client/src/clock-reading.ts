@@ -11,6 +11,6 @@ export interface ClockReading {
   readonly wall: number
 }
 
-export function instantOf(context: Pick<Context, 'monotonic' | 'wall'>): ClockReading {
+export function readClocks(context: Pick<Context, 'monotonic' | 'wall'>): ClockReading {
   return { monotonic: context.monotonic(), wall: context.wall() }
 }

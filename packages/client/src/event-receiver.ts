@@ -22,7 +22,7 @@ export interface EventReceiverOptions {
 /** What an {@link EventReceiver} asks of its client. */
 export interface EventReceiverPorts {
   /** Called before the application receives the events of the log entry at `index`, or a gap notification for them. */
-  delivering(index: LogIndex): void
+  onDelivering(index: LogIndex): void
   /** Whether a request is in flight. Its response may have to be delivered before the events that arrive now. */
   isAwaitingAnswers(): boolean
   /** Events were skipped on this connection: bind the session again, so that the server resends from the last received one. */
@@ -32,7 +32,7 @@ export interface EventReceiverPorts {
   /** Many events are delivered and not acknowledged: send a keep-alive. */
   acknowledge(): void
   /** The cluster has ended the session. */
-  ended(error: CopycatError): void
+  onEnded(error: CopycatError): void
 }
 
 /** A response that is held back until the events that precede it in the log are delivered. */
@@ -190,22 +190,22 @@ export class EventReceiver {
 
   /**
    * Receives events over this connection.
-   * @param malformed called with the error when a message cannot be decoded.
+   * @param onMalformed called with the error when a message cannot be decoded.
    */
-  listen(connection: Connection, malformed: (error: unknown) => void): void {
+  listen(connection: Connection, onMalformed: (error: unknown) => void): void {
     const handle = (type: number, handler: (bytes: Uint8Array) => void): void =>
       connection.handle(type, (bytes) => {
         try {
           handler(bytes)
         } catch (error) {
-          malformed(error)
+          onMalformed(error)
         }
       })
 
     handle(MessageType.events, (bytes) => this.receive(bytes))
     handle(MessageType.sessionEnded, (bytes) => {
       const { session, error } = decodeSessionEnded(bytes)
-      if (session === this.session) this.ports.ended(error)
+      if (session === this.session) this.ports.onEnded(error)
     })
   }
 
@@ -231,7 +231,7 @@ export class EventReceiver {
   }
 
   /** A keep-alive is about to acknowledge every event up to `index`. */
-  acknowledging(index: LogIndex): void {
+  markAcknowledged(index: LogIndex): void {
     this.acknowledged = index
     this.acknowledgedAt = this.options.context.monotonic()
     this.unacknowledged = 0
@@ -239,7 +239,7 @@ export class EventReceiver {
   }
 
   /** Called when a keep-alive that acknowledged events has failed, so that the next one acknowledges them again. */
-  acknowledgingFailed(): void {
+  resetAcknowledged(): void {
     this.acknowledged = 0
   }
 
@@ -326,7 +326,7 @@ export class EventReceiver {
     if (batch === undefined || this.isPaused) return
 
     const event = batch.events[this.eventsDone]
-    this.ports.delivering(batch.index)
+    this.ports.onDelivering(batch.index)
     if (event === undefined) {
       cover('event-receiver.gap')
       this.gapListeners.notify()

@@ -9,7 +9,7 @@ import {
 import type { Connection } from '@copycat/transport'
 import { type Context, type Listener, listenerOf, type Timer } from '@copycat/utils'
 import { buggify, cover } from '@copycat/utils/instruments'
-import { type ClockReading, instantOf } from './clock-reading.ts'
+import { type ClockReading, readClocks } from './clock-reading.ts'
 
 /** An acknowledged keep-alive. */
 export interface Renewal {
@@ -28,7 +28,7 @@ export async function renewSession(
   timeout: number,
   context: Context,
 ): Promise<Renewal> {
-  const sentAt = instantOf(context)
+  const sentAt = readClocks(context)
   const response = await connection.request(MessageType.keepAlive, [encodeKeepAliveRequest(request)], { timeout })
   return { answer: decodeKeepAliveResponse(decodeResponse(response)), sentAt }
 }
@@ -96,13 +96,13 @@ export class KeepAlive {
 
     this.timerAt = this.dueAt
     this.timer = this.context.timer(this.timerAt, () => {
-      if (this.ports.age() >= this.interval || this.ports.hasUnacknowledged() || buggify('keep-alive.early')) this.now()
+      if (this.ports.age() >= this.interval || this.ports.hasUnacknowledged() || buggify('keep-alive.early')) this.sendNow()
       this.start()
     })
   }
 
   /** Sends a keep-alive now, unless one is in flight. */
-  now(): void {
+  sendNow(): void {
     if (this.isStopped || this.isSending) return
 
     cover('keep-alive.sent')

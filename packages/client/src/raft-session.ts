@@ -10,7 +10,7 @@ import {
 } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
 import { SessionSuspendedError } from './errors.ts'
-import { type ClockReading, instantOf } from './clock-reading.ts'
+import { type ClockReading, readClocks } from './clock-reading.ts'
 import { SessionLease } from './session-lease.ts'
 
 /**
@@ -259,7 +259,7 @@ export class SessionTracker implements RaftSessionSource {
    * machine is suspended, so the wall clock is compared too.
    */
   private suspensionReason(): string | undefined {
-    const now = instantOf(this.context)
+    const now = readClocks(this.context)
     if (now.monotonic >= this.validUntil) return 'it was not renewed in time'
 
     const jump = now.wall - this.renewedAt.wall - (now.monotonic - this.renewedAt.monotonic)

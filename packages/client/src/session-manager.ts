@@ -12,7 +12,7 @@ import { listenerLogger } from '@copycat/utils/internal'
 import { SessionTracker, type SessionState } from './raft-session.ts'
 import type { ClusterConnection } from './connection/cluster-connection.ts'
 import type { EventReceiver } from './event-receiver.ts'
-import { type ClockReading, instantOf } from './clock-reading.ts'
+import { type ClockReading, readClocks } from './clock-reading.ts'
 import { KeepAlive, keepAliveIntervalOf, renewSession } from './keep-alive.ts'
 import type { ResolvedRaftClientOptions } from './options.ts'
 import { type ClientStall, StallWatch } from './stall-watch.ts'
@@ -26,9 +26,9 @@ export interface SessionManagerPorts {
   /** Every result up to this sequence number has reached the application. */
   acknowledgedSequence(): number
   /** `session` was registered to replace `previous`, which had ended. */
-  recovered(previous: SessionTracker, session: SessionTracker): void
+  onRecovered(previous: SessionTracker, session: SessionTracker): void
   /** The cluster has ended the session. */
-  expired(error: CopycatError): void
+  onExpired(error: CopycatError): void
 }
 
 /** The event loop is checked for stalls at most this often, in milliseconds. */
@@ -72,12 +72,12 @@ export class SessionManager {
     this.stalls = new Listeners(listenerLogger(logger, context))
     this.states = new Listeners(listenerLogger(logger, context))
     this.states.add((state) => {
-      if (state === 'SUSPENDED') this.keepAlive?.now()
+      if (state === 'SUSPENDED') this.keepAlive?.sendNow()
     })
 
     // Rare checks are enough, and cheaper with thousands of clients.
     const stallInterval = Math.max(minStallInterval, stallThreshold / 4)
-    this.stallWatch = new StallWatch(context, stallInterval, stallThreshold, (milliseconds) => this.stalled(milliseconds))
+    this.stallWatch = new StallWatch(context, stallInterval, stallThreshold, (milliseconds) => this.reportStall(milliseconds))
 
     this.nextKey = this.newKey()
   }
@@ -98,7 +98,7 @@ export class SessionManager {
   async register(connection: Connection): Promise<void> {
     const { context, requestTimeout, sessionTimeout, stallThreshold, serializer } = this.options
     const previous = this.current
-    const sentAt = instantOf(context)
+    const sentAt = readClocks(context)
     const key = this.nextKey
     const request = encodeRegisterRequest({
       key,
@@ -138,7 +138,7 @@ export class SessionManager {
     this.receiver.start(response.session, this.responseTimeoutFor(session))
     if (previous === undefined) return
 
-    this.ports.recovered(previous, session)
+    this.ports.onRecovered(previous, session)
     // If the process was paused while the response was in flight, the session is already suspended and the listeners know it.
     if (session.isValid) this.states.notify('CONNECTED')
   }
@@ -163,17 +163,17 @@ export class SessionManager {
       key: this.key,
     }
 
-    receiver.acknowledging(eventIndex)
+    receiver.markAcknowledged(eventIndex)
     try {
       const { answer, sentAt } = await renewSession(connection, request, this.responseTimeoutFor(session, !binds), context)
       this.connection.learn(answer)
       if (session !== this.current) return
 
-      this.renewed(sentAt)
+      this.recordRenewal(sentAt)
       receiver.expect(answer.eventIndex)
     } catch (error) {
-      receiver.acknowledgingFailed()
-      if (CopycatError.is(error, 'COPYCAT_SESSION_EXPIRED') && session === this.current) this.ports.expired(error)
+      receiver.resetAcknowledged()
+      if (CopycatError.is(error, 'COPYCAT_SESSION_EXPIRED') && session === this.current) this.ports.onExpired(error)
       throw error
     }
   }
@@ -191,8 +191,8 @@ export class SessionManager {
   }
 
   /** The cluster has acknowledged something that was first sent at `sentAt`. */
-  renewed(sentAt: ClockReading): void {
-    this.connection.progressed()
+  recordRenewal(sentAt: ClockReading): void {
+    this.connection.recordProgress()
     this.current?.renew(sentAt)
   }
 
@@ -231,7 +231,7 @@ export class SessionManager {
     return this.options.context.random('session-key').bytes(sessionKeyBytes)
   }
 
-  private stalled(milliseconds: number): void {
+  private reportStall(milliseconds: number): void {
     const { current } = this
     if (current === undefined || current.hasEnded) return
 

@@ -20,7 +20,7 @@ export class StallWatch {
   private readonly context: Context
   private readonly threshold: number
   private readonly interval: number
-  private readonly stalled: (milliseconds: number) => void
+  private readonly onStall: (milliseconds: number) => void
   private timer: Timer | undefined
   private tickedAt: number
   private reportedAt = -Infinity
@@ -30,13 +30,13 @@ export class StallWatch {
   /**
    * @param interval milliseconds between two checks.
    * @param threshold shortest stall in milliseconds that is reported.
-   * @param stalled called with the longest stall since the last report, at most once a second.
+   * @param onStall called with the longest stall since the last report, at most once a second.
    */
-  constructor(context: Context, interval: number, threshold: number, stalled: (milliseconds: number) => void) {
+  constructor(context: Context, interval: number, threshold: number, onStall: (milliseconds: number) => void) {
     this.context = context
     this.interval = interval
     this.threshold = threshold
-    this.stalled = stalled
+    this.onStall = onStall
     this.tickedAt = context.monotonic()
   }
 
@@ -62,7 +62,7 @@ export class StallWatch {
       const { longest } = this
       this.longest = 0
       this.reportedAt = now
-      this.stalled(longest)
+      this.onStall(longest)
     })
   }
 }

@@ -44,12 +44,12 @@ class Bench {
         isAwaitingAnswers: () => this.isAwaitingAnswers,
         rebind: () => void this.heard.push('rebind'),
         leave: () => void this.heard.push('leave'),
-        delivering: () => {},
+        onDelivering: () => {},
         acknowledge: () => {
           this.heard.push('acknowledge')
-          this.receiver.acknowledging(this.receiver.eventIndex)
+          this.receiver.markAcknowledged(this.receiver.eventIndex)
         },
-        ended: (error) => void this.heard.push(error.message),
+        onEnded: (error) => void this.heard.push(error.message),
       },
     )
     const connection = { handle: (type: number, handler: MessageHandler) => void this.handlers.set(type, handler) } as Connection

@@ -7,7 +7,7 @@ const waiting = (): { operation: PendingOperation; settled: () => unknown } => {
   let settled: unknown
   const settle = (value: unknown): void => void (settled = value)
   const operation = new PendingOperation(() => 'answered', settle, settle)
-  operation.queue = { withdrawn: () => undefined }
+  operation.queue = { onWithdrawn: () => undefined }
   return { operation, settled: () => settled }
 }
 
@@ -41,12 +41,12 @@ describe('QueueLimit', () => {
     const { limit, at, admits } = open()
     for (let time = 0; time <= 5_000; time += 100) {
       at(time)
-      limit.answered(1, 0)
+      limit.recordAnswers(1, 0)
     }
     expect(most(admits)).toBe(1_000)
-    limit.answered(1, 1)
+    limit.recordAnswers(1, 1)
     at(5_400)
-    limit.answered(1, 1)
+    limit.recordAnswers(1, 1)
     expect(most(admits)).toBe(1_000)
   })
 
@@ -56,9 +56,9 @@ describe('QueueLimit', () => {
     ['never less than a quarter of maxInFlight', 1, 10],
   ])('is, while others wait, %s', (_, perHalfSecond, expected) => {
     const { limit, at, admits } = open()
-    limit.answered(1, 1)
+    limit.recordAnswers(1, 1)
     at(500)
-    limit.answered(perHalfSecond, 1)
+    limit.recordAnswers(perHalfSecond, 1)
     expect(most(admits)).toBe(expected)
   })
 
@@ -66,18 +66,18 @@ describe('QueueLimit', () => {
     const { limit, at, admits } = open()
     const busy = (from: number): void => {
       at(from)
-      limit.answered(1, 1)
+      limit.recordAnswers(1, 1)
       at(from + 1_000)
-      limit.answered(100, 1)
+      limit.recordAnswers(100, 1)
     }
     busy(0)
     expect(most(admits)).toBe(200)
     for (const time of [2_000, 3_000]) {
       at(time)
-      limit.answered(50, 1)
+      limit.recordAnswers(50, 1)
     }
     expect(most(admits)).toBe(100)
-    limit.answered(50, 0)
+    limit.recordAnswers(50, 0)
     expect(most(admits)).toBe(1_000)
     busy(3_000)
     limit.reset()
@@ -86,9 +86,9 @@ describe('QueueLimit', () => {
 
   it('is maxQueueSize again when all waiting operations were cancelled', () => {
     const { limit, at, admits } = open()
-    limit.answered(1, 1)
+    limit.recordAnswers(1, 1)
     at(500)
-    limit.answered(1, 1)
+    limit.recordAnswers(1, 1)
     expect(most(admits)).toBe(10)
     expect(admits(0)).toBe(true)
     expect(most(admits)).toBe(1_000)
@@ -96,7 +96,7 @@ describe('QueueLimit', () => {
 
   it('does not fall after a single pause of the server', () => {
     const { limit, at, admits } = open()
-    limit.answered(1, 1)
+    limit.recordAnswers(1, 1)
     for (const [time, count, expected] of [
       [500, 100, 400],
       [2_000, 1, 400],
@@ -105,7 +105,7 @@ describe('QueueLimit', () => {
       [5_500, 1, 10],
     ] as const) {
       at(time)
-      limit.answered(count, 1)
+      limit.recordAnswers(count, 1)
       expect(most(admits)).toBe(expected)
     }
   })
@@ -124,9 +124,9 @@ describe('QueueLimit', () => {
         limit.admit(one.operation, from + position, 0)
         return one
       }
-    limit.answered(1, 1)
+    limit.recordAnswers(1, 1)
     at(1_000)
-    limit.answered(100, 200)
+    limit.recordAnswers(100, 200)
     const before = Array.from({ length: 2 }, take(198))
     limit.reset()
     return { ...fixture, before, since: Array.from({ length: 10 }, take(200)) }
@@ -138,9 +138,9 @@ describe('QueueLimit', () => {
     // One was cancelled, and one was sent.
     since[1]!.operation.reject(new Error('given up'))
     since[2]!.operation.queue = undefined
-    limit.answered(1, 210)
+    limit.recordAnswers(1, 210)
     at(2_000)
-    limit.answered(103, 209)
+    limit.recordAnswers(103, 209)
     const refused = expect.objectContaining({ code: 'COPYCAT_OVERLOADED', outcome: 'not-applied' }) as unknown
     expect(since.map(({ settled }) => settled())).toEqual([
       refused,
@@ -153,26 +153,26 @@ describe('QueueLimit', () => {
     expect(before.map(({ settled }) => settled())).toEqual([undefined, undefined])
     // The next server is known by now: the others keep their places.
     at(3_000)
-    limit.answered(1, 205)
+    limit.recordAnswers(1, 205)
     expect(since.filter(({ settled }) => settled() !== undefined)).toHaveLength(4)
   })
 
   it.each([
-    ['the next server is fast enough', (limit: QueueLimit) => limit.answered(110, 210)],
+    ['the next server is fast enough', (limit: QueueLimit) => limit.recordAnswers(110, 210)],
     [
       'nothing waited meanwhile',
       (limit: QueueLimit) => {
-        limit.answered(1, 0)
-        limit.answered(1, 210)
+        limit.recordAnswers(1, 0)
+        limit.recordAnswers(1, 210)
       },
     ],
   ])('refuses none of them when %s', (_, answer) => {
     const { limit, at, since } = lost()
-    limit.answered(1, 210)
+    limit.recordAnswers(1, 210)
     at(2_000)
     answer(limit)
     at(3_000)
-    limit.answered(1, 210)
+    limit.recordAnswers(1, 210)
     expect(since.map(({ settled }) => settled())).toEqual(since.map(() => undefined))
   })
 
@@ -194,9 +194,9 @@ describe('QueueLimit', () => {
       limit.admit(one.operation, position, 0)
       return one
     })
-    limit.answered(1, 500)
+    limit.recordAnswers(1, 500)
     at(2_000)
-    limit.answered(10, 490)
+    limit.recordAnswers(10, 490)
     expect(burst.filter(({ settled }) => settled() !== undefined)).toEqual([])
   })
 })

@@ -13,10 +13,10 @@ const open = (): { window: SendWindow; at: (time: number) => void; places: () =>
   const places = (): number => {
     let count = 0
     while (window.admits(1, 1)) {
-      window.sent(1, 1)
+      window.occupy(1, 1)
       count += 1
     }
-    window.ended(count, count)
+    window.release(count, count)
     return count
   }
   return { window, places, at: (time) => void (now = time) }
@@ -27,7 +27,7 @@ describe('SendWindow', () => {
     const { window, places } = open()
     const sizes = Array.from({ length: 60 }, () => {
       const size = places()
-      window.answered(0)
+      window.recordAnswer(0)
       return size
     })
     expect(sizes.slice(0, 3)).toEqual([256, 272, 288])
@@ -36,17 +36,17 @@ describe('SendWindow', () => {
 
   it('does not change while it is not full', () => {
     const { window, places } = open()
-    for (let answer = 0; answer < 100; answer++) window.answered(0)
+    for (let answer = 0; answer < 100; answer++) window.recordAnswer(0)
     expect(places()).toBe(256)
   })
 
   it('halves when an answer is late, once for all frames that were sent before', () => {
     const { window, at, places } = open()
     at(2_501)
-    for (let answer = 0; answer < 100; answer++) window.answered(0)
+    for (let answer = 0; answer < 100; answer++) window.recordAnswer(0)
     expect(places()).toBe(128)
     at(5_100)
-    window.answered(2_502)
+    window.recordAnswer(2_502)
     expect(places()).toBe(64)
   })
 
@@ -54,14 +54,14 @@ describe('SendWindow', () => {
     const { window, at, places } = open()
     for (let step = 0; step < 60; step++) {
       places()
-      if (from === 'larger') window.answered(0)
+      if (from === 'larger') window.recordAnswer(0)
       else window.close()
     }
 
     for (let sentAt = 0; sentAt < 900_000; sentAt += 3_000) {
       places()
       at(sentAt + 2_000)
-      window.answered(sentAt)
+      window.recordAnswer(sentAt)
     }
     expect(places()).toBe(256)
   })
@@ -73,7 +73,7 @@ describe('SendWindow', () => {
     at(2_000)
     for (let sentAt = 1; sentAt < 100; sentAt++) {
       places()
-      window.answered(sentAt)
+      window.recordAnswer(sentAt)
     }
     expect(places()).toBe(128 + 16)
   })
@@ -82,13 +82,13 @@ describe('SendWindow', () => {
     const { window } = open()
     for (let time = 0; time < 100; time++) window.close()
     expect(window.admits(10_000, 1e9)).toBe(true)
-    window.sent(1, 1)
+    window.occupy(1, 1)
     expect([window.admits(3, 3), window.admits(4, 4)]).toEqual([true, false])
   })
 
   it('counts bytes too', () => {
     const { window } = open()
-    window.sent(1, 25_000)
+    window.occupy(1, 25_000)
     expect([window.admits(1, 600), window.admits(1, 601)]).toEqual([true, false])
   })
 })

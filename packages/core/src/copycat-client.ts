@@ -116,7 +116,7 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
     const problems: HealthProblem[] = []
     const failure = await this.resources
       .ping({ consistency: 'LINEARIZABLE', timeout: healthTimeout })
-      .then(() => undefined, errorOf)
+      .then(() => undefined, toError)
 
     const { session } = this
     // Date the problem from when the last acknowledged message was sent.
@@ -235,7 +235,7 @@ export class CopycatClient extends ForwardingCopycat implements Copycat {
   }
 }
 
-function errorOf(error: unknown): Error {
+function toError(error: unknown): Error {
   return error instanceof Error ? error : new Error(String(error))
 }
 

@@ -1,6 +1,6 @@
 import { Serializer } from '@copycat/serializer'
 import { checkCallback, checkOptions, type InstanceTest, type Logger, shareClass, warningLogger } from '@copycat/utils'
-import { limiterOf, withinLimit } from './waiting/call-limit.ts'
+import { createLimiter, withinLimit } from './waiting/call-limit.ts'
 import { type Creation, decodeCreation, decodeKeys, ManagerTag, writeForce } from './manager-operations.ts'
 import type { CallOptions, DeleteOptions, OperationClient, ReadOptions } from './operation-client.ts'
 import { callRules, deleteRules, readRules } from './option-rules.ts'
@@ -37,7 +37,7 @@ export class ResourceClient {
     this.client = client
     this.serializer = serializer
     this.events = new ResourceEvents(client, serializer, logger)
-    this.creator = new ResourceCreator(client, this.events, (path, options) => this.creationAt(path, options))
+    this.creator = new ResourceCreator(client, this.events, (path, options) => this.findCreation(path, options))
   }
 
   /**
@@ -63,7 +63,7 @@ export class ResourceClient {
   async typeOf(path: string, options?: ReadOptions): Promise<string | undefined> {
     checkOptions(options, readRules, 'typeOf(options)')
 
-    const creation = await namingCall('typeOf', path, this.creationAt(path, options))
+    const creation = await namingCall('typeOf', path, this.findCreation(path, options))
     return creation?.type
   }
 
@@ -71,8 +71,8 @@ export class ResourceClient {
     checkOptions(options, readRules, 'get(options)')
     checkResourceType(type, 'type')
 
-    const creation = await namingCall('get', path, this.creationAt(path, options))
-    return creation === undefined ? undefined : this.instance(path, type, idOf(creation, path, type))
+    const creation = await namingCall('get', path, this.findCreation(path, options))
+    return creation === undefined ? undefined : this.instantiate(path, type, idOf(creation, path, type))
   }
 
   async create<R extends Resource>(path: string, type: ResourceType<R>, options?: CallOptions): Promise<R> {
@@ -81,7 +81,7 @@ export class ResourceClient {
     checkResourceType(type, 'type')
 
     const id = await namingCall('create', path, this.creator.create(path, type, options ?? {}))
-    return this.instance(path, type, id)
+    return this.instantiate(path, type, id)
   }
 
   /** Resolves when the cluster has answered a linearizable read that touches no resource, and so needs no permission. */
@@ -111,7 +111,7 @@ export class ResourceClient {
     checkOptions(options, readRules, 'keys(options)')
 
     // The timeout is for all pages together.
-    const all = withinLimit(limiterOf(this.client, this.events), options ?? {}, async (limited) => {
+    const all = withinLimit(createLimiter(this.client, this.events), options ?? {}, async (limited) => {
       const keys: string[] = []
       for (;;) {
         const after = keys.at(-1) ?? ''
@@ -136,7 +136,7 @@ export class ResourceClient {
     return new TransactionCall(this.client, this.events, body, options ?? {}).run()
   }
 
-  private async creationAt(path: string, options: ReadOptions | undefined): Promise<Creation | undefined> {
+  private async findCreation(path: string, options: ReadOptions | undefined): Promise<Creation | undefined> {
     checkResourcePath(path)
     return this.client.submitQuery(
       (out) => out.writeUint8(ManagerTag.get).writeString(path),
@@ -146,7 +146,7 @@ export class ResourceClient {
     )
   }
 
-  private instance<R extends Resource>(path: string, type: ResourceType<R>, id: ResourceId | PendingCreation): R {
+  private instantiate<R extends Resource>(path: string, type: ResourceType<R>, id: ResourceId | PendingCreation): R {
     return new type(new ResourceContext({ client: this.client, events: this.events, serializer: this.serializer, path, id }))
   }
 }

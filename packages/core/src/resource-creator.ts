@@ -95,7 +95,7 @@ export class ResourceCreator {
     let creation: Creation | undefined
     try {
       const decode = (bytes: Uint8Array = new Uint8Array(0)): Creation => decodeCreation(bytes)
-      creation = await this.client.submitCommand(writerOf(ManagerTag.create, path, type), decode, options)
+      creation = await this.client.submitCommand(createWriter(ManagerTag.create, path, type), decode, options)
     } catch (error) {
       const isUnknown = CopycatError.is(error) && error.code === 'COPYCAT_UNKNOWN_RESOURCE'
       // An existing resource can still be opened by a read-only client, and while the cluster is over quota.
@@ -112,7 +112,7 @@ export class ResourceCreator {
   /** @returns why the resource cannot be created now, or `''`. */
   private unavailableReasonFor(path: string, type: ResourceType, options: CallOptions): Promise<string> {
     return this.client.submitQuery(
-      writerOf(ManagerTag.unavailableReason, path, type),
+      createWriter(ManagerTag.unavailableReason, path, type),
       (bytes) => new TextDecoder().decode(bytes),
       options,
     )
@@ -230,7 +230,7 @@ export function idOf(creation: Creation, path: string, type: ResourceType): Reso
   return creation.id
 }
 
-function writerOf(tag: number, path: string, type: ResourceType): (out: BufferOutput) => void {
+function createWriter(tag: number, path: string, type: ResourceType): (out: BufferOutput) => void {
   return (out) => {
     out.writeUint8(tag).writeString(path).writeString(type.type)
     if (lacksDefinition(type)) out.writeUint8(1)

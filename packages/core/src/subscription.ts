@@ -24,10 +24,10 @@ const staggerDelay = 25
 /** What a subscription uses of its resource. */
 export interface SubscriptionPorts {
   readonly context: ResourceContext
-  /** Sends a command. Calls `applied` when the result arrives, before any later event or result is delivered. */
-  readonly send: (command: Command, applied: () => void, options?: CallOptions) => Promise<void>
+  /** Sends a command. Calls `onApplied` when the result arrives, before any later event or result is delivered. */
+  readonly send: (command: Command, onApplied: () => void, options?: CallOptions) => Promise<void>
   /** As `send`, for a command that must not get lost as long as `isWanted` returns true. */
-  readonly submitWithRetry: (command: Command, applied: () => void, isWanted?: () => boolean) => Promise<void>
+  readonly submitWithRetry: (command: Command, onApplied: () => void, isWanted?: () => boolean) => Promise<void>
 }
 
 /** A listener that has a subscription in the cluster. When the session ends, it subscribes again in the next one. */
@@ -136,9 +136,9 @@ export class Subscription {
       )
       .catch((error: unknown) => {
         // Any other failure means that this session has ended as well. That is another gap, which renews the subscription again.
-        if (CopycatError.is(error, 'COPYCAT_RESOURCE_DELETED')) this.deleted()
+        if (CopycatError.is(error, 'COPYCAT_RESOURCE_DELETED')) this.handleDeletion()
         else if (CopycatError.is(error, 'COPYCAT_QUOTA') && renewal === this.renewals && !this.isClosed) this.renew()
-        else if (CopycatError.is(error, 'COPYCAT_FORBIDDEN')) this.forbidden()
+        else if (CopycatError.is(error, 'COPYCAT_FORBIDDEN')) this.handleForbidden()
       })
   }
 
@@ -162,7 +162,7 @@ export class Subscription {
       const { isGap } = this
       this.isGap = false
       if (isGap) this.notify(this.options.onGap)
-      if (isDeleted) this.deleted()
+      if (isDeleted) this.handleDeletion()
     }
 
     const interest = { id: this.id, topic: this.topic }
@@ -174,10 +174,10 @@ export class Subscription {
         return undefined
       }
 
-      if (redacted.match(event) !== undefined) return this.forbidden()
+      if (redacted.match(event) !== undefined) return this.handleForbidden()
       if (deletion.match(event) !== undefined) {
         isDeleted = true
-        if (hasBegun) this.deleted()
+        if (hasBegun) this.handleDeletion()
         return undefined
       }
 
@@ -192,7 +192,7 @@ export class Subscription {
     return begin
   }
 
-  private deleted(): void {
+  private handleDeletion(): void {
     if (this.isClosed) return
 
     // The cluster has removed the subscription with the resource.
@@ -204,7 +204,7 @@ export class Subscription {
    * The client has lost its permission. The application reads the resource after a gap, and gets the `ForbiddenError` from that
    * read.
    */
-  private forbidden(): void {
+  private handleForbidden(): void {
     if (this.isClosed) return
 
     const { logger, path } = this.ports.context

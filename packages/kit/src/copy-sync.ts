@@ -123,10 +123,10 @@ export class CopySync<K, V> implements GroupedCopy {
   /** Wakes the `keepFresh` loop early from its pause between two freshness checks. */
   private wake: (() => void) | undefined
   /** Wakes the calls of {@link refresh} that wait while updates are held back (see {@link isHeld}). */
-  private readonly held: (() => void)[] = []
+  private readonly heldWaiters: (() => void)[] = []
   private isOpen = false
   /** Why the copy has stopped updating. */
-  private end: CopycatError | undefined
+  private endReason: CopycatError | undefined
 
   private constructor(context: ResourceContext, source: CopySource<K, V>, { maxAge = Infinity, onDelete }: LocalOptions) {
     this.context = context
@@ -153,7 +153,7 @@ export class CopySync<K, V> implements GroupedCopy {
     const sync = new CopySync(context, source, options)
     try {
       if (!context.isCreationPending) await sync.refresh(options)
-      if (sync.end !== undefined) throw sync.end
+      if (sync.endReason !== undefined) throw sync.endReason
     } catch (error) {
       sync.close()
       throw error
@@ -182,7 +182,7 @@ export class CopySync<K, V> implements GroupedCopy {
 
     return withinLimit(this.context, { timeout, ...(signal && { signal }) }, async (limits, meanwhile) => {
       for (;;) {
-        const failure = this.end ?? this.context.refusal
+        const failure = this.endReason ?? this.context.refusal
         if (failure !== undefined) throw failure
 
         if (!this.isLoaded) await meanwhile(this.startOrJoinLoad())
@@ -246,7 +246,7 @@ export class CopySync<K, V> implements GroupedCopy {
   }
 
   close(reason?: CopycatError): void {
-    this.end ??= reason ?? new ClosedError(`the local copy of '${this.context.path}' is closed`, { outcome: 'not-applied' })
+    this.endReason ??= reason ?? new ClosedError(`the local copy of '${this.context.path}' is closed`, { outcome: 'not-applied' })
     this.listeners.clear()
     this.dropFeed()
     for (const attachment of this.attachments) attachment.close()
@@ -335,7 +335,7 @@ export class CopySync<K, V> implements GroupedCopy {
 
   private handleLoadFailure(error: unknown): void {
     if (CopycatError.is(error, 'COPYCAT_RESOURCE_DELETED')) {
-      this.deleted()
+      this.handleDeletion()
       return
     }
 
@@ -347,13 +347,13 @@ export class CopySync<K, V> implements GroupedCopy {
   /** Subscribes so that the cluster sends the change events. The callback ignores them: `CopyGroup` delivers them to the copy. */
   private subscribe(): Promise<Listener> {
     const { context, source } = this
-    const submitWithRetry = (command: Command, applied: () => void, isWanted?: () => boolean): Promise<void> =>
-      context.submitWithRetry(false, (out) => writeOperation(command, out, context.serializer), applied, isWanted)
-    const send = (command: Command, applied: () => void): Promise<void> => submitWithRetry(command, applied)
+    const submitWithRetry = (command: Command, onApplied: () => void, isWanted?: () => boolean): Promise<void> =>
+      context.submitWithRetry(false, (out) => writeOperation(command, out, context.serializer), onApplied, isWanted)
+    const send = (command: Command, onApplied: () => void): Promise<void> => submitWithRetry(command, onApplied)
 
     return Subscription.open({ context, submitWithRetry, send }, source.topic, ignore, {
       onGap: () => this.dropFeed(),
-      onDelete: () => this.deleted(),
+      onDelete: () => this.handleDeletion(),
     })
   }
 
@@ -361,7 +361,7 @@ export class CopySync<K, V> implements GroupedCopy {
     this.feed?.subscription?.close()
     this.feed = undefined
 
-    const willReload = this.hasState && this.end === undefined
+    const willReload = this.hasState && this.endReason === undefined
     if (willReload) this.context.events.copies.reloadStarted(this)
 
     this.releaseHeld()
@@ -369,20 +369,20 @@ export class CopySync<K, V> implements GroupedCopy {
   }
 
   private waitForHeldUpdates(): Promise<void> {
-    return new Promise((resolve) => this.held.push(resolve))
+    return new Promise((resolve) => this.heldWaiters.push(resolve))
   }
 
   private releaseHeld(): void {
-    for (const resolve of this.held.splice(0)) resolve()
+    for (const resolve of this.heldWaiters.splice(0)) resolve()
   }
 
-  private notCreated(error: CopycatError): void {
-    if (error.code === 'COPYCAT_RESOURCE_DELETED') this.deleted()
+  private handleCreationFailure(error: CopycatError): void {
+    if (error.code === 'COPYCAT_RESOURCE_DELETED') this.handleDeletion()
     else this.close(error)
   }
 
-  private deleted(): void {
-    if (this.end !== undefined) return
+  private handleDeletion(): void {
+    if (this.endReason !== undefined) return
 
     this.close(new ResourceDeletedError(this.context.path))
     this.deletions.notify()
@@ -391,7 +391,7 @@ export class CopySync<K, V> implements GroupedCopy {
   /** Background loop: periodically confirms that the copy is up to date, and reloads it after a gap. It never rejects. */
   private async keepFresh(): Promise<void> {
     const interval = Math.min(confirmationInterval, this.maxAge / 4)
-    if (!this.hasState) await this.context.waitUntilCreated().catch((error: CopycatError) => this.notCreated(error))
+    if (!this.hasState) await this.context.waitUntilCreated().catch((error: CopycatError) => this.handleCreationFailure(error))
 
     const delayAfterFailure = (error: unknown): number => {
       // Without a session, set no timer: it would keep the process alive. The gap callback of a new session wakes this loop.
@@ -400,7 +400,7 @@ export class CopySync<K, V> implements GroupedCopy {
     }
 
     let delay = this.hasState ? interval : 0
-    while (this.end === undefined) {
+    while (this.endReason === undefined) {
       await this.pause(delay)
       delay = await this.refresh({ timeout: Infinity }).then(() => interval, delayAfterFailure)
     }

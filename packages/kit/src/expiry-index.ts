@@ -25,12 +25,12 @@ export class ExpiryIndex {
   timer: Scheduled | undefined
   /** Holds ordinals instead of keys, because each command that renews a value brings another copy of its key. */
   private readonly ordinals = new NumberMap(countField, { hash: () => 0, bytes: () => 0 })
-  private readonly operationOf: (ordinal: number) => ScheduledCommand<unknown>
+  private readonly createOperation: (ordinal: number) => ScheduledCommand<unknown>
   private executor: DeadlineExecutor | undefined
 
-  /** @param operationOf makes the command that expires a value. Its handler must call {@link remove}. */
-  constructor(operationOf: (ordinal: number) => ScheduledCommand<unknown>) {
-    this.operationOf = operationOf
+  /** @param createOperation makes the command that expires a value. Its handler must call {@link remove}. */
+  constructor(createOperation: (ordinal: number) => ScheduledCommand<unknown>) {
+    this.createOperation = createOperation
   }
 
   get size(): number {
@@ -45,7 +45,7 @@ export class ExpiryIndex {
    * A new expiry in `ttl` milliseconds, for {@link add}.
    * @throws {TypeError} when `ttl` is not finite.
    */
-  after(ttl: number): Expiry {
+  createExpiry(ttl: number): Expiry {
     const due = this.executor!.addDeadline(ttl)
     this.lastSequence += 1
     return { due, sequence: this.lastSequence }
@@ -77,6 +77,7 @@ export class ExpiryIndex {
   private setTimer(): void {
     const { firstKey, firstValue } = this.ordinals
     this.timer?.cancel()
-    this.timer = firstValue === undefined ? undefined : this.executor!.scheduleDeadline(firstKey, this.operationOf(firstValue))
+    this.timer =
+      firstValue === undefined ? undefined : this.executor!.scheduleDeadline(firstKey, this.createOperation(firstValue))
   }
 }

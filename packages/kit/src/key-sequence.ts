@@ -54,8 +54,8 @@ export class KeySequence {
 
   /** @param ordinal any number. If other keys have it too, the new key comes after them, and `remove` must not be used. */
   insert(ordinal: number, key: string): void {
-    const at = this.chunkOf(ordinal)
-    const chunk = this.chunks[at]
+    const chunkIndex = this.chunkOf(ordinal)
+    const chunk = this.chunks[chunkIndex]
     if (chunk === undefined) return this.append(ordinal, key)
 
     const { ordinals, keys } = chunk
@@ -66,13 +66,13 @@ export class KeySequence {
 
     if (keys.length <= maxChunkKeys) return
     const upperHalf = { ordinals: ordinals.splice(maxChunkKeys / 2), keys: keys.splice(maxChunkKeys / 2) }
-    this.chunks.splice(at + 1, 0, upperHalf)
+    this.chunks.splice(chunkIndex + 1, 0, upperHalf)
   }
 
   /** Does nothing when there is no such key. */
   remove(ordinal: number): void {
-    const at = this.chunkOf(ordinal)
-    const chunk = this.chunks[at]
+    const chunkIndex = this.chunkOf(ordinal)
+    const chunk = this.chunks[chunkIndex]
     if (chunk === undefined) return
 
     const place = firstAbove(chunk.ordinals, ordinal - 1)
@@ -81,7 +81,7 @@ export class KeySequence {
     chunk.ordinals.splice(place, 1)
     chunk.keys.splice(place, 1)
     this.count -= 1
-    if (chunk.keys.length === 0) this.chunks.splice(at, 1)
+    if (chunk.keys.length === 0) this.chunks.splice(chunkIndex, 1)
   }
 
   clear(): void {
@@ -91,8 +91,8 @@ export class KeySequence {
 
   /** The keys with `after` < ordinal <= `through`. The sequence must not change during the iteration. */
   *between(after: number, through: number): Generator<string, void, undefined> {
-    for (let at = this.chunkOf(after); at < this.chunks.length; at++) {
-      const { ordinals, keys } = this.chunks[at]!
+    for (let chunkIndex = this.chunkOf(after); chunkIndex < this.chunks.length; chunkIndex++) {
+      const { ordinals, keys } = this.chunks[chunkIndex]!
       for (let place = firstAbove(ordinals, after); place < keys.length; place++) {
         if (ordinals[place]! > through) return
         yield keys[place]!

@@ -15,6 +15,6 @@ export function numberKey(number: number): string {
 /** Decodes the {@link numberKey} that begins at offset `start` of a key. */
 export function numberAt(key: string, start: number): number {
   let number = 0
-  for (let at = start; at < start + numberKeyLength; at++) number = number * 128 + key.charCodeAt(at)
+  for (let offset = start; offset < start + numberKeyLength; offset++) number = number * 128 + key.charCodeAt(offset)
   return number
 }

@@ -108,8 +108,8 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
     if (this.count === 0) return undefined
 
     const leaf = this.leaves[this.leafIndex(key, subkey)]!
-    const at = lowerBound(leaf, key, subkey)
-    return isAt(leaf, at, key, subkey) ? leaf.values[at] : undefined
+    const position = lowerBound(leaf, key, subkey)
+    return isAt(leaf, position, key, subkey) ? leaf.values[position] : undefined
   }
 
   /**
@@ -123,31 +123,31 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
     if (this.leaves.length === 0) this.leaves.push({ keys: [], subkeys: [], values: [], epoch: this.epoch })
 
     const index = this.leafIndex(key, subkey)
-    const leaf = this.writable(index)
-    const at = lowerBound(leaf, key, subkey)
+    const leaf = this.makeWritable(index)
+    const position = lowerBound(leaf, key, subkey)
 
-    if (isAt(leaf, at, key, subkey)) {
-      const previous = leaf.values[at] as V
+    if (isAt(leaf, position, key, subkey)) {
+      const previous = leaf.values[position] as V
       this.account(key, subkey, previous, -1)
-      leaf.values[at] = value
+      leaf.values[position] = value
       return previous
     }
 
     // Adding 0 turns -0 into 0, so that the key is the same after a snapshot is restored.
-    if (at === leaf.keys.length) {
+    if (position === leaf.keys.length) {
       leaf.keys.push(key + 0)
       leaf.subkeys.push(subkey + 0)
       leaf.values.push(value)
     } else {
-      leaf.keys.splice(at, 0, key + 0)
-      leaf.subkeys.splice(at, 0, subkey + 0)
-      leaf.values.splice(at, 0, value)
+      leaf.keys.splice(position, 0, key + 0)
+      leaf.subkeys.splice(position, 0, subkey + 0)
+      leaf.values.splice(position, 0, value)
     }
 
     // Ascending keys are the common case: on an append, split off only the new entry, so that the old leaf stays full.
     if (leaf.keys.length > maxLeafLength) {
-      const isAppend = at === maxLeafLength && index === this.leaves.length - 1
-      this.split(index, isAppend ? at : maxLeafLength / 2)
+      const isAppend = position === maxLeafLength && index === this.leaves.length - 1
+      this.split(index, isAppend ? position : maxLeafLength / 2)
     }
     return undefined
   }
@@ -157,21 +157,21 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
     if (this.count === 0) return undefined
 
     const index = this.leafIndex(key, subkey)
-    const at = lowerBound(this.leaves[index]!, key, subkey)
-    if (!isAt(this.leaves[index]!, at, key, subkey)) return undefined
+    const position = lowerBound(this.leaves[index]!, key, subkey)
+    if (!isAt(this.leaves[index]!, position, key, subkey)) return undefined
 
-    const { keys, subkeys, values } = this.writable(index)
-    const value = values[at] as V
+    const { keys, subkeys, values } = this.makeWritable(index)
+    const value = values[position] as V
     this.account(key, subkey, value, -1)
 
-    if (at === 0) {
+    if (position === 0) {
       keys.shift()
       subkeys.shift()
       values.shift()
     } else {
-      keys.splice(at, 1)
-      subkeys.splice(at, 1)
-      values.splice(at, 1)
+      keys.splice(position, 1)
+      subkeys.splice(position, 1)
+      values.splice(position, 1)
     }
 
     if (keys.length === 0) this.leaves.splice(index, 1)
@@ -200,8 +200,8 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
 
     const index = this.leafIndex(key, subkey)
     const leaf = this.leaves[index]!
-    const at = lowerBound(leaf, key, subkey)
-    return this.entryAt(index, isAt(leaf, at, key, subkey) ? at + 1 : at)
+    const position = lowerBound(leaf, key, subkey)
+    return this.entryAt(index, isAt(leaf, position, key, subkey) ? position + 1 : position)
   }
 
   /** The last entry before (`key`, `subkey`). */
@@ -209,8 +209,8 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
     if (this.count === 0) return undefined
 
     const index = this.leafIndex(key, subkey)
-    const at = lowerBound(this.leaves[index]!, key, subkey)
-    if (at > 0) return this.entryAt(index, at - 1)
+    const position = lowerBound(this.leaves[index]!, key, subkey)
+    if (position > 0) return this.entryAt(index, position - 1)
     return index === 0 ? undefined : this.entryAt(index - 1, this.leaves[index - 1]!.keys.length - 1)
   }
 
@@ -248,7 +248,7 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
   /** Captures the map by copying the list of its leaves, and encodes it in chunks of about 64 KiB. */
   snapshot(): IterableIterator<Uint8Array> & { readonly stateHash: number } {
     this.epoch += 1
-    return Object.assign(chunksOf(this.leaves.slice(), this.field), { stateHash: this.hash })
+    return Object.assign(encodeChunks(this.leaves.slice(), this.field), { stateHash: this.hash })
   }
 
   /**
@@ -294,14 +294,14 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
    * The entry at `position` of leaf `index`.
    * @param position may be the leaf's length, which means the start of the next leaf.
    */
-  private entryAt(index: number, at: number): NumberEntry<V> | undefined {
+  private entryAt(index: number, position: number): NumberEntry<V> | undefined {
     const leaf = this.leaves[index]
     if (leaf === undefined) return undefined
-    if (at === leaf.keys.length) return this.entryAt(index + 1, 0)
-    return { key: leaf.keys[at]!, subkey: leaf.subkeys[at]!, value: leaf.values[at] as V }
+    if (position === leaf.keys.length) return this.entryAt(index + 1, 0)
+    return { key: leaf.keys[position]!, subkey: leaf.subkeys[position]!, value: leaf.values[position] as V }
   }
 
-  private writable(index: number): Leaf<V> {
+  private makeWritable(index: number): Leaf<V> {
     const leaf = this.leaves[index]!
     const { epoch } = this
     if (leaf.epoch === epoch) return leaf
@@ -311,9 +311,14 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
     return copy
   }
 
-  private split(index: number, at: number): void {
+  private split(index: number, position: number): void {
     const { keys, subkeys, values, epoch } = this.leaves[index]!
-    this.leaves.splice(index + 1, 0, { keys: keys.splice(at), subkeys: subkeys.splice(at), values: values.splice(at), epoch })
+    this.leaves.splice(index + 1, 0, {
+      keys: keys.splice(position),
+      subkeys: subkeys.splice(position),
+      values: values.splice(position),
+      epoch,
+    })
   }
 
   /**
@@ -326,7 +331,7 @@ export class NumberMap<V> implements Snapshottable, MemoryUser {
     const next = this.leaves[index + 1]!
     if (this.leaves[index]!.keys.length + next.keys.length > mergeLength) return false
 
-    const { keys, subkeys, values } = this.writable(index)
+    const { keys, subkeys, values } = this.makeWritable(index)
     keys.push(...next.keys)
     subkeys.push(...next.subkeys)
     values.push(...next.values)
@@ -346,8 +351,8 @@ function beginsAfter({ keys, subkeys }: Leaf<unknown>, key: number, subkey: numb
   return keys[0]! > key || (keys[0] === key && subkeys[0]! > subkey)
 }
 
-function isAt({ keys, subkeys }: Leaf<unknown>, at: number, key: number, subkey: number): boolean {
-  return at < keys.length && keys[at] === key && subkeys[at] === subkey
+function isAt({ keys, subkeys }: Leaf<unknown>, position: number, key: number, subkey: number): boolean {
+  return position < keys.length && keys[position] === key && subkeys[position] === subkey
 }
 
 /** The position in the leaf of the first entry at or after (`key`, `subkey`). */
@@ -365,14 +370,14 @@ function lowerBound({ keys, subkeys }: Leaf<unknown>, key: number, subkey: numbe
 }
 
 /** Encodes the entries as snapshot chunks. The bytes depend only on the entries, not on how they are divided into leaves. */
-function* chunksOf<V>(leaves: readonly Leaf<V>[], field: FieldCodec<V>): Generator<Uint8Array, void, undefined> {
+function* encodeChunks<V>(leaves: readonly Leaf<V>[], field: FieldCodec<V>): Generator<Uint8Array, void, undefined> {
   let out: HeapBuffer | undefined
   for (const { keys, subkeys, values } of leaves) {
-    for (let at = 0; at < keys.length; at++) {
+    for (let position = 0; position < keys.length; position++) {
       out ??= HeapBuffer.allocate(leaves.length === 1 ? 1_024 : chunkBytes + 4_096)
-      writeKey(out, keys[at]!)
-      writeKey(out, subkeys[at]!)
-      field.write(out, values[at] as V)
+      writeKey(out, keys[position]!)
+      writeKey(out, subkeys[position]!)
+      field.write(out, values[position] as V)
       if (out.position < chunkBytes) continue
 
       yield out.flip().readBytes(out.remaining)

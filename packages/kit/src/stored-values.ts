@@ -81,7 +81,7 @@ export class StoredValues implements Snapshottable {
       },
     ),
   )
-  private readonly ended: ValueEnded
+  private readonly onEnded: ValueEnded
   private readonly expiries = new ExpiryIndex((ordinal) => new Expire(this.ordered.get(ordinal)!))
   /** The keys that each session owns. */
   private readonly owned = new Map<SessionId, KeySequence>()
@@ -95,7 +95,7 @@ export class StoredValues implements Snapshottable {
   private executor: Executor | undefined
 
   constructor(ended: ValueEnded) {
-    this.ended = ended
+    this.onEnded = ended
   }
 
   /** Registers the operation for values that expire. */
@@ -153,7 +153,7 @@ export class StoredValues implements Snapshottable {
 
     const keepsTtl = previous !== undefined && retention.keepsTtl === true
     const previousExpiry = previous?.due === undefined ? undefined : previous
-    const newExpiry = retention.ttl > 0 && !keepsTtl ? this.expiries.after(retention.ttl) : undefined
+    const newExpiry = retention.ttl > 0 && !keepsTtl ? this.expiries.createExpiry(retention.ttl) : undefined
     const keptOwner = retention.keepsOwner === true ? previous?.owner : undefined
 
     if (previous !== undefined) this.disown(key, previous)
@@ -161,7 +161,7 @@ export class StoredValues implements Snapshottable {
 
     const owner = keptOwner ?? (retention.isEphemeral ? session.id : 0)
     const ordinal = previous?.ordinal ?? this.append(key)
-    this.values.set(key, entryOf({ value, version: index, ordinal, owner }, keepsTtl ? previousExpiry : newExpiry))
+    this.values.set(key, createEntry({ value, version: index, ordinal, owner }, keepsTtl ? previousExpiry : newExpiry))
     if (owner !== 0) this.own(key, owner, ordinal)
     if (newExpiry !== undefined) this.expiries.add(ordinal, newExpiry)
     return previous
@@ -185,7 +185,7 @@ export class StoredValues implements Snapshottable {
     if (stored === undefined) return
 
     this.remove(key, stored)
-    this.ended(key, stored, position)
+    this.onEnded(key, stored, position)
   }
 
   /** Removes all values, and cancels ALL timers of the state machine. It takes the same short time whatever the size. */
@@ -332,7 +332,7 @@ export class StoredValues implements Snapshottable {
 }
 
 /** Lists the fields instead of spreading them, because V8 then allocates exactly the memory that they need. */
-function entryOf(stored: StoredValue, expiry: Expiry | undefined): Entry {
+function createEntry(stored: StoredValue, expiry: Expiry | undefined): Entry {
   if (expiry === undefined) return stored
   const { value, version, ordinal, owner } = stored
   return { value, version, ordinal, owner, due: expiry.due, sequence: expiry.sequence }
@@ -364,5 +364,5 @@ function decodeStored(bytes: Uint8Array): Entry {
   const owner = input.varint()
   const sequence = input.varint()
   const expiry = sequence === 0 ? undefined : { sequence, due: input.varint() }
-  return entryOf({ value: input.rest(), version, ordinal, owner }, expiry)
+  return createEntry({ value: input.rest(), version, ordinal, owner }, expiry)
 }

@@ -53,7 +53,7 @@ interface Running {
  * Starts the server of a replica, in this thread or in a worker, until the signal aborts that.
  * @param begun called with the server before it has opened.
  */
-type StartServer = (signal: AbortSignal, begun: (opening: OpeningServer) => void) => Promise<HostedServer>
+type StartServer = (signal: AbortSignal, onBegun: (opening: OpeningServer) => void) => Promise<HostedServer>
 
 type OpeningServer = Pick<HostedServer, 'server' | 'health'>
 
@@ -281,14 +281,14 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
     return { code: `COPYCAT_SESSION_${session.state}`, message, since: Math.floor(this.context.wall() - session.age) }
   }
 
-  private async start(begun: (() => void) | undefined): Promise<void> {
+  private async start(onBegun: (() => void) | undefined): Promise<void> {
     const { signal: given } = this.#options
     const abort = (): void => this.opening.abort(given?.reason)
     given?.addEventListener('abort', abort, { once: true })
     if (given?.aborted === true) abort()
 
     try {
-      await this.run(this.opening.signal, begun)
+      await this.run(this.opening.signal, onBegun)
     } catch (error) {
       if (this.lifecycle.state === 'closing')
         throw new ClosedError('the replica was closed before it finished opening', { outcome: 'not-applied', cause: error })
@@ -298,19 +298,19 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
     }
   }
 
-  private async run(signal: AbortSignal, begun: (() => void) | undefined): Promise<void> {
+  private async run(signal: AbortSignal, onBegun: (() => void) | undefined): Promise<void> {
     this.changedAt = Math.round(this.context.wall())
     const host = await this.startServer(signal, (server) => {
       this.openingServer = server
-      begun?.()
+      onBegun?.()
     })
 
     host.server.onStateChange((state) => {
-      if (state === 'failed') this.failed()
+      if (state === 'failed') this.handleServerFailure()
     })
 
     try {
-      if (host.server.state === 'failed') this.failed()
+      if (host.server.state === 'failed') this.handleServerFailure()
       const client = await CopycatClient.open({
         // The client must ignore the member addresses that it learns: only the replica's own server is on this in-process
         // network.
@@ -320,7 +320,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
         context: this.context,
         logger: this.logger,
         signal,
-        ...(await serializerOf(this.#options)),
+        ...(await loadSerializer(this.#options)),
         ...picked(
           this.#options,
           'sessionTimeout',
@@ -338,7 +338,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
       client.onStateChange((state) => this.states.notify(state))
       client.onFailure((failure) => this.failures.notify(failure))
       this.states.notify(client.session.state)
-      if (host.server.state === 'failed') this.failed()
+      if (host.server.state === 'failed') this.handleServerFailure()
     } catch (error) {
       const { failure } = host.server.status
       await host.close()
@@ -347,7 +347,7 @@ export class CopycatReplica extends ForwardingCopycat implements Copycat {
   }
 
   /** The server has failed permanently. Closing the client rejects the calls that wait. */
-  private failed(): void {
+  private handleServerFailure(): void {
     this.opening.abort()
     if (this.host === undefined) return
 
@@ -404,9 +404,9 @@ function inThisThread(options: CopycatReplicaOptions): StartServer {
   // Construct it once here, so that invalid resource types make the replica's constructor throw.
   make()
 
-  return async (signal, begun) => {
+  return async (signal, onBegun) => {
     const server = await RaftServer.open({ ...serverOptionsOf(options), signal, stateMachine: make() }, (opening) =>
-      begun({ server: opening, health: () => Promise.resolve(opening.health) }),
+      onBegun({ server: opening, health: () => Promise.resolve(opening.health) }),
     )
     return hostInThisThread(server, picked(options, 'context', 'logger'))
   }
@@ -418,11 +418,11 @@ function inThisThread(options: CopycatReplicaOptions): StartServer {
  */
 function inWorker(options: WorkerReplicaOptions, context: Context, logger: Logger): StartServer {
   const start: Omit<ThreadStart, 'port'> = threadStart(options)
-  return (signal, begun) => ServerThread.open(start, options.threadOptions ?? {}, context, logger, { signal, begun })
+  return (signal, onBegun) => ServerThread.open(start, options.threadOptions ?? {}, context, logger, { signal, onBegun })
 }
 
 /** The serializer of the replica's own client. */
-async function serializerOf(
+async function loadSerializer(
   options: AnyReplicaOptions,
 ): Promise<{ readonly serializer?: NonNullable<CopycatReplicaOptions['serializer']> }> {
   if (options.serializer === undefined) return {}

@@ -85,7 +85,7 @@ export function drainOnSignals(
   const shutdown = new Shutdown(copycat, { ...options, ...(options.before && { before: bindAsyncContext(options.before) }) })
   const removeListeners = handleStopSignals({ isRequested: true, drain: () => shutdown.begin() })
   const failures = withoutAsyncContext(() =>
-    options.exit === false ? undefined : copycat.onFailure?.((failure) => shutdown.failed(failure)),
+    options.exit === false ? undefined : copycat.onFailure?.((failure) => shutdown.handleFailure(failure)),
   )
 
   const close = (): void => {
@@ -118,7 +118,7 @@ class Shutdown {
     return this.running
   }
 
-  failed(failure: Error): void {
+  handleFailure(failure: Error): void {
     // Do not exit after a removal: a supervisor would restart the member, which would then rejoin or crash in a loop.
     if (CopycatError.is(failure, 'COPYCAT_REMOVED')) return
 
@@ -137,7 +137,7 @@ class Shutdown {
     drainsInFlight += 1
     const closing = setInterval(() => this.idleConnections.close(), idleInterval).unref()
 
-    await this.before().catch((error: unknown) => this.report('the `before` function failed', error))
+    await this.runBefore().catch((error: unknown) => this.report('the `before` function failed', error))
     await this.copycat
       .drain(timeout === undefined ? {} : { timeout })
       .catch((error: unknown) => this.report('the drain failed', error))
@@ -150,7 +150,7 @@ class Shutdown {
     }, exitDelay).unref()
   }
 
-  private async before(): Promise<void> {
+  private async runBefore(): Promise<void> {
     const { before, timeout = 10_000, beforeTimeout = timeout / 2 } = this.options
     let timer: Timer | undefined
     const late = new Promise<void>((resolve) => {

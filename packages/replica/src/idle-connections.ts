@@ -13,7 +13,7 @@ export class IdleConnections {
 
   /** Watches the connections that the process accepts from now on. */
   constructor() {
-    this.accepting.subscribe(this.accepted)
+    this.accepting.subscribe(this.handleAccepted)
   }
 
   /** Closes the connections that are idle now. Servers that still listen keep theirs. */
@@ -23,10 +23,10 @@ export class IdleConnections {
   }
 
   stopWatching(): void {
-    this.accepting.unsubscribe(this.accepted)
+    this.accepting.unsubscribe(this.handleAccepted)
   }
 
-  private readonly accepted = (message: unknown): void => {
+  private readonly handleAccepted = (message: unknown): void => {
     const { socket } = message as { readonly socket: Socket & { readonly server?: Server } }
     const { server } = socket
     // Only HTTP servers have this method. Ignore other servers, such as the replica's own TCP server.

@@ -176,7 +176,7 @@ export function threadStart(options: WorkerReplicaOptions): Omit<ThreadStart, 'p
     options: plain,
     transport: plainReference(transport, 'transport'),
     storage: plainReference(storage, 'storage'),
-    resources: resources.map((each, at) => threadResource(each, `resources[${at}]`)),
+    resources: resources.map((each, index) => threadResource(each, `resources[${index}]`)),
     serializer: serializer === undefined ? undefined : plainReference(serializer, 'serializer'),
   }
 }

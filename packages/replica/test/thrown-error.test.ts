@@ -2,9 +2,9 @@ import { IndeterminateError, NotLeaderError } from '@copycat/protocol'
 import { LeadershipTransferError } from '@copycat/raft'
 import { ConfigurationError, TimeoutError } from '@copycat/utils'
 import { describe, expect, it } from 'vitest'
-import { errorOf, thrownError } from '../src/thread/thrown-error.ts'
+import { restoreError, thrownError } from '../src/thread/thrown-error.ts'
 
-const crossed = (error: unknown): Error => errorOf(structuredClone(thrownError(error)))
+const crossed = (error: unknown): Error => restoreError(structuredClone(thrownError(error)))
 
 describe('an error from the thread of a replica', () => {
   it('has the class that the methods of Cluster promise, with its fields', () => {

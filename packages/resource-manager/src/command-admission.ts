@@ -27,12 +27,12 @@ export class CommandAdmission {
 
   admit(bytes: Uint8Array, start: number, end: number, host: Host): Admission {
     const tag = start < end ? bytes[start] : undefined
-    if (tag === ManagerTag.command) return this.operation(bytes, start, end, host, false)
+    if (tag === ManagerTag.command) return this.admitOperation(bytes, start, end, host, false)
     if (tag === ManagerTag.delete) return undefined
 
     try {
-      if (tag === ManagerTag.transaction) return this.transaction(bytes, partsOf(bytes, start, end), host)
-      if (tag === ManagerTag.create) return this.create(bytes, start, end, host)
+      if (tag === ManagerTag.transaction) return this.admitTransaction(bytes, partsOf(bytes, start, end), host)
+      if (tag === ManagerTag.create) return this.admitCreate(bytes, start, end, host)
     } catch (error) {
       if (CopycatError.is(error)) return error
       throw error
@@ -42,7 +42,7 @@ export class CommandAdmission {
     return new UnknownOperationError(`the resource manager has no command ${tag}`)
   }
 
-  private create(bytes: Uint8Array, start: number, end: number, host: Host): Admission {
+  private admitCreate(bytes: Uint8Array, start: number, end: number, host: Host): Admission {
     const { path, type, isForRestore } = readCreate(bytes, start, end)
     if (isForRestore || this.types.definition(type) !== undefined) return 'prepare'
 
@@ -54,25 +54,25 @@ export class CommandAdmission {
     return this.types.refusal(type, host?.unavailableReasons?.())
   }
 
-  private transaction(bytes: Uint8Array, parts: readonly Part[], host: Host): Admission {
+  private admitTransaction(bytes: Uint8Array, parts: readonly Part[], host: Host): Admission {
     let admission: Admission
     for (const { start, end } of parts) {
-      const own = this.operation(bytes, start, end, host, true)
+      const own = this.admitOperation(bytes, start, end, host, true)
       if (typeof own === 'object') return own
       admission ??= own
     }
     return admission
   }
 
-  private operation(bytes: Uint8Array, start: number, end: number, host: Host, isPart: boolean): Admission {
+  private admitOperation(bytes: Uint8Array, start: number, end: number, host: Host, isPart: boolean): Admission {
     if (end - start < operationHeaderBytes) return undefined
 
     const id = operationResource(bytes, start)
-    const at = start + operationHeaderBytes
+    const offset = start + operationHeaderBytes
     const resource = this.resources.get(id)
     if (resource === undefined) return undefined
 
-    if (resource.isDefined && (isPart || needsHandler(resource, bytes, at, end))) return 'prepare'
-    return this.types.revisionsOf(resource.type).refusal(host?.unavailableReasons?.(), bytes, at, end, isPart)
+    if (resource.isDefined && (isPart || needsHandler(resource, bytes, offset, end))) return 'prepare'
+    return this.types.revisionsOf(resource.type).refusal(host?.unavailableReasons?.(), bytes, offset, end, isPart)
   }
 }

@@ -43,9 +43,9 @@ function growthOfOperation(
   // A command for a deleted resource only fails, so it adds no memory.
   if (resource === undefined) return []
 
-  const at = start + operationHeaderBytes
-  const allowed = needsHandler(resource, bytes, at, end)
-    ? defined.isAllowedOverQuota(resource, bytes, at, end)
-    : resources.load(resource).allowedOverQuota(bytes, at, end)
+  const offset = start + operationHeaderBytes
+  const allowed = needsHandler(resource, bytes, offset, end)
+    ? defined.isAllowedOverQuota(resource, bytes, offset, end)
+    : resources.load(resource).allowedOverQuota(bytes, offset, end)
   return allowed === true ? [] : [{ resource: resource.id, mayUseReserve: allowed === 'reserve' }]
 }

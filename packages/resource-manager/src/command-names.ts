@@ -28,13 +28,13 @@ export class CommandNames {
    */
   describe(command: Uint8Array, index: LogIndex): string {
     try {
-      return this.managerCommand(command, index)
+      return this.describeManagerCommand(command, index)
     } catch {
       return nameAt(command, 0) ?? ''
     }
   }
 
-  private managerCommand(command: Uint8Array, index: LogIndex): string {
+  private describeManagerCommand(command: Uint8Array, index: LogIndex): string {
     const { length } = command
     switch (command[0]) {
       case ManagerTag.create: {
@@ -53,15 +53,17 @@ export class CommandNames {
       case ManagerTag.transaction:
       case ManagerTag.preparedTransaction: {
         const { commands } = readTransaction(command, 0, length)
-        const named = commands.slice(0, maxParts).map(({ start, end }) => this.resourceCommand(command.subarray(start, end)))
+        const named = commands
+          .slice(0, maxParts)
+          .map(({ start, end }) => this.describeResourceCommand(command.subarray(start, end)))
         return `transaction: ${named.join(', ')}${commands.length > maxParts ? `, and ${commands.length - maxParts} more` : ''}`
       }
       default:
-        return this.resourceCommand(command)
+        return this.describeResourceCommand(command)
     }
   }
 
-  private resourceCommand(command: Uint8Array): string {
+  private describeResourceCommand(command: Uint8Array): string {
     if (command[0] === ManagerTag.outcome) return `outcome ${this.pathOf(operationResource(command, 0))}`
 
     const name = command[0] === ManagerTag.command ? nameAt(command, operationHeaderBytes) : undefined

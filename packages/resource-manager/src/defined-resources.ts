@@ -35,7 +35,7 @@ import {
 import type { CopycatError, SessionId } from '@copycat/utils'
 import type { KnownTypes } from './known-types.ts'
 import { readPreparedCreate } from './manager-fields.ts'
-import { SlowHandlers, type TimedRequest, timedRequestOf } from './slow-handlers.ts'
+import { SlowHandlers, type TimedRequest, createTimedRequest } from './slow-handlers.ts'
 import type { ManagedResource } from './table/managed-resource.ts'
 import type { ResourceTable } from './table/resource-table.ts'
 
@@ -91,7 +91,7 @@ export class DefinedResources {
   }
 
   /** Loads the state machine of a defined resource, for reading. */
-  machineOf(resource: ManagedResource): DefinedStateMachine {
+  loadMachine(resource: ManagedResource): DefinedStateMachine {
     return this.resources.load(resource).machine as DefinedStateMachine
   }
 
@@ -102,7 +102,7 @@ export class DefinedResources {
   applyOutcome(bytes: Uint8Array, start: number, end: number, position: Position, session: SessionId): EncodedResult {
     const resource = this.addressed(bytes, start)
     const outcome = readOutcome(bytes, start + operationHeaderBytes, end)
-    if (outcome.base !== this.machineOf(resource).stamp) throw new VoidEntryError()
+    if (outcome.base !== this.loadMachine(resource).stamp) throw new VoidEntryError()
 
     if (outcome.writes.size + outcome.events.length > 0) this.change(resource, outcome, position, session)
     if (outcome.hasFailed) throw errorOf(outcome)
@@ -135,14 +135,14 @@ export class DefinedResources {
     const resource = this.addressed(bytes, start)
     if (!resource.isDefined) return undefined
 
-    const { stamp } = this.machineOf(resource)
-    const at = start + operationHeaderBytes
+    const { stamp } = this.loadMachine(resource)
+    const offset = start + operationHeaderBytes
     if (bytes[start] === ManagerTag.verdict) {
-      const input = new OpaqueReader(bytes, at, end)
+      const input = new OpaqueReader(bytes, offset, end)
       const base = input.varint()
       if (base === stamp) return { isMet: input.varint() === 1, error: undefined }
     } else if (bytes[start] === ManagerTag.outcome) {
-      const outcome = readOutcome(bytes, at, end)
+      const outcome = readOutcome(bytes, offset, end)
       if (outcome.base === stamp) return { isMet: true, error: outcome.hasFailed ? errorOf(outcome) : undefined }
     }
 
@@ -158,7 +158,7 @@ export class DefinedResources {
   query(bytes: Uint8Array, part: Part, position: Position, session: SessionId, meter: QueryMeter = { steps: 0 }): EncodedResult {
     const resource = this.addressed(bytes, part.start)
     const key = resource.type.type
-    const state = this.machineOf(resource)
+    const state = this.loadMachine(resource)
 
     const own = this.types.definition(resource.type.type)
     // A newer release may have added the query without raising the version.
@@ -166,9 +166,9 @@ export class DefinedResources {
     if (this.defers(key, own?.version ?? 0, isUnknown ? Infinity : state.version)) throw new DeferredQueryError()
 
     const definition = this.definitionFor(resource, state.version)
-    meter.request ??= timedRequestOf(bytes, part)
-    const timeLimit = this.slowHandlers.limitOf(meter.request, resource)
-    const call = this.callOf({ definition, timeLimit }, bytes, part, true)
+    meter.request ??= createTimedRequest(bytes, part)
+    const timeLimit = this.slowHandlers.createLimit(meter.request, resource)
+    const call = this.decodeCall({ definition, timeLimit }, bytes, part, true)
     const now = this.surroundings.timeOfDay(position)
     const draft = definition.draft({
       state,
@@ -212,7 +212,7 @@ export class DefinedResources {
   /** Whether commands for this resource should wait, because this leader is about to hand over to one that can run them. */
   awaitsSuccessor(resource: ManagedResource): boolean {
     const own = this.types.definition(resource.type.type)?.version ?? 0
-    const { version } = this.machineOf(resource)
+    const { version } = this.loadMachine(resource)
     return own < version && this.defers(resource.type.type, own, version)
   }
 
@@ -220,7 +220,7 @@ export class DefinedResources {
    * Decodes and validates the operation in a part.
    * @throws {CopycatError}
    */
-  callOf({ definition, timeLimit }: LimitedCode, bytes: Uint8Array, { start, end }: Part, isQuery: boolean): Call {
+  decodeCall({ definition, timeLimit }: LimitedCode, bytes: Uint8Array, { start, end }: Part, isQuery: boolean): Call {
     const name = nameAt(bytes, start + operationHeaderBytes, end)
     if (!isWireName(name)) throw new UnknownOperationError('the name of the operation is malformed')
 
@@ -234,9 +234,9 @@ export class DefinedResources {
     return timeLimit.run(`the schema for ${name}`, () => definition.callOf(name, fields, isQuery))
   }
 
-  /** The permission for the operation at `at`. It depends on the name alone, so that it is the same without the definition. */
-  accessOf(bytes: Uint8Array, at: number, end: number, isQuery: boolean): Pick<AccessNeeded, 'access' | 'needsAdmin'> {
-    const name = nameAt(bytes, at, end)
+  /** The permission for the operation at `offset`. It depends on the name alone, so it is the same without the definition. */
+  accessOf(bytes: Uint8Array, offset: number, end: number, isQuery: boolean): Pick<AccessNeeded, 'access' | 'needsAdmin'> {
+    const name = nameAt(bytes, offset, end)
     if (name === Restore.operation) return { access: 'write', needsAdmin: true }
 
     // A query that runs commands on trial could reveal more than any plain query does.
@@ -244,8 +244,8 @@ export class DefinedResources {
     return { access: onlyReads ? 'read' : 'write' }
   }
 
-  isAllowedOverQuota({ type }: ManagedResource, bytes: Uint8Array, at: number, end: number): boolean {
-    return this.types.definition(type.type)?.isAllowedOverQuota(nameAt(bytes, at, end)) === true
+  isAllowedOverQuota({ type }: ManagedResource, bytes: Uint8Array, offset: number, end: number): boolean {
+    return this.types.definition(type.type)?.isAllowedOverQuota(nameAt(bytes, offset, end)) === true
   }
 
   isOverQuota({ id }: ManagedResource): boolean {
@@ -286,18 +286,18 @@ export class DefinedResources {
   }
 }
 
-/** Whether the operation at `at` is for the definition of a defined resource. Only subscriptions are logged as they are. */
-export function needsHandler(resource: ManagedResource, bytes: Uint8Array, at: number, end: number): boolean {
+/** Whether the operation at `offset` is for the definition of a defined resource. Only subscriptions are logged as they are. */
+export function needsHandler(resource: ManagedResource, bytes: Uint8Array, offset: number, end: number): boolean {
   if (!resource.isDefined) return false
 
-  const name = nameAt(bytes, at, end)
+  const name = nameAt(bytes, offset, end)
   return name !== Subscribe.operation && name !== Unsubscribe.operation
 }
 
-/** The name of the operation at `at`, or `''` if it is cut short. */
-export function nameAt(bytes: Uint8Array, at: number, end: number): string {
-  const nameEnd = at + 1 + (bytes[at] ?? 0)
-  return nameEnd > end ? '' : latin1FromBytes(bytes, at + 1, nameEnd)
+/** The name of the operation at `offset`, or `''` if it is cut short. */
+export function nameAt(bytes: Uint8Array, offset: number, end: number): string {
+  const nameEnd = offset + 1 + (bytes[offset] ?? 0)
+  return nameEnd > end ? '' : latin1FromBytes(bytes, offset + 1, nameEnd)
 }
 
 function errorOf({ result }: HandlerOutcome): CopycatError {

@@ -90,7 +90,7 @@ export class OutcomeChains {
   }
 
   /** A stamp that this leader has not issued before, and that is above `base`. */
-  stampAfter(base: number): number {
+  allocateStamp(base: number): number {
     this.lastStamp = Math.max(this.lastStamp, base) + 1
     return this.lastStamp
   }
@@ -129,7 +129,7 @@ export class OutcomeChains {
     chain.length -= 1
     if (chain.fence === stamp) chain.fence = undefined
     // Later outcomes of the chain may have been applied as well, but only if this one took effect.
-    if (stamp !== base && (this.stampOf(resource) ?? 0) < stamp) this.lost(resource, chain, now)
+    if (stamp !== base && (this.stampOf(resource) ?? 0) < stamp) this.handleLostOutcome(resource, chain, now)
 
     if (chain.length === 0) {
       this.chains.delete(resource)
@@ -145,7 +145,7 @@ export class OutcomeChains {
     }
   }
 
-  private lost(resource: ResourceId, chain: Chain, now: number): void {
+  private handleLostOutcome(resource: ResourceId, chain: Chain, now: number): void {
     this.lostAt.delete(resource)
     this.lostAt.set(resource, now)
     if (this.lostAt.size > maxCautious) this.lostAt.delete(this.lostAt.keys().next().value!)

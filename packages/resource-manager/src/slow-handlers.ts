@@ -37,7 +37,7 @@ export class TimedRequest {
 }
 
 /** The request in these bytes. They are hashed only if a handler has been slow. */
-export function timedRequestOf(bytes: Uint8Array, { start, end }: Part, id?: CommandId): TimedRequest {
+export function createTimedRequest(bytes: Uint8Array, { start, end }: Part, id?: CommandId): TimedRequest {
   let hash: number | undefined
   return new TimedRequest(id, () => {
     hash ??= hashBytes(bytes.subarray(start, end))
@@ -76,7 +76,7 @@ export class SlowHandlers {
   }
 
   /** The time limit for what a request does in one resource. */
-  limitOf(request: TimedRequest, resource: ManagedResource): TimeLimit {
+  createLimit(request: TimedRequest, resource: ManagedResource): TimeLimit {
     const clock = this.host()?.handlerClock
     if (clock === undefined) return noTimeLimit
 
@@ -116,7 +116,7 @@ export class SlowHandlers {
             for (const key of [handlerOf(run), callOf(run)]) this.breakers.delete(key)
           }
 
-          if (request[spent] > limit || now > deadline) this.overran(run, request[spent], limit, now > deadline)
+          if (request[spent] > limit || now > deadline) this.handleOverrun(run, request[spent], limit, now > deadline)
         }
       },
     }
@@ -158,7 +158,7 @@ export class SlowHandlers {
   }
 
   /** Remembers an overrun even if the run has succeeded, because its outcome may be lost in an election. */
-  private overran(run: Run, millis: number, limit: number, hasFailed: boolean): void {
+  private handleOverrun(run: Run, millis: number, limit: number, hasFailed: boolean): void {
     const { request, resource } = run
     const advice = run.isMigration ? 'make it faster, or convert large tables with { table, row }' : 'do less work in each call'
     const message =

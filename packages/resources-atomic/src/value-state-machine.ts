@@ -33,7 +33,7 @@ export class ValueStateMachine extends StateMachine implements Snapshottable {
   static override readonly deterministic = true
 
   private readonly values = new StoredValues((_key, { value }, { index }) => {
-    this.tell({ type: 'expire', version: index, key, value: undefined, previous: value })
+    this.publishChange({ type: 'expire', version: index, key, value: undefined, previous: value })
   })
   private readonly subscribers = new Subscribers()
   private readonly parts = new SnapshotParts(this.values, this.subscribers)
@@ -106,11 +106,11 @@ export class ValueStateMachine extends StateMachine implements Snapshottable {
     const { operation, index } = commit
     const value = opaqueText(operation.input.value)
     const previous = this.values.set(key, value, operation.input.retention, commit)?.value
-    this.tell(writtenChange(index, key, value, previous))
+    this.publishChange(writtenChange(index, key, value, previous))
     return previous
   }
 
-  private tell(change: StoredChange): void {
+  private publishChange(change: StoredChange): void {
     if (this.subscribers.admits()) this.subscribers.publish(changed.of(publishedChange(change)))
   }
 }

@@ -220,7 +220,7 @@ export class DistributedGroup<T> extends CoordinationResource {
       pause?.cancel()
       for (const listener of listeners) listener.close()
     }
-    const deleted = (): void => {
+    const handleDeletion = (): void => {
       if (!isMember) return
       end()
       this.notifyDeleted(onDelete)
@@ -230,7 +230,7 @@ export class DistributedGroup<T> extends CoordinationResource {
     listeners.push(
       this.onEvent(deletion, () => {
         isGone = true
-        if (isJoined) deleted()
+        if (isJoined) handleDeletion()
       }),
     )
 
@@ -250,7 +250,7 @@ export class DistributedGroup<T> extends CoordinationResource {
           id = again
         },
         (error: unknown) => {
-          if (CopycatError.is(error, 'COPYCAT_RESOURCE_DELETED')) deleted()
+          if (CopycatError.is(error, 'COPYCAT_RESOURCE_DELETED')) handleDeletion()
           else if (CopycatError.is(error, 'COPYCAT_QUOTA') && isMember) {
             pause?.cancel()
             pause = this['~context'].after(quotaPause, rejoin)
@@ -260,7 +260,7 @@ export class DistributedGroup<T> extends CoordinationResource {
     }
 
     isJoined = true
-    if (isGone) deleted()
+    if (isGone) handleDeletion()
     else listeners.push(this.onGap(rejoin))
 
     const leave = async (leaveOptions?: CallOptions): Promise<void> => {

@@ -76,7 +76,7 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
     checkOptions(options, campaignRules, 'campaign(options)')
 
     const { data, ...acquireOptions } = options
-    return this.elected({ ...acquireOptions, data: this.encoded(data) })
+    return this.waitForLeadership({ ...acquireOptions, data: this.encoded(data) })
   }
 
   /**
@@ -99,7 +99,7 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
     checkOptions(options, candidacyRules, 'onElection(options)')
 
     const data = this.encoded(options.data)
-    const campaign: CandidacyPorts['campaign'] = (limits) => this.elected({ ...limits, data })
+    const campaign: CandidacyPorts['campaign'] = (limits) => this.waitForLeadership({ ...limits, data })
     const onDelete = options.onDelete && bindAsyncContext(options.onDelete)
     const candidacy = new Candidacy({
       campaign,
@@ -107,7 +107,7 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
       logger: this.logger,
       beginWork: () => this.beginWork(),
       after: (milliseconds, callback) => this.after(milliseconds, callback),
-      deleted: () => {
+      onDelete: () => {
         close()
         this.notifyDeleted(onDelete)
       },
@@ -141,7 +141,7 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
   async onChange(listener: (leader: Leader<T> | undefined) => void, options?: ListenerOptions): Promise<Listener> {
     checkListening('onChange', listener, options)
     const decoder = new ValueDecoder(this, options)
-    return this.subscribe(leaderChanged, '', (holder) => listener(this.leaderOf(holder, decoder)), options)
+    return this.subscribe(leaderChanged, '', (holder) => listener(this.decodeLeader(holder, decoder)), options)
   }
 
   /**
@@ -185,19 +185,19 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
   async leader(options?: StrongReadOptions): Promise<Leader<T> | undefined> {
     checkOptions(options, strongReadRules, 'leader(options)')
     const [holder] = await this.submit(new Holders(this.key), options)
-    return this.leaderOf(holder, new ValueDecoder(this, undefined))
+    return this.decodeLeader(holder, new ValueDecoder(this, undefined))
   }
 
-  private async elected(options: ObtainOptions): Promise<Leadership> {
+  private async waitForLeadership(options: ObtainOptions): Promise<Leadership> {
     const handle = await this.obtain(1, 'forever', { ...options, operation: 'campaign', isForWork: true })
-    return this.leadership(handle!)
+    return this.createLeadership(handle!)
   }
 
   private encoded(data: T | undefined): Uint8Array | undefined {
     return data === undefined ? undefined : this.serializer.encode(data)
   }
 
-  private leaderOf(holder: Holder | undefined, decoder: ValueDecoder): Leader<T> | undefined {
+  private decodeLeader(holder: Holder | undefined, decoder: ValueDecoder): Leader<T> | undefined {
     if (holder === undefined) return undefined
 
     const [epoch, session, bytes] = holder
@@ -205,7 +205,7 @@ export class DistributedLeaderElection<T = unknown> extends PermitResource {
     return { epoch, session, data: data === undecodable ? undefined : data }
   }
 
-  private leadership(handle: LeasedLockHandle): Leadership {
+  private createLeadership(handle: LeasedLockHandle): Leadership {
     const { granted, signal } = handle
     let isResigned = false
     signal.addEventListener(

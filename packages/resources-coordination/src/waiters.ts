@@ -49,15 +49,15 @@ export class Waiters<Outcome> implements Snapshottable {
     this.requests,
     this.releases,
   )
-  private readonly loop = new IncrementalLoop((session) => (session === 0 ? this.tell() : this.end(session)))
+  private readonly loop = new IncrementalLoop((session) => (session === 0 ? this.notifyReleased() : this.end(session)))
   private readonly eventOf: (request: number, outcome: Outcome) => unknown
-  private readonly lost: (session: SessionId) => void
+  private readonly onLost: (session: SessionId) => void
   private executor: Executor | undefined
 
-  /** @param lost called when a waiting request was removed because its session has ended. */
-  constructor(eventOf: (request: number, outcome: Outcome) => unknown, lost: (session: SessionId) => void = () => {}) {
+  /** @param onLost called when a waiting request was removed because its session has ended. */
+  constructor(eventOf: (request: number, outcome: Outcome) => unknown, onLost: (session: SessionId) => void = () => {}) {
     this.eventOf = eventOf
-    this.lost = lost
+    this.onLost = onLost
   }
 
   configure(executor: Executor): void {
@@ -99,7 +99,7 @@ export class Waiters<Outcome> implements Snapshottable {
     for (const waiter of this.requests.of(session)) {
       if (this.loop.shouldYield(session)) return
       this.remove(waiter)
-      if (waiter.round === this.round) this.lost(session)
+      if (waiter.round === this.round) this.onLost(session)
     }
   }
 
@@ -111,7 +111,7 @@ export class Waiters<Outcome> implements Snapshottable {
     if (this.size > 0) this.releases.set(String(this.round), { outcome, unnotified: this.size })
     this.round += 1
     this.size = 0
-    this.tell()
+    this.notifyReleased()
   }
 
   snapshot(): Iterable<Uint8Array> {
@@ -131,7 +131,7 @@ export class Waiters<Outcome> implements Snapshottable {
     )
   }
 
-  private tell(): void {
+  private notifyReleased(): void {
     for (const waiter of this.inOrder) {
       if (waiter.round === this.round || this.loop.shouldYield()) return
 

@@ -41,8 +41,8 @@ export const definedResources: readonly Mutant[] = [
     edits: [
       {
         file: defined,
-        replace: 'if (outcome.base !== this.machineOf(resource).stamp) throw',
-        by: 'if (outcome.hasFailed && outcome.base !== this.machineOf(resource).stamp) throw',
+        replace: 'if (outcome.base !== this.loadMachine(resource).stamp) throw',
+        by: 'if (outcome.hasFailed && outcome.base !== this.loadMachine(resource).stamp) throw',
       },
     ],
   },
@@ -55,8 +55,8 @@ export const definedResources: readonly Mutant[] = [
     edits: [
       {
         file: defined,
-        replace: 'if (outcome.base !== this.machineOf(resource).stamp) throw',
-        by: 'if (!outcome.hasFailed && outcome.base !== this.machineOf(resource).stamp) throw',
+        replace: 'if (outcome.base !== this.loadMachine(resource).stamp) throw',
+        by: 'if (!outcome.hasFailed && outcome.base !== this.loadMachine(resource).stamp) throw',
       },
     ],
   },

@@ -53,7 +53,7 @@ export const resources: readonly Mutant[] = [
     edits: [
       {
         file: 'resources-coordination/src/permits/permit-state-machine.ts',
-        replace: 'if (this.loop.shouldYield(session)) return this.holdersChanged()',
+        replace: 'if (this.loop.shouldYield(session)) return this.onHoldersChanged()',
         by: 'if (!request.isHeld) continue',
       },
     ],

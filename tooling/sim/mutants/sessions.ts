@@ -332,7 +332,7 @@ export const sessions: readonly Mutant[] = [
       {
         file: 'client/src/keep-alive.ts',
         replace: 'decodeResponse(response)), sentAt }',
-        by: 'decodeResponse(response)), sentAt: instantOf(context) }',
+        by: 'decodeResponse(response)), sentAt: readClocks(context) }',
       },
     ],
   },

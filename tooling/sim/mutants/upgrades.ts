@@ -25,9 +25,9 @@ export const upgrades: readonly Mutant[] = [
     edits: [
       {
         file: 'resource-manager/src/table/resource-table.ts',
-        replace: 'executor.install(unpacked(passivated!))',
+        replace: 'executor.install(unpackState(passivated!))',
         by: `
-          executor.install(unpacked(passivated!))
+          executor.install(unpackState(passivated!))
           executor['entries'].revision = executor.revisions.revision`,
       },
     ],

@@ -6,7 +6,7 @@ import { parseId } from '../arguments.ts'
 import type { Cli } from '../cli.ts'
 import { ExitCode } from '../exit-code.ts'
 import { CommandFailure } from '../failure.ts'
-import { missing, openResource } from '../open-resource.ts'
+import { throwMissing, openResource } from '../open-resource.ts'
 import { jsonText, parseValue, valueText } from '../values.ts'
 
 /** The option `--parse`: whether keys and values on the command line are JSON instead of plain strings. */
@@ -64,7 +64,7 @@ export function addEntries(program: Command, cli: Cli): void {
     .addHelpText('after', '\nExamples:\n  copycat watch /config --initial\n  copycat watch /config color --json')
     .action((path: string, key: string | undefined, { parse, initial }: ParseOptions & { initial?: boolean }) =>
       cli.useResources(async (copycat) => {
-        const resource = await existing(copycat, path)
+        const resource = await openExisting(copycat, path)
         if (isMap(resource)) await watchMap(cli, resource, { key, parse, initial })
         else await watchValue(cli, withoutKey(resource, key), initial)
       }),
@@ -73,7 +73,7 @@ export function addEntries(program: Command, cli: Cli): void {
 
 async function get(cli: Cli, path: string, key: string | undefined, parse: boolean | undefined): Promise<void> {
   await cli.useResources(async (copycat) => {
-    const resource = await existing(copycat, path)
+    const resource = await openExisting(copycat, path)
     if (isMap(resource) && key === undefined) return printEntries(cli, resource)
 
     const reading = isMap(resource) ? resource.get(parseValue(key!, parse)) : withoutKey(resource, key).get()
@@ -116,7 +116,7 @@ async function put(cli: Cli, path: string, words: string[], { parse, ttl }: Pars
 
 async function deleteEntry(cli: Cli, path: string, key: unknown): Promise<void> {
   await cli.useResources(async (copycat) => {
-    const resource = await existing(copycat, path)
+    const resource = await openExisting(copycat, path)
     if (!isMap(resource)) throw new CommandFailure(`${path} is an atomic value and has no keys.`)
 
     const previous = await cli.change('the removal', resource.getAndDelete(key))
@@ -194,9 +194,9 @@ function printChange(cli: Cli, change: object, text: string): void {
  * The map or atomic value at a path.
  * @throws {CommandFailure} if there is none.
  */
-async function existing(copycat: Copycat, path: string): Promise<AnyMap | AnyValue> {
+async function openExisting(copycat: Copycat, path: string): Promise<AnyMap | AnyValue> {
   const type = await copycat.typeOf(path)
-  if (type === undefined) missing(path)
+  if (type === undefined) throwMissing(path)
 
   if (type === DistributedMap.type) return openResource(copycat, path, DistributedMap<unknown, unknown>)
   if (type === DistributedSortedMap.type) return openResource(copycat, path, DistributedSortedMap<unknown>)

@@ -175,8 +175,8 @@ async function changeEach(cli: Cli, queue: DistributedJobQueue, change: Change, 
   const unchanged: number[] = []
 
   try {
-    for (let at = 0; at < ids.length; at += batchSize) {
-      const calls = ids.slice(at, at + batchSize).map(async (id) => {
+    for (let index = 0; index < ids.length; index += batchSize) {
+      const calls = ids.slice(index, index + batchSize).map(async (id) => {
         const isChanged = await queue[method](id)
         if (isChanged) changed.push(id)
         else unchanged.push(id)

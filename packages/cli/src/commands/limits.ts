@@ -31,9 +31,9 @@ interface Target {
  * which names the client to authenticate as.
  */
 export function withLimitedClient(args: readonly string[]): readonly string[] {
-  const verb = args.findIndex((arg, at) => args[at - 1] === 'limits' && (arg === 'set' || arg === 'unset'))
-  const option = verb < 0 ? -1 : args.findIndex((arg, at) => at > verb && /^--client(=|$)/.test(arg))
-  return args.map((arg, at) => (at === option ? arg.replace('--', '--limited-') : arg))
+  const verb = args.findIndex((arg, index) => args[index - 1] === 'limits' && (arg === 'set' || arg === 'unset'))
+  const option = verb < 0 ? -1 : args.findIndex((arg, index) => index > verb && /^--client(=|$)/.test(arg))
+  return args.map((arg, index) => (index === option ? arg.replace('--', '--limited-') : arg))
 }
 
 /** Adds `copycat limits` with its commands. */

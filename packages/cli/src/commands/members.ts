@@ -34,21 +34,21 @@ export function addMembers(program: Command, cli: Cli): void {
 
   addJoinCommands(members, cli)
 
-  changing(members, 'remove', 'Removes a member. Asks first if it is a voter that may still be running.')
+  addChangeCommand(members, 'remove', 'Removes a member. Asks first if it is a voter that may still be running.')
     .option('--force', 'let one of two voters continue alone; only if the other is permanently lost')
     .option('--yes', 'do not ask for confirmation')
     .action(async (id: number, { force = false, yes, timeout }: ChangeOptions & { force?: boolean; yes?: boolean }) => {
       if (force) await cli.confirm(forceWarning, yes)
-      const warning = removalWarning(id, await statusOf(cli))
+      const warning = removalWarning(id, await fetchStatus(cli))
       if (!force && warning !== undefined) await cli.confirm(warning, yes)
 
       await change(cli, `Member ${id} was removed.`, (admin) => admin.remove(id, { force, timeout }))
     })
 
-  changing(members, 'promote', 'Promotes a learner to a voter.').action((id: number, { timeout }: ChangeOptions) =>
+  addChangeCommand(members, 'promote', 'Promotes a learner to a voter.').action((id: number, { timeout }: ChangeOptions) =>
     change(cli, `Member ${id} is now a voter.`, (admin) => admin.promote(id, { timeout })),
   )
-  changing(members, 'demote', 'Demotes a voter to a learner.').action((id: number, { timeout }: ChangeOptions) =>
+  addChangeCommand(members, 'demote', 'Demotes a voter to a learner.').action((id: number, { timeout }: ChangeOptions) =>
     change(cli, `Member ${id} is now a learner.`, (admin) => admin.demote(id, { timeout })),
   )
 
@@ -63,7 +63,7 @@ export function addMembers(program: Command, cli: Cli): void {
 }
 
 function addJoinCommands(members: Command, cli: Cli): void {
-  changing(members, 'add', 'Adds a member. It must be running, with --join if its id was removed before.')
+  addChangeCommand(members, 'add', 'Adds a member. It must be running, with --join if its id was removed before.')
     .argument('<address>', 'the host:port at which the other members can reach it')
     .addOption(new Option('--learner', 'add it as a learner, which receives the log but does not vote').conflicts('replace'))
     .option('--replace <id>', 'replace this member, in one step', parseId)
@@ -80,7 +80,7 @@ function addJoinCommands(members: Command, cli: Cli): void {
 }
 
 /** Adds a subcommand of `members` that takes a member id and `--timeout`. */
-function changing(members: Command, name: string, description: string): Command {
+function addChangeCommand(members: Command, name: string, description: string): Command {
   return members
     .command(name)
     .argument('<id>', 'id of the member', parseId)
@@ -97,7 +97,7 @@ async function change(cli: Cli, done: string, make: (admin: AdminClient) => Prom
  * The status, with only those members that the cluster lists.
  * @throws (rejects) {CommandFailure} if no member answers.
  */
-async function statusOf(cli: Cli): Promise<ClusterStatus> {
+async function fetchStatus(cli: Cli): Promise<ClusterStatus> {
   const asked = await cli.useAdmin((admin) => cli.wait('the members', admin.reports()))
   const status = diagnose(asked)
   const members = status.members.filter(({ type }) => type !== undefined)
@@ -129,7 +129,7 @@ function removalWarning(id: number, { members, leader }: ClusterStatus): string 
 }
 
 async function list(cli: Cli): Promise<void> {
-  const { members: known, leader } = await statusOf(cli)
+  const { members: known, leader } = await fetchStatus(cli)
   const listed = known.map(({ memberId, address, type, health }) => ({
     memberId,
     address,

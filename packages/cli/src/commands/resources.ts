@@ -5,7 +5,7 @@ import type { Command } from 'commander'
 import { parseId } from '../arguments.ts'
 import type { Cli } from '../cli.ts'
 import { CommandFailure } from '../failure.ts'
-import { missing, openResource } from '../open-resource.ts'
+import { throwMissing, openResource } from '../open-resource.ts'
 import { bytesText, countText, timeText } from '../quantities.ts'
 import { memoryText, resourceTable, userTable } from '../resource-table.ts'
 import { valueText } from '../values.ts'
@@ -43,15 +43,15 @@ export function addResources(program: Command, cli: Cli): void {
   resources
     .command('top')
     .description('Lists the resources that use the most memory, and those that are over quota.')
-    .action(() => top(cli))
+    .action(() => printTop(cli))
 
   resources
     .command('show <path>')
     .description("Shows the status of a resource, such as who is holding it, waiting or listening, or a counter's value.")
     .action(async (path: string) => {
-      const status = await statusOf(cli, path)
+      const status = await fetchStatus(cli, path)
       const dates = Object.fromEntries(Object.entries(status.dates ?? {}).map(([name, date]) => [name, timeText(date)]))
-      const facts: Details = { type: status.type, ...status.counts, ...dates, ...(await contentOf(cli, status)) }
+      const facts: Details = { type: status.type, ...status.counts, ...dates, ...(await fetchContent(cli, status)) }
 
       const { sizeBytes, isOverQuota } = status
       const shown: Details = {
@@ -81,7 +81,7 @@ export function addResources(program: Command, cli: Cli): void {
 }
 
 /** Shows memory use. Each member measures its own; the leader's figures are preferred, because they decide the quota alarms. */
-async function top(cli: Cli): Promise<void> {
+async function printTop(cli: Cli): Promise<void> {
   const results = await cli.useAdmin((admin) => cli.wait("the members' reports", admin.reports()))
   const reports = results.flatMap(({ report }) => report ?? []).sort((one, other) => other.term - one.term)
   const { memory } = reports.find(({ state }) => state === 'leader') ?? reports.find((report) => report.memory) ?? {}
@@ -90,9 +90,9 @@ async function top(cli: Cli): Promise<void> {
   throw results.find(({ error }) => error)?.error ?? new CommandFailure('No member has measured its memory usage yet.')
 }
 
-async function statusOf(cli: Cli, path: string): Promise<ResourceStatus> {
+async function fetchStatus(cli: Cli, path: string): Promise<ResourceStatus> {
   const [status] = await cli.useAdmin((admin) => cli.wait('the resource', admin.resources({ prefix: path, limit: 1 })))
-  if (status?.path !== path) missing(path)
+  if (status?.path !== path) throwMissing(path)
   return status
 }
 
@@ -101,16 +101,16 @@ async function statusOf(cli: Cli, path: string): Promise<ResourceStatus> {
  * and it gets a new session.
  */
 async function release(cli: Cli, path: string, { session, yes }: { session?: number; yes?: boolean }): Promise<void> {
-  const holders = async (): Promise<ResourceUserStatus[]> => {
-    const { users = [] } = await statusOf(cli, path)
+  const fetchHolders = async (): Promise<ResourceUserStatus[]> => {
+    const { users = [] } = await fetchStatus(cli, path)
     return users.filter((user) => user.role === 'holder' && (session === undefined || user.session === session))
   }
 
-  const status = await statusOf(cli, path)
+  const status = await fetchStatus(cli, path)
   if (status.users?.some(({ role }) => role === 'worker') === true)
     throw new CommandFailure(`A worker keeps its jobs when its session ends. Use \`copycat jobs requeue ${path} ID\`.`)
 
-  const seen = await holders()
+  const seen = await fetchHolders()
   if (seen.length === 0)
     throw new CommandFailure(`${session === undefined ? 'Nobody holds' : `Session ${session} does not hold`} ${path}.`)
 
@@ -120,7 +120,7 @@ async function release(cli: Cli, path: string, { session, yes }: { session?: num
   await cli.confirm(warning, yes)
 
   // Check again: while the prompt was open, the lock may have passed to another client, which must not be affected.
-  const ended = (await holders()).filter((user) =>
+  const ended = (await fetchHolders()).filter((user) =>
     seen.some((other) => other.session === user.session && other.since === user.since),
   )
   if (ended.length === 0) throw new CommandFailure(`${path} was released in the meantime. Nothing was changed.`)
@@ -128,7 +128,7 @@ async function release(cli: Cli, path: string, { session, yes }: { session?: num
   for (const user of ended)
     await cli.useAdmin((admin) => cli.change(`session ${user.session} to end`, admin.endSession(user.session)))
 
-  const { users = [] } = await statusOf(cli, path)
+  const { users = [] } = await fetchStatus(cli, path)
   const lines = ended.map((user) => `Ended ${holderText(user)}.\n`).join('')
   cli.print({ ended, users }, users.length === 0 ? `${lines}${path} is free.\n` : `${lines}\n${userTable(users)}`)
 }
@@ -141,7 +141,7 @@ function holderText({ session, origin }: ResourceUserStatus): string {
 type Details = Readonly<Record<string, unknown>>
 
 /** Details that need a query to the resource itself. */
-async function contentOf(cli: Cli, { path, type }: ResourceStatus): Promise<Details> {
+async function fetchContent(cli: Cli, { path, type }: ResourceStatus): Promise<Details> {
   if (type !== DistributedAtomicLong.type) return {}
 
   return cli.useResources(async (copycat) => {

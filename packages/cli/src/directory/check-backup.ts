@@ -17,10 +17,10 @@ export async function checkBackup(cli: Cli, file: string): Promise<void> {
   const contents = await cli
     .wait('the end of the backup', readBackup({ file, stateMachine: manager }))
     .catch((error: unknown) => {
-      throw failureOf(file, error)
+      throw explainFailure(file, error)
     })
 
-  const resources = allOf(manager)
+  const resources = listAllResources(manager)
   const { index, timeOfDay, size } = contents
   const more = resources.length > maxListed ? `and ${countText(resources.length - maxListed, 'more resource')}\n` : ''
   cli.print(
@@ -31,7 +31,7 @@ export async function checkBackup(cli: Cli, file: string): Promise<void> {
   )
 }
 
-function allOf(manager: ResourceManager): readonly ResourceStatus[] {
+function listAllResources(manager: ResourceManager): readonly ResourceStatus[] {
   const all: ResourceStatus[] = []
   for (let after = ''; ; after = all.at(-1)!.path) {
     const page = manager.listResources({ prefix: '', after, limit: 1_000 })
@@ -51,7 +51,7 @@ The old cluster must no longer be running. Later starts ignore --restore.
 `
 }
 
-function failureOf(file: string, error: unknown): unknown {
+function explainFailure(file: string, error: unknown): unknown {
   if (CopycatError.is(error)) return new CommandFailure(`${error.message}. Use another backup.`, undefined, { cause: error })
 
   const message = error instanceof Error ? error.message : String(error)

@@ -25,7 +25,7 @@ export async function recover(cli: Cli, directory: string, file: string, isConfi
   const options = { directory, memberId, file, stateMachine: manager, logger: silentLogger }
   const recovering = recoverBackup({ ...options, ...(ignoreHashesBefore && { ignoreHashesBefore }) })
   const { index, size } = await cli.wait('the backup', recovering).catch((error: unknown) => {
-    throw failureOf(error)
+    throw explainFailure(error)
   })
 
   cli.print(
@@ -79,7 +79,7 @@ function warnings(report: DatedReport): readonly string[] {
   ]
 }
 
-function failureOf(error: unknown): unknown {
+function explainFailure(error: unknown): unknown {
   if (!(error instanceof Error) || CopycatError.is(error)) return error
 
   const advice = 'If you have custom resources, call `recoverBackup` from @copycat/raft/recovery in a program that includes them.'

@@ -19,7 +19,7 @@ export async function restoreOne(cli: Cli, file: string, flags: RestoreFlags): P
   const resources = await serverResources()
   const restored = await cli.useResources((copycat) =>
     cli.wait(`the restore of ${path}`, restoreResource(copycat, { file, resources, ...flags })).catch((error: unknown) => {
-      throw failureOf(error, file, flags)
+      throw explainFailure(error, file, flags)
     }),
   )
 
@@ -30,7 +30,7 @@ export async function restoreOne(cli: Cli, file: string, flags: RestoreFlags): P
   )
 }
 
-function failureOf(error: unknown, file: string, { path, to = path }: RestoreFlags): unknown {
+function explainFailure(error: unknown, file: string, { path, to = path }: RestoreFlags): unknown {
   const failure = (text: string, code?: number): CommandFailure => new CommandFailure(text, code, { cause: error })
 
   if (error instanceof ConfigurationError && error.option === 'merge')

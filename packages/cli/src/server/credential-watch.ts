@@ -39,14 +39,14 @@ export class CredentialWatch implements Disposable {
   }
 
   /** Schedules a reload, debounced by `settling` milliseconds. */
-  readonly changed = (): void => {
+  readonly scheduleReload = (): void => {
     clearTimeout(this.timer)
     this.timer = setTimeout(() => this.attempt('secrets and certificates', () => this.reload()), settling).unref()
   };
 
   [Symbol.dispose](): void {
     clearTimeout(this.timer)
-    for (const file of this.files) unwatchFile(file, this.changed)
+    for (const file of this.files) unwatchFile(file, this.scheduleReload)
   }
 
   private reload(): void {
@@ -83,7 +83,7 @@ export class CredentialWatch implements Disposable {
 
   private watch(files: readonly string[]): void {
     for (const file of files) {
-      if (!this.files.has(file)) watchFile(file, { interval, persistent: false }, this.changed)
+      if (!this.files.has(file)) watchFile(file, { interval, persistent: false }, this.scheduleReload)
       this.files.add(file)
     }
   }

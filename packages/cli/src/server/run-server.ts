@@ -52,7 +52,7 @@ export async function runServer(cli: Cli, flags: ServerFlags): Promise<void> {
       void memberFile?.update(members)
     },
   })
-  terminal.onReload?.(credentials.changed)
+  terminal.onReload?.(credentials.scheduleReload)
 
   const shared = new SharedDirectory(directory)
   const replica = new CopycatReplica({
@@ -84,12 +84,12 @@ export async function runServer(cli: Cli, flags: ServerFlags): Promise<void> {
     }
     if (terminal.signal.aborted) return
 
-    const opened = async (): Promise<void> => {
+    const onOpen = async (): Promise<void> => {
       if (placement.kind === 'local') await shared.recordPort(replica.server.address.port)
       if (settings.stored !== undefined) memberFile = new MemberFileUpdater(directory, replica.server, logger)
       await memberFile?.update(givenSecrets)
     }
-    await Promise.race([serve(replica, shared, opened, logger), ended]).catch(async (error: unknown) => {
+    await Promise.race([serve(replica, shared, onOpen, logger), ended]).catch(async (error: unknown) => {
       const cause = error instanceof CommandFailure ? error.cause : error
       isIdle = options.join === true && CopycatError.is(cause, 'COPYCAT_REMOVED')
       if (!isIdle) throw withSource(error, settings)
@@ -124,7 +124,7 @@ async function waitForDirectory(directory: SharedDirectory, owner: number, logge
 async function serve(
   replica: CopycatReplica,
   directory: SharedDirectory,
-  opened: () => Promise<void>,
+  onOpen: () => Promise<void>,
   logger: Logger,
 ): Promise<void> {
   await replica.open()
@@ -133,7 +133,7 @@ async function serve(
 
   const { server } = replica
   const { id, host, port } = server.address
-  await opened()
+  await onOpen()
   logger.info(`member ${id} is open at ${host}:${port}`)
 
   await new Promise((_, reject) => {

@@ -15,7 +15,7 @@ import {
   withGeneratedSecret,
 } from '@copycat/open/internal'
 import { definedOptions, type Logger } from '@copycat/utils'
-import { type ConnectionOptions, connectionSettings, textOf, tlsOptions, transportModule } from '../connection.ts'
+import { type ConnectionOptions, connectionSettings, readText, tlsOptions, transportModule } from '../connection.ts'
 import { ExitCode } from '../exit-code.ts'
 import { CommandFailure } from '../failure.ts'
 
@@ -203,7 +203,7 @@ function readAll(
 
 /** @param named receives the paths of the secret and certificate files in the configuration, resolved against its directory. */
 function readConfiguration(file: string, named: string[]): Configuration {
-  const text = textOf(file)
+  const text = readText(file)
   try {
     const configuration: unknown = JSON.parse(text, (key, value: unknown) => {
       if (typeof value !== 'string' || !['file', 'key', 'cert', 'ca'].includes(key)) return value
@@ -224,6 +224,6 @@ function readConfiguration(file: string, named: string[]): Configuration {
 
 /** Replaces the file names in `key`, `cert` and `ca` by the contents of those files. */
 function readTls(tls: Readonly<Record<string, unknown>>): NonNullable<TcpTransportOptions['tls']> {
-  const read = ['key', 'cert', 'ca'].flatMap((name) => (typeof tls[name] === 'string' ? [[name, textOf(tls[name])]] : []))
+  const read = ['key', 'cert', 'ca'].flatMap((name) => (typeof tls[name] === 'string' ? [[name, readText(tls[name])]] : []))
   return { ...tls, ...(Object.fromEntries(read) as Record<string, string>) }
 }

@@ -51,9 +51,9 @@ export interface ClusterConnectionEvents {
    */
   handshake(connection: Connection): Promise<void>
   /** The session is served over this connection. */
-  ready(connection: Connection): void
+  onReady(connection: Connection): void
   /** The connection that served the session has failed or is being replaced. */
-  lost(): void
+  onLost(): void
 }
 
 /**
@@ -145,13 +145,13 @@ export class ClusterConnection {
   retry(connection: Connection, error: unknown, isRenewal: boolean = false): void {
     if (this.stopping.signal.aborted || this.connection !== connection || this.working) return
 
-    this.events.lost()
+    this.events.onLost()
     if (isRenewal) this.handleFailure(connection, error)
     else this.repeatHandshake(connection, error)
   }
 
   /** Resets the backoff, because a server has answered. */
-  progressed(): void {
+  recordProgress(): void {
     this.attempts = 0
     this.moveToLeader()
   }
@@ -175,7 +175,7 @@ export class ClusterConnection {
 
   private repeatHandshake(connection: Connection, error: unknown): void {
     this.sameServer += 1
-    this.fail(this.address!, error)
+    this.recordFailure(this.address!, error)
 
     if (!connection.isOpen || this.sameServer > sameServerAttempts || buggify('cluster-connection.gives-up-early')) {
       cover('cluster-connection.gives-up')
@@ -185,7 +185,7 @@ export class ClusterConnection {
 
     cover('cluster-connection.asks-again')
     this.working = true
-    this.after(this.backoff(), () => this.handshake(connection))
+    this.after(this.nextBackoff(), () => this.handshake(connection))
   }
 
   private handshake(connection: Connection): void {
@@ -205,7 +205,7 @@ export class ClusterConnection {
         this.failures.clear()
         this.cancelDials()
 
-        this.events.ready(connection)
+        this.events.onReady(connection)
       },
       (error: unknown) => {
         this.working = false
@@ -217,7 +217,7 @@ export class ClusterConnection {
   private giveUp(connection: Connection, error: unknown): void {
     if (this.connection !== connection) return
 
-    this.fail(this.address!, error)
+    this.recordFailure(this.address!, error)
     this.connection = undefined
     this.sameServer = 0
     connection.close()
@@ -261,13 +261,13 @@ export class ClusterConnection {
         if (attempt.signal.aborted) return
 
         this.dials.delete(place)
-        this.fail(address, error)
+        this.recordFailure(address, error)
         if (this.awaitedDial === attempt) this.tryNext()
       },
     )
 
     this.after(nextDialDelay, () => {
-      if (!this.failures.has(place)) this.fail(address, new Error(`${place} did not answer within ${nextDialDelay} ms`))
+      if (!this.failures.has(place)) this.recordFailure(address, new Error(`${place} did not answer within ${nextDialDelay} ms`))
       this.tryNext()
     })
   }
@@ -282,11 +282,11 @@ export class ClusterConnection {
   private dial({ host, port }: Address, signal: AbortSignal): Promise<Connection> {
     const { transport, connectTimeout, clusterId } = this.options
     const connecting = transport.connect({ host, port }, { timeout: connectTimeout, signal })
-    return clusterId === undefined ? connecting : connecting.then((connection) => this.checked(connection, clusterId))
+    return clusterId === undefined ? connecting : connecting.then((connection) => this.verifyCluster(connection, clusterId))
   }
 
   /** Verifies the cluster id. Once per connection is enough: a server closes all connections if its cluster changes. */
-  private async checked(connection: Connection, clusterId: string): Promise<Connection> {
+  private async verifyCluster(connection: Connection, clusterId: string): Promise<Connection> {
     try {
       if (await checkCluster(connection, clusterId, this.options.connectTimeout)) return connection
       throw new Error(`the server has not joined cluster ${clusterId} yet`)
@@ -301,7 +301,7 @@ export class ClusterConnection {
     this.connection = connection
     this.address = address
     connection.handle(MessageType.cluster, (bytes) => this.handleClusterView(connection, bytes))
-    connection.onClose(({ error }) => this.closed(connection, error))
+    connection.onClose(({ error }) => this.handleClose(connection, error))
     this.handshake(connection)
   }
 
@@ -328,7 +328,7 @@ export class ClusterConnection {
         if (this.connection !== present || this.working || !isSameAddress(leader, this.leader)) return connection.close()
 
         cover('cluster-connection.moves-to-leader')
-        this.events.lost()
+        this.events.onLost()
         this.use(connection, leader)
         present.close()
       },
@@ -362,14 +362,14 @@ export class ClusterConnection {
     }
   }
 
-  private closed(connection: Connection, error: unknown): void {
+  private handleClose(connection: Connection, error: unknown): void {
     if (this.stopping.signal.aborted || this.connection !== connection) return
 
     this.timer?.cancel()
     cover('cluster-connection.closed')
     this.working = false
 
-    this.events.lost()
+    this.events.onLost()
     this.giveUp(connection, error ?? new Error('the server closed the connection'))
   }
 
@@ -379,7 +379,7 @@ export class ClusterConnection {
     // The leader's advertised address may be unreachable for this client (a browser, for example), so do not try it first.
     const leader = strategy === leaderFirst && !this.dialsMembers ? undefined : this.leader
 
-    const wait = this.rounds === 0 ? 0 : this.backoff()
+    const wait = this.rounds === 0 ? 0 : this.nextBackoff()
     if (this.rounds > 0) cover('cluster-connection.whole-round-failed')
     this.rounds += 1
 
@@ -404,7 +404,7 @@ export class ClusterConnection {
    * Counts an attempt.
    * @returns how many milliseconds to wait before it.
    */
-  private backoff(): number {
+  private nextBackoff(): number {
     const longest = backoffDelay(this.attempts, minBackoff, maxBackoff, backoffFactor)
     this.attempts += 1
     return longest * (0.5 + 0.5 * this.options.context.random('client-retry').float())
@@ -418,7 +418,7 @@ export class ClusterConnection {
     })
   }
 
-  private fail(address: Address, error: unknown): void {
+  private recordFailure(address: Address, error: unknown): void {
     this.failures.set(formatAddress(address), error instanceof Error ? error : new Error(String(error)))
   }
 }

@@ -69,10 +69,10 @@ export function isSameAddress(a: Address, b: Address | undefined): boolean {
 
 function shuffled(addresses: readonly Address[], random: Random): Address[] {
   const result = [...addresses]
-  for (let at = result.length - 1; at > 0; at--) {
-    const other = random.integer(at + 1)
-    const moved = result[at]!
-    result[at] = result[other]!
+  for (let index = result.length - 1; index > 0; index--) {
+    const other = random.integer(index + 1)
+    const moved = result[index]!
+    result[index] = result[other]!
     result[other] = moved
   }
   return result

@@ -58,8 +58,8 @@ export class CallDeadlines {
   }
 
   /** The timer is not cancelled when a call settles. When it fires, it is set again for the oldest remaining call. */
-  private arm(at: number): Timer {
-    return this.context.timer(at, () => {
+  private arm(time: number): Timer {
+    return this.context.timer(time, () => {
       const now = this.context.monotonic()
       // A call that times out removes itself.
       while (this.first !== undefined && this.first.deadline <= now) this.first.timeOut(this.timeout)

@@ -13,7 +13,7 @@ import { type Connection, retainBytes } from '@copycat/transport'
 import { CopycatError, copyError } from '@copycat/utils'
 import { buggify, cover } from '@copycat/utils/instruments'
 import { Frame, maxFrameBytes } from './frame.ts'
-import { instantOf } from '../clock-reading.ts'
+import { readClocks } from '../clock-reading.ts'
 import { firstHeaderBytes, NumberedFrame } from './numbered-frame.ts'
 import type { PendingOperation } from './pending-operation.ts'
 import { type OperationScope, ScopeIndex } from './scope-index.ts'
@@ -98,7 +98,7 @@ export class CommandSender extends Sender<Frame> {
     }
 
     this.lastOrder = this.open.order
-    this.added(operation)
+    this.scheduleSend(operation)
 
     if (this.scopes !== undefined && this.scopes.size >= this.maxScopes) this.scopes = undefined
     this.scopes?.add(operation.scope, this.lastOrder)
@@ -132,7 +132,7 @@ export class CommandSender extends Sender<Frame> {
 
   protected override sweep(): void {
     super.sweep()
-    this.events.commandsSent()
+    this.events.onCommandsSent()
   }
 
   get isAwaitingAnswers(): boolean {
@@ -171,7 +171,7 @@ export class CommandSender extends Sender<Frame> {
     if (this.ready.length === 0 || this.connection === undefined) return
 
     this.sendReady()
-    this.events.commandsSent()
+    this.events.onCommandsSent()
   }
 
   private sendReady(): void {
@@ -184,23 +184,23 @@ export class CommandSender extends Sender<Frame> {
 
       this.ready.shift()
       this.readyBytes -= frame.bytes
-      const numbered = this.number(frame)
+      const numbered = this.assignSequences(frame)
       if (numbered === undefined) continue
 
       this.sent.push(numbered)
-      this.window.sent(numbered.operations.length, numbered.bytes)
+      this.window.occupy(numbered.operations.length, numbered.bytes)
       this.options.budget.deposit()
       this.transmit(numbered, this.connection)
     }
   }
 
   /** Numbers the commands of a frame that were not cancelled. A command that was cancelled before it was sent uses no number. */
-  private number(frame: Frame): NumberedFrame | undefined {
+  private assignSequences(frame: Frame): NumberedFrame | undefined {
     const live = frame.operations.filter(({ operation }) => !operation.isSettled)
     if (live.length < frame.operations.length) cover('command-sender.given-up-before-sent')
     if (live.length === 0) return undefined
 
-    const sent = new NumberedFrame(frame, live, this.nextSequence, instantOf(this.options.context))
+    const sent = new NumberedFrame(frame, live, this.nextSequence, readClocks(this.options.context))
     // Do this before `nextSequence` advances: the frame's acknowledged sequence must not cover the frame itself.
     sent.writeHeaders(this.session, this.acknowledgedSequence)
 
@@ -231,7 +231,7 @@ export class CommandSender extends Sender<Frame> {
     connection.request(MessageType.commands, parts, { timeout }).then(
       (response) => {
         sent.outstanding -= 1
-        this.answered(sent, asked, response, connection)
+        this.handleAnswer(sent, asked, response, connection)
       },
       (error: unknown) => {
         sent.outstanding -= 1
@@ -239,19 +239,19 @@ export class CommandSender extends Sender<Frame> {
         // The first timeout resends all frames. If the other old requests did the same, they would multiply an overload.
         const isReplaced = attempt < sent.attempts && sent.outstanding > 0
         if (isReplaced && CopycatError.is(error, 'COPYCAT_TRANSPORT_REQUEST_TIMEOUT')) sent.mayBeLogged = true
-        else this.failed(sent, error, connection)
+        else this.handleFailure(sent, error, connection)
       },
     )
   }
 
-  private answered(sent: NumberedFrame, asked: Asked, response: Uint8Array, connection: Connection): void {
+  private handleAnswer(sent: NumberedFrame, asked: Asked, response: Uint8Array, connection: Connection): void {
     if (!this.sent.includes(sent)) {
       cover('command-sender.answered-twice')
       return
     }
 
     // Measure latency on arrival: time spent here waiting for earlier events says nothing about the server's load.
-    this.window.answered(sent.sentAt.monotonic)
+    this.window.recordAnswer(sent.sentAt.monotonic)
 
     const eventIndex = resultsEventIndex(response)
     // Only results wait for their turn. A refusal must pause the sender at once.
@@ -288,7 +288,7 @@ export class CommandSender extends Sender<Frame> {
 
   private settle(sent: NumberedFrame, { operations, firstSequence }: Asked, response: Uint8Array, connection: Connection): void {
     let results: ResultsHeader
-    this.events.settling()
+    this.events.onSettling()
     // A listener may have ended the session.
     if (!this.sent.includes(sent)) return
 
@@ -298,7 +298,7 @@ export class CommandSender extends Sender<Frame> {
         error: (position, error) => operations[position]!.reject(error),
       })
     } catch (error) {
-      this.failed(sent, error, connection)
+      this.handleFailure(sent, error, connection)
       return
     }
 
@@ -306,7 +306,7 @@ export class CommandSender extends Sender<Frame> {
     if (count < sent.operations.length) {
       if (count > 0) {
         const freedBytes = sent.dropAnswered(count)
-        this.window.ended(count, freedBytes)
+        this.window.release(count, freedBytes)
       }
 
       // The remaining results did not fit into the response: request them, unless another request already does.
@@ -315,12 +315,12 @@ export class CommandSender extends Sender<Frame> {
       this.remove(sent)
     }
 
-    this.events.answered(sent.sentAt, results.appliedIndex)
+    this.events.onAnswered(sent.sentAt, results.appliedIndex)
     this.send()
-    this.limit.answered(results.count, this.ready.length > 0 ? this.waitingCount : 0)
+    this.limit.recordAnswers(results.count, this.ready.length > 0 ? this.waitingCount : 0)
   }
 
-  private failed(sent: NumberedFrame, error: unknown, connection: Connection): void {
+  private handleFailure(sent: NumberedFrame, error: unknown, connection: Connection): void {
     // `not-applied` from a server proves that it logged nothing, even if the frame has been sent to another server since.
     const isRefused = CopycatError.is(error) && error.outcome === 'not-applied'
     if (!isRefused) sent.mayBeLogged = true
@@ -338,14 +338,14 @@ export class CommandSender extends Sender<Frame> {
     }
 
     if (CopycatError.is(error, 'COPYCAT_SESSION_EXPIRED')) {
-      this.events.lost(error)
+      this.events.onSessionLost(error)
       return
     }
 
     if (error instanceof SequenceError && error.expected < this.sent[0]!.firstSequence) {
       const reason = `it expects command ${error.expected}, which it already answered`
       const message = `the cluster has lost the state of this session: ${reason}`
-      this.events.lost(new CopycatError('COPYCAT_SESSION_EXPIRED', message, { outcome: 'unknown', cause: error }))
+      this.events.onSessionLost(new CopycatError('COPYCAT_SESSION_EXPIRED', message, { outcome: 'unknown', cause: error }))
       return
     }
 
@@ -357,7 +357,7 @@ export class CommandSender extends Sender<Frame> {
     if (CopycatError.is(error, 'COPYCAT_OVERLOADED') || CopycatError.is(error, 'COPYCAT_TRANSPORT_REQUEST_TIMEOUT'))
       this.window.close()
     this.pause()
-    this.events.interrupted(connection, error)
+    this.events.onInterrupted(connection, error)
   }
 
   /**
@@ -408,7 +408,7 @@ export class CommandSender extends Sender<Frame> {
 
   private remove(sent: NumberedFrame): void {
     this.sent.splice(this.sent.indexOf(sent), 1)
-    this.window.ended(sent.operations.length, sent.bytes)
+    this.window.release(sent.operations.length, sent.bytes)
     if (this.isIdle) this.scopes = undefined
   }
 }

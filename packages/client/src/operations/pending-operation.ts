@@ -25,7 +25,7 @@ export interface SubmitOptions {
 /** The queue in which an operation waits to be sent. */
 export interface OperationQueue {
   /** Called when a queued operation was cancelled or rejected before it was sent. */
-  withdrawn(): void
+  onWithdrawn(): void
 }
 
 /** What a client's calls share to implement timeouts, cancellation and the order of their promises. */
@@ -158,6 +158,6 @@ export class PendingOperation {
     this.timer?.cancel()
     if (this.deadline !== Infinity) this.limits?.deadlines.remove(this)
     this.aborting?.close()
-    this.queue?.withdrawn()
+    this.queue?.onWithdrawn()
   }
 }

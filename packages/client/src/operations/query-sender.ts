@@ -74,18 +74,18 @@ export class QuerySender extends Sender<QueryFrame> {
   }
 
   /** Records the log index of an event. */
-  saw(index: LogIndex): void {
+  recordSeen(index: LogIndex): void {
     this.seenIndex = Math.max(this.seenIndex, index)
   }
 
   /** Records the log index of a response to commands or queries. */
-  wasAnswered(index: LogIndex): void {
+  recordAnswered(index: LogIndex): void {
     this.answeredIndex = Math.max(this.answeredIndex, index)
-    this.saw(index)
+    this.recordSeen(index)
   }
 
   /** Commands were sent or cancelled: sends the queries that had to wait for them. */
-  commandsSent(): void {
+  handleCommandsSent(): void {
     this.send()
   }
 
@@ -110,7 +110,7 @@ export class QuerySender extends Sender<QueryFrame> {
 
     open.add(operation, 4, write, this.options.maxEntrySize)
     open.mark = mark
-    this.added(operation)
+    this.scheduleSend(operation)
   }
 
   protected sendAgain(connection: Connection): void {
@@ -145,12 +145,12 @@ export class QuerySender extends Sender<QueryFrame> {
 
   protected send(): void {
     let isOrderedLaneFull = false
-    for (let at = 0; at < this.ready.length && this.connection !== undefined;) {
-      const next = this.ready[at]!
+    for (let index = 0; index < this.ready.length && this.connection !== undefined;) {
+      const next = this.ready[index]!
       const { operations } = next
       if ((isOrderedLaneFull && next.lane === 'ordered') || !this.commands.hasSent(next.mark)) {
         cover('query-sender.waits-for-commands')
-        at += 1
+        index += 1
         continue
       }
 
@@ -160,7 +160,7 @@ export class QuerySender extends Sender<QueryFrame> {
         continue
       }
 
-      this.ready.splice(at, 1)
+      this.ready.splice(index, 1)
       this.readyBytes -= next.bytes
       this.inFlight[next.lane] += operations.length
       this.sent.add(next)
@@ -217,8 +217,8 @@ export class QuerySender extends Sender<QueryFrame> {
       live.length === query.operations.length ? [content] : live.map(({ start, end }) => content.subarray(start, end))
 
     connection.request(MessageType.queries, [header, ...pieces], { timeout: this.options.requestTimeout }).then(
-      (response) => this.answered(query, operations, response, connection),
-      (error: unknown) => this.failed(query, error, connection),
+      (response) => this.handleAnswer(query, operations, response, connection),
+      (error: unknown) => this.handleFailure(query, error, connection),
     )
   }
 
@@ -245,7 +245,7 @@ export class QuerySender extends Sender<QueryFrame> {
     }
   }
 
-  private answered(
+  private handleAnswer(
     query: QueryFrame,
     operations: readonly PendingOperation[],
     response: Uint8Array,
@@ -266,7 +266,7 @@ export class QuerySender extends Sender<QueryFrame> {
   }
 
   private settle(query: QueryFrame, operations: readonly PendingOperation[], response: Uint8Array, connection: Connection): void {
-    this.events.settling()
+    this.events.onSettling()
     if (!this.sent.has(query)) return
 
     const index = resultsAppliedIndex(response)
@@ -283,9 +283,9 @@ export class QuerySender extends Sender<QueryFrame> {
         value: (position, bytes) => operations[position]!.resolve(bytes),
         error: (position, error) => operations[position]!.reject(error),
       })
-      this.wasAnswered(results.appliedIndex)
+      this.recordAnswered(results.appliedIndex)
     } catch (error) {
-      this.failed(query, error, connection)
+      this.handleFailure(query, error, connection)
       return
     }
 
@@ -295,16 +295,16 @@ export class QuerySender extends Sender<QueryFrame> {
       this.transmit(query, connection)
     }
 
-    this.events.progressed()
+    this.events.onProgress()
     this.send()
-    this.limit.answered(results.count, this.ready.length > 0 ? this.waitingCount : 0)
+    this.limit.recordAnswers(results.count, this.ready.length > 0 ? this.waitingCount : 0)
   }
 
-  private failed(query: QueryFrame, error: unknown, connection: Connection): void {
+  private handleFailure(query: QueryFrame, error: unknown, connection: Connection): void {
     if (this.connection !== connection || !this.sent.has(query)) return
 
     if (CopycatError.is(error, 'COPYCAT_SESSION_EXPIRED')) {
-      this.events.lost(error)
+      this.events.onSessionLost(error)
       return
     }
 
@@ -317,7 +317,7 @@ export class QuerySender extends Sender<QueryFrame> {
 
     if (CopycatError.is(error, 'COPYCAT_OVERLOADED')) this.overload = { error, connection }
     this.pause()
-    this.events.interrupted(connection, error)
+    this.events.onInterrupted(connection, error)
   }
 }
 

@@ -74,7 +74,7 @@ export class QueueLimit {
   }
 
   /** `count` operations were answered, and `waiting` others still wait. */
-  answered(count: number, waiting: number): void {
+  recordAnswers(count: number, waiting: number): void {
     if (waiting === 0) {
       this.forget()
       return

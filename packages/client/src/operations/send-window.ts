@@ -55,19 +55,19 @@ export class SendWindow {
     return false
   }
 
-  sent(count: number, bytes: number): void {
+  occupy(count: number, bytes: number): void {
     this.count += count
     this.bytes += bytes
   }
 
   /** Removes operations that are no longer in flight. */
-  ended(count: number, bytes: number): void {
+  release(count: number, bytes: number): void {
     this.count -= count
     this.bytes -= bytes
   }
 
   /** A frame that was sent at `sentAt` (monotonic) was answered. */
-  answered(sentAt: number): void {
+  recordAnswer(sentAt: number): void {
     const now = this.options.context.monotonic()
     const target = this.targetFor(now - sentAt)
 

@@ -26,19 +26,19 @@ export const byteLimits: Pick<SenderOptions, 'maxInFlightBytes' | 'maxQueueBytes
 /** Callbacks from a command or query sender to its client. */
 export interface SenderEvents {
   /** Called before results reach the application, so that the session first notices if this process was stopped. */
-  settling(): void
+  onSettling(): void
   /** The cluster answered a frame of commands that was first sent at `sentAt`. */
-  answered(sentAt: ClockReading, appliedIndex: number): void
+  onAnswered(sentAt: ClockReading, appliedIndex: number): void
   /** Whether events up to `eventIndex` are still on their way to the application. An answer must not overtake them. */
   mustWait(eventIndex: LogIndex): boolean
   /** Calls `settle` once those events have reached the application, or never will. */
   hold(eventIndex: LogIndex, settle: () => void): void
   /** Commands were sent, or were cancelled before that: queries may have waited for them. */
-  commandsSent(): void
+  onCommandsSent(): void
   /** The cluster answered a frame of queries. */
-  progressed(): void
+  onProgress(): void
   /** A frame failed, and sending it again may help. */
-  interrupted(connection: Connection, error: unknown): void
+  onInterrupted(connection: Connection, error: unknown): void
   /** The cluster has ended the session, or the session cannot be continued. */
-  lost(error: CopycatError): void
+  onSessionLost(error: CopycatError): void
 }

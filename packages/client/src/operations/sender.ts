@@ -63,7 +63,7 @@ export abstract class Sender<Queued extends Frame> implements OperationQueue {
     this.resetRate()
   }
 
-  withdrawn(): void {
+  onWithdrawn(): void {
     this.waitingCount -= 1
     this.withdrawnCount += 1
     if (this.withdrawnCount >= maxWithdrawn && this.withdrawnCount >= this.waitingCount) this.sweep()
@@ -80,7 +80,7 @@ export abstract class Sender<Queued extends Frame> implements OperationQueue {
   }
 
   /** Counts an operation that has joined a frame, and sends it with the others of this turn. */
-  protected added(operation: PendingOperation): void {
+  protected scheduleSend(operation: PendingOperation): void {
     operation.queue = this
     this.waitingCount += 1
     if (this.scheduled) return

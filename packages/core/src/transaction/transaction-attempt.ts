@@ -104,7 +104,7 @@ export class TransactionAttempt implements Transaction {
     } catch (error) {
       // A lost lock is final, so there is no need to validate the reads.
       if (error instanceof LockLostError) this.conditions.length = 0
-      throw this.failed(error)
+      throw this.recordFailure(error)
     }
   }
 
@@ -137,7 +137,7 @@ export class TransactionAttempt implements Transaction {
    * Marks the attempt as failed, so that it does not commit.
    * @returns `error`, for the caller to throw.
    */
-  failed(error: unknown): unknown {
+  recordFailure(error: unknown): unknown {
     if (!this.isOver) this.failure ??= { error }
     return error
   }
@@ -146,7 +146,7 @@ export class TransactionAttempt implements Transaction {
   end(): void {
     // A read was not awaited. Fail, because the writes that would follow from its result are missing.
     if (this.readsInFlight > 0)
-      this.failed(
+      this.recordFailure(
         new ClosedError('the transaction function returned before one of its reads finished: is it missing an await?', {
           outcome: 'not-applied',
         }),
@@ -177,7 +177,7 @@ export class TransactionAttempt implements Transaction {
       return answer
     } catch (error) {
       this.hasLostSession ||= CopycatError.is(error, 'COPYCAT_SESSION_EXPIRED')
-      throw this.failed(error)
+      throw this.recordFailure(error)
     } finally {
       this.readsInFlight -= 1
     }
@@ -187,7 +187,7 @@ export class TransactionAttempt implements Transaction {
     try {
       checkPartCount(this.answers.size + this.preconditionCount + this.commands.size + 1)
     } catch (error) {
-      throw this.failed(error)
+      throw this.recordFailure(error)
     }
   }
 

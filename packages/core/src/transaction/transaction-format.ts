@@ -52,7 +52,7 @@ export function isMet({ comparison, expected }: Expectation, answer: EncodedResu
   if (comparison === 'equals' && answer.length !== expected.length) return false
   if (typeof answer === 'string') return answer.startsWith(expected)
 
-  for (let at = 0; at < expected.length; at++) if (answer[at] !== expected.charCodeAt(at)) return false
+  for (let offset = 0; offset < expected.length; offset++) if (answer[offset] !== expected.charCodeAt(offset)) return false
   return true
 }
 
@@ -122,8 +122,8 @@ export function readTransaction(bytes: Uint8Array, start: number, end: number): 
 }
 
 function readPart(bytes: Uint8Array, input: OpaqueReader, tag: number, otherTag: number | false): Part {
-  const at = input.skip(4)
-  const length = (bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)) >>> 0
+  const offset = input.skip(4)
+  const length = (bytes[offset]! | (bytes[offset + 1]! << 8) | (bytes[offset + 2]! << 16) | (bytes[offset + 3]! << 24)) >>> 0
   const start = input.skip(length)
   if (length < operationHeaderBytes || (bytes[start] !== tag && bytes[start] !== otherTag))
     throw new RangeError('a part of the transaction is not a resource operation')

@@ -68,7 +68,7 @@ export async function withinLimit<O extends CallOptions, R>(
 }
 
 /** What {@link withinLimit} needs, for calls that belong to no resource. */
-export function limiterOf(client: OperationClient, events: ResourceEvents): Parameters<typeof withinLimit>[0] {
+export function createLimiter(client: OperationClient, events: ResourceEvents): Parameters<typeof withinLimit>[0] {
   return {
     get unavailableReason() {
       return unavailableReasonOf(client)

@@ -147,7 +147,7 @@ export class EventWait<E extends { readonly request: number }, T> {
     this.leaseEnd = context.onLeaseEnd(this.handleLeaseEnd)
     const aborting = signal === undefined ? undefined : context.onAbort(signal, this.abort)
     const closing = isForWork ? context.onAbort(context.closing, this.end) : undefined
-    const timer = timeout === Infinity ? undefined : context.after(timeout, () => this.stop(this.timedOut(timeout)))
+    const timer = timeout === Infinity ? undefined : context.after(timeout, () => this.stop(this.timeoutError(timeout)))
 
     try {
       this.ask((error) => {
@@ -171,14 +171,14 @@ export class EventWait<E extends { readonly request: number }, T> {
     }
   }
 
-  private ask(failed: (error: unknown) => void = this.lost): void {
+  private ask(onFailure: (error: unknown) => void = this.failWithUnknownOutcome): void {
     const asked = this.request
       .ask(this.callLimits)
       .then((answer) => {
         this.wasAnswered = true
         if (this.stopped !== undefined) this.fail(this.stopped)
         else if (answer !== undefined) this.settle(answer.value)
-      }, failed)
+      }, onFailure)
       .then(() => {
         if (this.asked === asked) this.asked = undefined
       })
@@ -228,7 +228,7 @@ export class EventWait<E extends { readonly request: number }, T> {
    * Fails the wait because a query about the request failed. Its `not-applied` refers to that query only; the request itself may
    * have taken effect.
    */
-  private readonly lost = (error: unknown): void => {
+  private readonly failWithUnknownOutcome = (error: unknown): void => {
     if (!CopycatError.is(error) || error.outcome !== 'not-applied') this.fail(error)
     else if (error.code === 'COPYCAT_RESOURCE_DELETED')
       this.fail(new ResourceDeletedError(this.context.path, { outcome: 'unknown', cause: error }))
@@ -260,10 +260,10 @@ export class EventWait<E extends { readonly request: number }, T> {
   }
 
   private readonly giveUp = (): void => {
-    this.fail(this.timedOut(this.responseTimeout))
+    this.fail(this.timeoutError(this.responseTimeout))
   }
 
-  private timedOut(timeout: number): TimeoutError {
+  private timeoutError(timeout: number): TimeoutError {
     const reason = this.context.lease.signal.aborted ? this.context.unavailableReason : 'the request is still waiting'
     return new TimeoutError(`${reason} (no result within ${timeout} ms); the request was withdrawn`, { outcome: 'unknown' })
   }
@@ -283,7 +283,7 @@ export class EventWait<E extends { readonly request: number }, T> {
 
       if (isPending) this.leaseEnd = this.context.onLeaseEnd(this.handleLeaseEnd)
       else this.recall()
-    }, this.lost)
+    }, this.failWithUnknownOutcome)
   }
 
   /**
@@ -297,7 +297,7 @@ export class EventWait<E extends { readonly request: number }, T> {
 
       if (!isPending) this.recall()
       else if (this.request.isKept !== false) this.ask()
-    }, this.lost)
+    }, this.failWithUnknownOutcome)
   }
 
   /** Tries to recover the answer when the cluster no longer has the request. */
@@ -311,6 +311,6 @@ export class EventWait<E extends { readonly request: number }, T> {
           }),
         )
       else this.settle(answer.value)
-    }, this.lost)
+    }, this.failWithUnknownOutcome)
   }
 }

@@ -18,14 +18,14 @@ export function parseMembers(list: string, source: string): Member[] {
   const wrong = (rule: string): ConfigurationError => new ConfigurationError(source, list, rule)
   const entries = list.split(',').flatMap((entry) => expandRange(entry.trim(), wrong))
 
-  const members = entries.map((entry, at) => {
+  const members = entries.map((entry, index) => {
     const [, id, address] = /^(?:(\d+)=)?((?:[\w.-]+|\[[\w:.%]+\])(?::\d{1,5})?)$/.exec(entry) ?? []
     if (address === undefined) throw wrong(`must be a list of addresses, ${example}`)
 
     const hasId = id !== undefined
     const firstHasId = entries[0]!.includes('=')
     if (hasId !== firstHasId) throw wrong('must give an id to either all of its members or none')
-    return { id: id === undefined ? at + 1 : Number(id), ...parseAddress(address, source) }
+    return { id: id === undefined ? index + 1 : Number(id), ...parseAddress(address, source) }
   })
 
   const ids = new Set(members.map(({ id }) => id))
@@ -47,7 +47,7 @@ function expandRange(entry: string, wrong: (rule: string) => ConfigurationError)
 
   // As in a shell, {01..03} keeps its zeros.
   const digits = from.startsWith('0') ? from.length : 0
-  return Array.from({ length }, (_, at) => `${before}${String(Number(from) + at).padStart(digits, '0')}${after}`)
+  return Array.from({ length }, (_, index) => `${before}${String(Number(from) + index).padStart(digits, '0')}${after}`)
 }
 
 /**

@@ -58,12 +58,12 @@ export async function requestId(
 
   try {
     const options = { transport, clusterId: token.clusterId, timeout: answerTimeout }
-    const members = await answeringMembers(listed, options).catch(async (error: unknown) => {
+    const members = await findAnsweringMembers(listed, options).catch(async (error: unknown) => {
       if (!CopycatError.is(error, 'COPYCAT_TRANSPORT_CONNECT_FAILED')) throw error
 
       // An old token may name no member that still runs. But if this machine replaces one, the others keep dialing its address.
       for (let left = dialTimeout; dialedBy === undefined && left > 0; left -= 50) await delay(50)
-      if (dialedBy !== undefined) return answeringMembers([dialedBy], options)
+      if (dialedBy !== undefined) return findAnsweringMembers([dialedBy], options)
 
       if (listed.length > 0) throw error
       throw unreachableAddress(
@@ -74,7 +74,7 @@ export async function requestId(
 
     await using client = new JoiningClient({ ...options, members })
     const assignment = await client.assignId(address).catch((error: unknown) => {
-      throw explained(error)
+      throw explainError(error)
     })
 
     if (wasReached) return assignment
@@ -101,17 +101,21 @@ function checkLoopback(own: Address, members: readonly Address[]): void {
  * The addresses at which members answer: some of these, and others that they know.
  * @throws (rejects) the most telling error, if there are none.
  */
-async function answeringMembers(members: readonly Address[], options: Omit<AdminClientOptions, 'members'>): Promise<Address[]> {
+async function findAnsweringMembers(
+  members: readonly Address[],
+  options: Omit<AdminClientOptions, 'members'>,
+): Promise<Address[]> {
   await using client = members.length === 0 ? undefined : new AdminClient({ ...options, members })
   const asked = (await client?.reports()) ?? []
   const answering = asked.filter(({ report }) => report !== undefined).map(({ address }) => address)
   if (answering.length > 0) return answering
 
   for (const { address, error } of asked) {
-    const at = formatAddress(address)
+    const place = formatAddress(address)
     if (CopycatError.is(error, 'COPYCAT_TRANSPORT_AUTHENTICATION') || CopycatError.is(error, 'COPYCAT_FORBIDDEN'))
-      throw wrongSecret(`the member at ${at} rejected the secret`, error)
-    if (CopycatError.is(error, 'COPYCAT_CONFIGURATION')) throw invalidToken(`${at} now belongs to another cluster than the token`)
+      throw wrongSecret(`the member at ${place} rejected the secret`, error)
+    if (CopycatError.is(error, 'COPYCAT_CONFIGURATION'))
+      throw invalidToken(`${place} now belongs to another cluster than the token`)
   }
 
   const reasons = asked.map(({ address, error }) => `${formatAddress(address)}: ${error?.message}`).join('; ')
@@ -122,7 +126,7 @@ async function answeringMembers(members: readonly Address[], options: Omit<Admin
   )
 }
 
-function explained(error: unknown): unknown {
+function explainError(error: unknown): unknown {
   if (CopycatError.is(error, 'COPYCAT_FORBIDDEN')) return wrongSecret('the leader uses a secret that this machine lacks', error)
   if (CopycatError.is(error, 'COPYCAT_UNREACHABLE_ADDRESS'))
     return unreachableAddress(`${error.message}. Check this machine's address, and that no firewall is blocking its port`)

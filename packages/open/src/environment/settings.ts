@@ -149,19 +149,19 @@ export function readSettings(options: GivenSettings, env: Environment): Settings
 
   return definedOptions({
     sources,
-    members: read('members', membersOf),
-    address: read('address', addressOf),
-    memberId: read('memberId', positiveIntegerOf),
-    dataDir: read('dataDir', textOf),
-    secret: read('secret', secretOf),
-    client: read('client', textOf),
-    clusterId: read('clusterId', clusterIdOf),
-    bootstrap: read('bootstrap', bootstrapOf),
-    join: read('join', joinOf),
-    listen: read('listen', listenOf),
-    electionTimeout: read('electionTimeout', positiveIntegerOf),
-    restore: read('restore', textOf),
-    ignoreHashesBefore: read('ignoreHashesBefore', dateOf),
+    members: read('members', parseMemberSetting),
+    address: read('address', parseOwnAddress),
+    memberId: read('memberId', parsePositiveInteger),
+    dataDir: read('dataDir', parseText),
+    secret: read('secret', parseSecret),
+    client: read('client', parseText),
+    clusterId: read('clusterId', parseClusterId),
+    bootstrap: read('bootstrap', parseBootstrap),
+    join: read('join', parseJoin),
+    listen: read('listen', parseListen),
+    electionTimeout: read('electionTimeout', parsePositiveInteger),
+    restore: read('restore', parseText),
+    ignoreHashesBefore: read('ignoreHashesBefore', parseDate),
   }) as Settings
 }
 
@@ -240,25 +240,25 @@ function refuseMisspelling(name: keyof GivenSettings, env: Environment): undefin
   throw new ConfigurationError(wrong, '(hidden)', rule, `variable ${wrong} is unknown: did you mean ${variables[name]}?`)
 }
 
-function membersOf(value: unknown, source: string): readonly Member[] {
+function parseMemberSetting(value: unknown, source: string): readonly Member[] {
   if (typeof value === 'string') return parseMembers(value, source)
   if (Array.isArray(value) && value.length > 0 && value.every((member) => typeof (member as Member | null)?.host === 'string'))
     return value as Member[]
   throw new ConfigurationError(source, value, 'must be a string such as a:5001,b:5001,c:5001, or a list of { id, host, port }')
 }
 
-function positiveIntegerOf(value: unknown, source: string): number {
+function parsePositiveInteger(value: unknown, source: string): number {
   const number = typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value
   checkInteger(source, number, 1)
   return number
 }
 
-function textOf(value: unknown, source: string): string {
+function parseText(value: unknown, source: string): string {
   if (typeof value === 'string' && value !== '') return value
   throw new ConfigurationError(source, value, 'must be a non-empty string')
 }
 
-function secretOf(value: unknown, source: string): string {
+function parseSecret(value: unknown, source: string): string {
   if (typeof value === 'string' && splitSecrets(value).every((secret) => Buffer.byteLength(secret) >= 16)) return value
   throw new ConfigurationError(
     source,
@@ -267,17 +267,17 @@ function secretOf(value: unknown, source: string): string {
   )
 }
 
-function clusterIdOf(value: unknown, source: string): string {
+function parseClusterId(value: unknown, source: string): string {
   checkClusterId(source, value)
   return value
 }
 
-function bootstrapOf(value: unknown, source: string): NonNullable<Settings['bootstrap']> {
+function parseBootstrap(value: unknown, source: string): NonNullable<Settings['bootstrap']> {
   if (value === 'all' || value === 'majority' || value === 'single') return value
   throw new ConfigurationError(source, value, "must be 'all', 'majority' or 'single'")
 }
 
-function addressOf(value: unknown, source: string): Address {
+function parseOwnAddress(value: unknown, source: string): Address {
   const isValid = typeof value === 'string' && /^([\w.-]+|\[[\w:.%]+\])(:\d{1,5})?$/.test(value)
   const address = isValid ? parseAddress(value, source) : undefined
   if (address !== undefined && address.port !== 0 && !['0.0.0.0', '::'].includes(address.host)) return address
@@ -289,14 +289,14 @@ function addressOf(value: unknown, source: string): Address {
   )
 }
 
-function joinOf(value: unknown, source: string): JoinToken | boolean {
+function parseJoin(value: unknown, source: string): JoinToken | boolean {
   if (value === true || value === 'true') return true
   if (value === false || value === 'false') return false
   if (typeof value === 'string') return decodeJoinToken(value, source)
   throw new ConfigurationError(source, '(hidden)', 'must be a join token, true or false')
 }
 
-function dateOf(value: unknown, source: string): Date {
+function parseDate(value: unknown, source: string): Date {
   // Pass anything else through unchecked: `RaftServer` validates it.
   if (typeof value !== 'string') return value as Date
 
@@ -306,7 +306,7 @@ function dateOf(value: unknown, source: string): Date {
   throw new ConfigurationError(source, value, 'must be a date with a time zone, such as the output of `date -u +%FT%TZ`')
 }
 
-function listenOf(value: unknown, source: string): NonNullable<Settings['listen']> {
+function parseListen(value: unknown, source: string): NonNullable<Settings['listen']> {
   // Pass an object through unchecked: `RaftServer` validates it.
   if (typeof value !== 'string') return value as NonNullable<Settings['listen']>
   if (value === '::') return { host: value }

@@ -209,8 +209,8 @@ async function setUp(given: WithAddress, directory: string, ports: SetUpPorts): 
     // A token wins over `bootstrap`, which may be left over from the time when this machine was the first member.
     const file =
       token === undefined
-        ? firstMember(given.address, secrets ?? readMemberFile(directory)?.secrets)
-        : await joiningMember(given, { ...token, secrets: secrets ?? token.secrets }, ports)
+        ? createFirstMember(given.address, secrets ?? readMemberFile(directory)?.secrets)
+        : await requestMembership(given, { ...token, secrets: secrets ?? token.secrets }, ports)
 
     await checkIdentity(directory, file.memberId)
     await writeMemberFile(directory, file)
@@ -286,11 +286,11 @@ async function lockForSetUp(directory: string): Promise<{ release(): Promise<voi
   }
 }
 
-function firstMember(address: Address, secrets: readonly string[] = [randomBytes(32).toString('hex')]): MemberFile {
+function createFirstMember(address: Address, secrets: readonly string[] = [randomBytes(32).toString('hex')]): MemberFile {
   return { memberId: 1, secrets, members: [{ id: 1, ...address }] }
 }
 
-async function joiningMember(given: WithAddress, token: JoinToken, ports: SetUpPorts): Promise<MemberFile> {
+async function requestMembership(given: WithAddress, token: JoinToken, ports: SetUpPorts): Promise<MemberFile> {
   const { address } = given
   const { clusterId, secrets } = token
   const transport = await ports.createTransport({ members: secrets })

@@ -24,7 +24,7 @@ import { listenerLogger } from '@copycat/utils/internal'
 import { withSource } from '../environment/settings.ts'
 import type { CopycatInstance } from './copycat-instance.ts'
 import { RoleRunner } from './role-runner.ts'
-import { type Plan, planOf, type Request } from './plan.ts'
+import { type Plan, createPlan, type Request } from './plan.ts'
 
 type Opened = CopycatReplica | CopycatClient
 
@@ -70,7 +70,7 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
     const runner = this.prepare()
     this.prepared = runner
     this.opening = runner.then((prepared) => this.open(prepared))
-    this.opening.catch((error: unknown) => this.notOpened(error))
+    this.opening.catch((error: unknown) => this.handleOpeningFailure(error))
 
     this.checked = runner.then(({ begun }) => Promise.race([begun, this.opening.catch(() => undefined)]))
     this.checked.catch(() => undefined)
@@ -110,7 +110,7 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
 
   async joinToken(): Promise<string> {
     // A member may not know its cluster before it has opened. A client asks the members, which needs no session.
-    if (this.role === 'member') await this.openedWithin({ timeout: this.#request.options.callTimeout ?? 30_000 })
+    if (this.role === 'member') await this.waitForOpening({ timeout: this.#request.options.callTimeout ?? 30_000 })
     return this.runner!.joinToken()
   }
 
@@ -197,14 +197,14 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
     const request = this.#request
     let plan: Plan | undefined
     try {
-      plan = await planOf(request)
+      plan = await createPlan(request)
       this.runner = new RoleRunner(request, plan, logger, {
         // The default logger shows only warnings, so write this informational line to the standard error directly.
         announce: (line) => {
           if (request.options.logger === undefined) process.stderr.write(`Copycat ${line}\n`)
           else logger.info(line)
         },
-        failed: (failure) => this.failed(failure),
+        onFailure: (failure) => this.handleFailure(failure),
       })
       return this.runner
     } catch (error) {
@@ -228,15 +228,15 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
     return opened
   }
 
-  private notOpened(error: unknown): void {
+  private handleOpeningFailure(error: unknown): void {
     if (this.closed !== undefined) return
 
     // With `waitForCluster: false`, possibly nobody awaits the opening, so log the error.
     if (this.runner !== undefined && this.#request.options.waitForCluster === false) this.logger.error('failed to open', error)
-    this.failed(error instanceof Error ? error : new Error(String(error)))
+    this.handleFailure(error instanceof Error ? error : new Error(String(error)))
   }
 
-  private failed(error: Error): void {
+  private handleFailure(error: Error): void {
     if (this.closed !== undefined) return
 
     this.failure = { error, since: Math.round(this.context.wall()) }
@@ -246,10 +246,10 @@ export class Instance extends ForwardingCopycat implements CopycatInstance {
 
   /** Runs `use` synchronously if Copycat is open, so that calls keep their order. Otherwise it first waits for the opening. */
   protected forward<T>(options: CallOptions | undefined, use: (target: ResourceCalls) => Promise<T>): Promise<T> {
-    return this.opened === undefined ? this.openedWithin(options ?? {}).then(use) : use(this.opened)
+    return this.opened === undefined ? this.waitForOpening(options ?? {}).then(use) : use(this.opened)
   }
 
-  private openedWithin({ timeout = Infinity, signal }: CallOptions): Promise<Opened> {
+  private waitForOpening({ timeout = Infinity, signal }: CallOptions): Promise<Opened> {
     return new Promise((resolve, reject) => {
       const { context } = this
       const text = 'Copycat has not found its cluster yet'

@@ -8,7 +8,7 @@ import type { CopycatInstance } from './copycat-instance.ts'
 import { clusterKey, codeFingerprints, optionFingerprints } from './fingerprints.ts'
 import { Instance } from './instance.ts'
 import { checkOpenOptions, type OpenCopycatOptions } from './options.ts'
-import { type Request, transportOf } from './plan.ts'
+import { type Request, buildTransport } from './plan.ts'
 
 /** An open cluster of this process. Other versions of Copycat read only `version`. */
 interface Registered {
@@ -56,7 +56,7 @@ export async function openWithResources(
   defaultResources: readonly ResourceType[],
   options: OpenCopycatOptions,
 ): Promise<CopycatInstance> {
-  const request = await requestOf(options, defaultResources)
+  const request = await prepareRequest(options, defaultResources)
   const registry = ensureRegistry()
   const key = clusterKey(request)
 
@@ -90,7 +90,7 @@ function ensureRegistry(): Map<string, Registered> {
   return globals[registryKey]
 }
 
-async function requestOf(options: OpenCopycatOptions, defaultResources: readonly ResourceType[]): Promise<Request> {
+async function prepareRequest(options: OpenCopycatOptions, defaultResources: readonly ResourceType[]): Promise<Request> {
   const { env } = process
   checkOpenOptions(options)
 
@@ -106,7 +106,7 @@ async function requestOf(options: OpenCopycatOptions, defaultResources: readonly
   const settings =
     options.role === 'client'
       ? clientSettings(given)
-      : await memberSettings(given, { secrets: options.secrets, createTransport: (secrets) => transportOf(options, secrets) })
+      : await memberSettings(given, { secrets: options.secrets, createTransport: (secrets) => buildTransport(options, secrets) })
   const placement = temporaryPlacementOf(settings, env) ?? placementOf(settings, { env, role: options.role })
   return { options, given, settings, placement, defaultResources }
 }

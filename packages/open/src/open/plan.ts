@@ -42,21 +42,21 @@ export interface Plan {
  * Builds the transport and the options of client and member. For a member, it also creates the directory.
  * @throws (rejects) {ConfigurationError}
  */
-export async function planOf(request: Request): Promise<Plan> {
+export async function createPlan(request: Request): Promise<Plan> {
   const { options, settings, placement } = request
   const isConfigured = placement.kind === 'member' || placement.kind === 'client'
   const members = isConfigured ? placement.members : [localMember()]
   const given = secretsOf(settings, options.secrets)
-  const secrets = isConfigured ? given : withGeneratedSecret(await generatedSecretOf(request), given)
+  const secrets = isConfigured ? given : withGeneratedSecret(await obtainGeneratedSecret(request), given)
   const directory = 'dataDir' in placement ? new SharedDirectory(placement.dataDir) : undefined
   const logger = options.logger ?? warningLogger()
   checkIsProtected(secrets, options, members)
 
   // Nobody else could run a temporary cluster, so there even a script with the role `client` runs the member.
   const isClient = placement.kind === 'client' || (options.role === 'client' && placement.kind !== 'temporary')
-  const resources = isClient ? [] : await resourcesOf(request)
+  const resources = isClient ? [] : await collectResources(request)
   if (!isClient && directory !== undefined) await createIgnoredDirectory(directory.path)
-  const transport = await transportOf(options, secrets)
+  const transport = await buildTransport(options, secrets)
 
   const { sessionTimeout, callTimeout, serializer, thread, permissions, maxMemoryBytes, upgradeAfter, checkDeterminism } = options
   const { clusterId, bootstrap, restore, ignoreHashesBefore, electionTimeout } = settings
@@ -107,7 +107,7 @@ export async function planOf(request: Request): Promise<Plan> {
   return { ...plan, member: replica }
 }
 
-async function generatedSecretOf({ options, placement }: Request): Promise<string> {
+async function obtainGeneratedSecret({ options, placement }: Request): Promise<string> {
   if (placement.kind !== 'local') return randomBytes(32).toString('hex')
 
   const directory = placement.dataDir
@@ -122,7 +122,7 @@ async function generatedSecretOf({ options, placement }: Request): Promise<strin
  * Creates the transport that the options ask for.
  * @throws (rejects) {ConfigurationError}
  */
-export function transportOf(options: OpenCopycatOptions, secrets: Secrets | undefined): Promise<Transport> {
+export function buildTransport(options: OpenCopycatOptions, secrets: Secrets | undefined): Promise<Transport> {
   const logger = loggerOf(options.logger ?? warningLogger(), 'transport')
   return createTransport(options.transport, { ...accessOf(secrets, options), logger })
 }
@@ -144,7 +144,7 @@ function accessOf(secrets: Secrets | undefined, { tls, insecure }: OpenCopycatOp
   }
 }
 
-async function resourcesOf({
+async function collectResources({
   options: { resources = [], thread },
   defaultResources,
 }: Request): Promise<readonly (ResourceType | URL)[]> {

@@ -37,7 +37,7 @@ export interface RoleEvents {
   /** Receives the log line that says whether the process has become a member or a client, and why, or whom it waits for. */
   announce(line: string): void
   /** The client or the member has failed permanently, after the opening. */
-  failed(failure: Error): void
+  onFailure(failure: Error): void
 }
 
 /**
@@ -61,7 +61,7 @@ export class RoleRunner {
   private current: CopycatReplica | CopycatClient
   private standby: Standby | undefined
   private memberFile: MemberFileUpdater | undefined
-  private begin!: () => void
+  private resolveBegun!: () => void
   /** Why the standby gave up during the opening. It closes the client, whose own error would hide this cause. */
   private openingFailure: unknown
   private hasOpened = false
@@ -74,7 +74,7 @@ export class RoleRunner {
     this.logger = logger
     this.events = events
     this.begun = new Promise((resolve) => {
-      this.begin = resolve
+      this.resolveBegun = resolve
     })
     this.current = plan.member === undefined ? new CopycatClient(plan.client) : new CopycatReplica(plan.member)
   }
@@ -93,7 +93,7 @@ export class RoleRunner {
   async open(): Promise<CopycatReplica | CopycatClient> {
     try {
       const member = await this.openMember()
-      this.begin()
+      this.resolveBegun()
 
       if (member.kind === 'locked') await checkDirectoryMember(this.#request, member.pid)
       if (member.kind !== 'opened') {
@@ -105,7 +105,7 @@ export class RoleRunner {
     }
 
     this.hasOpened = true
-    if (this.replica !== this.current) this.current.onFailure((failure) => this.events.failed(failure))
+    if (this.replica !== this.current) this.current.onFailure((failure) => this.events.onFailure(failure))
     return this.current
   }
 
@@ -187,7 +187,7 @@ export class RoleRunner {
     try {
       await replica.open(() => {
         this.server = replica.server
-        this.begin()
+        this.resolveBegun()
       })
     } catch (error) {
       this.server = undefined
@@ -202,7 +202,7 @@ export class RoleRunner {
     }
 
     progress.announceRole()
-    await this.run(replica)
+    await this.adoptReplica(replica)
     return { kind: 'opened' }
   }
 
@@ -243,7 +243,7 @@ export class RoleRunner {
     for (let left = openTimeout; ; left -= clientOpenTimeout) {
       if (this.isClosing) throw new ClosedError('Copycat was closed before it finished opening', { outcome: 'not-applied' })
 
-      if (plan.member !== undefined) this.standby ??= this.standBy(plan.member, plan.directory!)
+      if (plan.member !== undefined) this.standby ??= this.startStandby(plan.member, plan.directory!)
       this.current = new CopycatClient({ ...plan.client, openTimeout: Math.min(left, clientOpenTimeout) })
       try {
         await this.current.open()
@@ -258,15 +258,15 @@ export class RoleRunner {
     }
   }
 
-  private standBy(options: AnyReplicaOptions, directory: SharedDirectory): Standby {
+  private startStandby(options: AnyReplicaOptions, directory: SharedDirectory): Standby {
     return new Standby(directory, this.logger, {
       isStarting: () => !this.hasOpened,
       open: (signal) => CopycatReplica.open({ ...options, signal }),
-      tookOver: (replica) => {
+      onTakeover: (replica) => {
         this.logger.info(`took over the member in ${directory.path}`)
-        void this.run(replica)
+        void this.adoptReplica(replica)
       },
-      failed: (error) => {
+      onFailure: (error) => {
         this.openingFailure = error
         void this.current.close()
       },
@@ -274,7 +274,7 @@ export class RoleRunner {
   }
 
   /** Takes charge of an open member: watches for its failure, and keeps the files in its directory up to date. */
-  private async run(replica: CopycatReplica): Promise<void> {
+  private async adoptReplica(replica: CopycatReplica): Promise<void> {
     const { directory } = this.#plan
     this.replica = replica
     this.server = replica.server
@@ -283,7 +283,7 @@ export class RoleRunner {
     replica.onFailure((failure) => {
       directory?.recordFailure(failure)
       // `onFailure` also fires if only the replica's own session has ended, which a standby does not use.
-      if (replica === this.current || replica.server.state === 'failed') this.events.failed(failure)
+      if (replica === this.current || replica.server.state === 'failed') this.events.onFailure(failure)
     })
 
     const { placement, settings } = this.#request

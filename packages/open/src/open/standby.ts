@@ -21,9 +21,9 @@ export interface StandbyPorts {
   isStarting(): boolean
   /** Opens the member in this process. */
   open(signal: AbortSignal): Promise<CopycatReplica>
-  tookOver(replica: CopycatReplica): void
+  onTakeover(replica: CopycatReplica): void
   /** Called if the member cannot be started while this process is still opening, which makes the opening fail. */
-  failed(error: unknown): void
+  onFailure(error: unknown): void
 }
 
 /**
@@ -76,7 +76,7 @@ export class Standby {
 
         directory.recordFailure(error)
         failures += 1
-        if (ports.isStarting() && failures >= maxOpeningAttempts) return ports.failed(error)
+        if (ports.isStarting() && failures >= maxOpeningAttempts) return ports.onFailure(error)
         // A killed process may release its directory a moment before its port, so a single failure is not worth a warning.
         if (failures === 2) logger.warn(`cannot take over the member in ${directory.path} yet, and will keep trying`, error)
       }
@@ -87,7 +87,7 @@ export class Standby {
     const { signal } = this.stopping
     const replica = await this.ports.open(signal)
     const missing = this.ports.isStarting() ? undefined : await missingDefinition(replica)
-    if (!signal.aborted && missing === undefined) return this.ports.tookOver(replica)
+    if (!signal.aborted && missing === undefined) return this.ports.onTakeover(replica)
 
     await replica.close()
     if (missing !== undefined)

@@ -8,7 +8,9 @@ import { importModule } from './module-reference.ts'
  * @throws (rejects) {ConfigurationError} if a module cannot be loaded, or exports no type.
  */
 export async function loadResources(resources: readonly (ResourceType | URL)[]): Promise<ResourceType[]> {
-  const loaded = resources.map(async (each, at) => (each instanceof URL ? typesIn(each.href, `resources[${at}]`) : [each]))
+  const loaded = resources.map(async (each, index) =>
+    each instanceof URL ? importTypes(each.href, `resources[${index}]`) : [each],
+  )
   return [...new Set((await Promise.all(loaded)).flat())]
 }
 
@@ -16,7 +18,7 @@ export async function loadResources(resources: readonly (ResourceType | URL)[]):
  * The types that a module exports.
  * @throws (rejects) {ConfigurationError} naming `option`.
  */
-export async function typesIn(module: string, option: string): Promise<ResourceType[]> {
+export async function importTypes(module: string, option: string): Promise<ResourceType[]> {
   const types = Object.values(await importModule(module, option))
     .flat()
     .filter(isResourceType)

@@ -20,7 +20,7 @@ import {
   type Timer,
 } from '@copycat/utils'
 import { endThread } from '@copycat/utils/thread'
-import { typesIn } from './load-resources.ts'
+import { importTypes } from './load-resources.ts'
 import { ownAddress } from '../replica-server.ts'
 import { builtInModule, builtInResources } from './built-in-modules.ts'
 import { type Importer, importModule, load, loadExport } from './module-reference.ts'
@@ -53,7 +53,7 @@ class ReplicaThread {
   constructor(parent: MessagePort, start: ThreadStart) {
     this.parent = parent
     this.start = start
-    this.logger = passedOn((message) => this.send(message))
+    this.logger = createForwardingLogger((message) => this.send(message))
     this.context = new SystemContext({ logger: this.logger })
     this.local = new ThreadTransport({ port: start.port, context: this.context, logger: this.logger })
   }
@@ -65,7 +65,7 @@ class ReplicaThread {
     try {
       const server = await this.openServer()
       await this.local.listen(ownAddress, (connection) => server.accept(connection))
-      this.send({ type: 'opened', address: server.address, update: this.update(server) })
+      this.send({ type: 'opened', address: server.address, update: this.createUpdate(server) })
     } catch (error) {
       logger.debug('the replica did not open', error)
       this.send({ type: 'failed', error: thrownError(error) })
@@ -75,18 +75,18 @@ class ReplicaThread {
   }
 
   /** Makes the server available to the application's thread before it has opened, since it may need an operator to get there. */
-  private begun(server: RaftServer): void {
+  private handleOpeningBegun(server: RaftServer): void {
     const { members, memberId } = this.start.options
     this.server = server
 
-    server.onStateChange((changedTo) => this.send({ type: 'update', update: this.update(server), changedTo }))
+    server.onStateChange((changedTo) => this.send({ type: 'update', update: this.createUpdate(server), changedTo }))
     server.cluster.onMemberChange((change) => {
       // A listener expects `cluster.members` to include the change.
-      this.send({ type: 'update', update: this.update(server), changedTo: undefined })
+      this.send({ type: 'update', update: this.createUpdate(server), changedTo: undefined })
       this.send({ type: 'member', change })
     })
 
-    this.send({ type: 'begun', address: members.find(({ id }) => id === memberId)!, update: this.update(server) })
+    this.send({ type: 'begun', address: members.find(({ id }) => id === memberId)!, update: this.createUpdate(server) })
     this.checkStatus(server)
   }
 
@@ -114,7 +114,7 @@ class ReplicaThread {
       storage: (await load(storage, 'storage', {}, importer)) as Storage,
       stateMachine: manager,
     }
-    return RaftServer.open(serverOptions, (server) => this.begun(server))
+    return RaftServer.open(serverOptions, (server) => this.handleOpeningBegun(server))
   }
 
   private async serve({ call, method, argument }: ThreadCall): Promise<void> {
@@ -165,7 +165,7 @@ class ReplicaThread {
   /** Sends the status of the server once per heartbeat interval, if it has changed. */
   private checkStatus(server: RaftServer): void {
     this.timer = this.context.timer(this.context.monotonic() + (this.start.options.heartbeatInterval ?? 150), () => {
-      const update = this.update(server)
+      const update = this.createUpdate(server)
       const text = JSON.stringify(update)
       if (text !== this.lastUpdate) this.send({ type: 'update', update, changedTo: undefined })
       this.lastUpdate = text
@@ -183,7 +183,7 @@ class ReplicaThread {
     if (measurements.length > 0) this.send({ type: 'measured', measurements })
   }
 
-  private update(server: RaftServer): ServerUpdate {
+  private createUpdate(server: RaftServer): ServerUpdate {
     const { failure, ...status } = server.status
     return {
       status,
@@ -204,9 +204,9 @@ const importer: Importer = async (module, option) => (await builtInModule(module
 /** @throws (rejects) {ConfigurationError} */
 async function loadTypes(resources: readonly ThreadResource[]): Promise<ResourceType[]> {
   const builtIn = resources.some((each) => 'builtIn' in each) ? await builtInResources() : []
-  const loaded = resources.map(async (each, at) => {
-    const option = `resources[${at}]`
-    if ('url' in each) return typesIn(each.url, option)
+  const loaded = resources.map(async (each, index) => {
+    const option = `resources[${index}]`
+    if ('url' in each) return importTypes(each.url, option)
     if ('module' in each) return [await loadExport(each, option, importer)].flat() as ResourceType[]
 
     const found = builtIn.find(({ type }) => type === each.builtIn)
@@ -218,7 +218,7 @@ async function loadTypes(resources: readonly ThreadResource[]): Promise<Resource
 }
 
 /** A logger that sends its lines to the application's thread. */
-function passedOn(send: (message: FromThread) => void): Logger {
+function createForwardingLogger(send: (message: FromThread) => void): Logger {
   const pass =
     (level: PassedLevel) =>
     (message: string, details?: unknown): void => {

@@ -23,7 +23,7 @@ import type { HostedServer, ReplicaServer } from '../replica-server.ts'
 import { plainData } from './module-reference.ts'
 import { ThreadMetrics } from './thread-metrics.ts'
 import type { FromThread, ServerUpdate, ThreadCall, ThreadCalls, ThreadStart } from './thread-messages.ts'
-import { errorOf } from './thrown-error.ts'
+import { restoreError } from './thrown-error.ts'
 
 /** Options for the worker thread. */
 export interface ThreadOptions {
@@ -74,7 +74,7 @@ export class ServerThread implements ReplicaServer, HostedServer {
   private hasEnded = false
   private isClosing = false
   private settleOpen: Call | undefined
-  private begun: ((thread: ServerThread) => void) | undefined
+  private onBegun: ((thread: ServerThread) => void) | undefined
 
   private constructor(start: Omit<ThreadStart, 'port'>, settings: ThreadOptions, context: Context, logger: Logger) {
     this.context = context
@@ -113,7 +113,7 @@ export class ServerThread implements ReplicaServer, HostedServer {
           this.fail(new Error(`the thread of member ${start.options.memberId} exited unexpectedly with code ${code}`))
 
         this.rejectCalls()
-        this.measurements.ended(this.isClosing)
+        this.measurements.handleThreadExit(this.isClosing)
         resolve()
       })
     })
@@ -122,7 +122,7 @@ export class ServerThread implements ReplicaServer, HostedServer {
   /**
    * Starts the thread. Resolves when its server is open.
    * @param signal aborts the start.
-   * @param begun called as soon as the server exists, before it has opened.
+   * @param onBegun called as soon as the server exists, before it has opened.
    * @throws (rejects) the error that kept the server from opening.
    */
   static async open(
@@ -130,10 +130,10 @@ export class ServerThread implements ReplicaServer, HostedServer {
     settings: ThreadOptions,
     context: Context,
     logger: Logger,
-    { signal, begun }: { readonly signal: AbortSignal; readonly begun: (thread: ServerThread) => void },
+    { signal, onBegun }: { readonly signal: AbortSignal; readonly onBegun: (thread: ServerThread) => void },
   ): Promise<ServerThread> {
     const thread = new ServerThread(start, settings, context, logger)
-    thread.begun = begun
+    thread.onBegun = onBegun
     const abandon = (): void => thread.abandon(signal)
 
     try {
@@ -156,13 +156,13 @@ export class ServerThread implements ReplicaServer, HostedServer {
 
   /** Asks the thread to exit cleanly, so that it unlocks its directory, and gives it {@link closeTimeout} for that. */
   private abandon(signal: AbortSignal): void {
-    const aborted = (): void =>
+    const rejectOpening = (): void =>
       this.settleOpen?.reject(
         new AbortedError('opening the replica was aborted', { outcome: 'not-applied', cause: signal.reason }),
       )
 
     const ended = this.call('abandon', undefined).then(() => this.ended)
-    this.inTime(ended, closeTimeout).then(aborted, aborted)
+    this.inTime(ended, closeTimeout).then(rejectOpening, rejectOpening)
   }
 
   get server(): ReplicaServer {
@@ -266,20 +266,20 @@ export class ServerThread implements ReplicaServer, HostedServer {
       case 'opened':
         this.own = message.address
         this.update = message.update
-        if (message.type === 'begun') this.begun?.(this)
+        if (message.type === 'begun') this.onBegun?.(this)
         else this.settleOpen?.resolve(undefined)
         break
       case 'failed':
-        this.settleOpen?.reject(errorOf(message.error))
+        this.settleOpen?.reject(restoreError(message.error))
         break
       case 'answer':
         this.take(message.call)?.resolve(message.value)
         break
       case 'refusal':
-        this.take(message.call)?.reject(errorOf(message.error))
+        this.take(message.call)?.reject(restoreError(message.error))
         break
       case 'update':
-        this.told(message.update, message.changedTo)
+        this.handleUpdate(message.update, message.changedTo)
         break
       case 'member':
         this.memberListeners.notify(message.change)
@@ -298,9 +298,9 @@ export class ServerThread implements ReplicaServer, HostedServer {
     return taken
   }
 
-  private told(update: ServerUpdate, changedTo: ServerState | undefined): void {
+  private handleUpdate(update: ServerUpdate, changedTo: ServerState | undefined): void {
     this.update = update
-    if (update.failure !== undefined) this.setFailure(errorOf(update.failure))
+    if (update.failure !== undefined) this.setFailure(restoreError(update.failure))
     if (changedTo !== undefined) this.stateListeners.notify(changedTo)
   }
 

@@ -41,7 +41,7 @@ export class ThreadMetrics {
   }
 
   /** Publishes the final status if the worker thread exited without doing so. */
-  ended(isClosing: boolean): void {
+  handleThreadExit(isClosing: boolean): void {
     this.timer?.cancel()
     if (this.lastStatus === undefined) return
 

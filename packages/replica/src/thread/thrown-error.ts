@@ -41,7 +41,7 @@ export function thrownError(error: unknown): ThrownError {
  * Restores an error from plain data. Errors that the methods of `Cluster` document get their own class back; others are
  * recognised by their code.
  */
-export function errorOf({ name, message, stack, encoded, option, rule, value }: ThrownError): Error {
+export function restoreError({ name, message, stack, encoded, option, rule, value }: ThrownError): Error {
   if (option !== undefined && rule !== undefined) return new ConfigurationError(option, value, rule, message)
 
   const decoded = encoded === undefined ? new Error(message) : decodeError(encoded)

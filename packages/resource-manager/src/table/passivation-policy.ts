@@ -26,7 +26,7 @@ export class PassivationPolicy {
   }
 
   /** Records that a resource was created or loaded. It may passivate the oldest loaded one. */
-  loaded(resource: ManagedResource): void {
+  recordLoad(resource: ManagedResource): void {
     this.clock += 1
     // A regularly used resource is passivated only when a snapshot finds it unused since the previous snapshot.
     if (this.clock - resource.passivatedAt <= maxRegular) return
@@ -40,7 +40,7 @@ export class PassivationPolicy {
   }
 
   /** The resource was passivated or deleted. */
-  passivated(resource: ManagedResource): void {
+  recordPassivation(resource: ManagedResource): void {
     this.newest.delete(resource)
     resource.passivatedAt = this.clock
   }

@@ -1,7 +1,7 @@
 import type { ResourceId } from '@copycat/core/internal'
 import type { SessionId } from '@copycat/utils'
 import type { ManagedResource } from './managed-resource.ts'
-import { packed, type SmallState } from './small-state.ts'
+import { packState, type SmallState } from './small-state.ts'
 
 /** A resource as it was when a snapshot began. */
 export interface CapturedResource {
@@ -65,7 +65,7 @@ export class ResourceCapture {
     const captured = kept ?? this.capture(resource)
     if (typeof captured.state === 'string' || !captured.isIdle) return captured
 
-    const state = packed(captured.state)
+    const state = packState(captured.state)
     if (kept === undefined) {
       if (typeof state === 'string' && !resource.isUsed) this.events.unused(resource, state)
       resource.isUsed = false
@@ -82,13 +82,13 @@ export class ResourceCapture {
 
   private capture(resource: ManagedResource): CapturedResource {
     const { isIdle, oldestRevision } = resource
-    const state = resource.passivated ?? chunksOf(resource)
+    const state = resource.passivated ?? captureChunks(resource)
     return { resource, hash: this.events.hashOf(resource), oldestRevision, owners: resource.owners(), isIdle, state }
   }
 }
 
 /** Captures a loaded resource as snapshot chunks. This call never throws; a failure is thrown when the chunks are read. */
-function chunksOf({ executor, path, type }: ManagedResource): Iterator<Uint8Array> {
+function captureChunks({ executor, path, type }: ManagedResource): Iterator<Uint8Array> {
   const failed = (cause: unknown): Error => {
     const reason = cause instanceof Error ? cause.message : String(cause)
     return new Error(`the state of the resource at '${path}' (${type.type}) cannot be captured: ${reason}`, { cause })

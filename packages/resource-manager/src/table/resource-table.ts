@@ -21,7 +21,7 @@ import type { RestoredResource } from './manager-snapshot.ts'
 import { RevisionCounts } from './revision-counts.ts'
 import { SessionUses } from './session-uses.ts'
 import { PassivationPolicy } from './passivation-policy.ts'
-import { packed, type SmallState, unpacked } from './small-state.ts'
+import { packState, type SmallState, unpackState } from './small-state.ts'
 import { hashOf, StateHashes } from './state-hashes.ts'
 
 /** Estimated bytes of memory of a resource's entries in the tables, and of the record that one session has used a resource. */
@@ -48,7 +48,7 @@ export class ResourceTable {
   readonly account: MemoryAccount = { id: 0, path: '', sizeBytes: 0, markBytes: 0 }
   /** Estimated memory allocated by creating resources and loading passivated ones, in equivalent command bytes. It only grows. */
   backgroundBytes = 0
-  private readonly executorOf: ExecutorFactory
+  private readonly createExecutor: ExecutorFactory
   private readonly byId = new Map<ResourceId, ManagedResource>()
   private readonly byPath = new KeyTable<ManagedResource>()
   /**
@@ -70,7 +70,7 @@ export class ResourceTable {
   private latestState: SmallState = ''
 
   constructor(executorOf: ExecutorFactory) {
-    this.executorOf = executorOf
+    this.createExecutor = executorOf
   }
 
   get(id: ResourceId): ManagedResource | undefined {
@@ -94,12 +94,12 @@ export class ResourceTable {
   /** Adds a resource in its initial state. There must be none at the path. */
   create(id: ResourceId, path: string, type: ResourceType): ManagedResource {
     const resource = new ManagedResource(id, path, type)
-    resource.executor = this.executorOf(type, id)
+    resource.executor = this.createExecutor(type, id)
     resource.oldestRevision = resource.executor.revision
 
     this.add(resource)
-    this.hashes.changing(resource)
-    this.schedule.loaded(resource)
+    this.hashes.invalidate(resource)
+    this.schedule.recordLoad(resource)
     this.backgroundBytes += bytesPerLoad
     return resource
   }
@@ -115,9 +115,9 @@ export class ResourceTable {
     this.reporters.delete(resource)
     this.stats.delete(resource)
     this.uses.delete(resource)
-    this.hashes.deleted(resource)
+    this.hashes.remove(resource)
     this.revisions.count(resource, -1)
-    this.schedule.passivated(resource)
+    this.schedule.recordPassivation(resource)
   }
 
   /** The state machine, for reading. Loads it if it is passivated. */
@@ -136,8 +136,8 @@ export class ResourceTable {
    * @throws as {@link load}.
    */
   forChange(resource: ManagedResource): StateMachineExecutor {
-    for (let at = 0; at < this.captures.length; at++) this.captures[at]!.keep(resource)
-    if (resource.hash !== undefined) this.hashes.changing(resource)
+    for (let index = 0; index < this.captures.length; index++) this.captures[index]!.keep(resource)
+    if (resource.hash !== undefined) this.hashes.invalidate(resource)
     return this.load(resource)
   }
 
@@ -258,11 +258,11 @@ export class ResourceTable {
   /** Captures all resources as they are now. The caller must {@link ResourceCapture.close close} the capture. */
   capture(): ResourceCapture {
     const capture: ResourceCapture = new ResourceCapture([...this.byId.values()], {
-      hashOf: (resource) => this.hashes.of(resource),
+      hashOf: (resource) => this.hashes.ensureHash(resource),
       unused: (resource, state) => this.replaceByState(resource, state),
       closed: () => {
-        const at = this.captures.indexOf(capture)
-        if (at >= 0) this.captures.splice(at, 1)
+        const index = this.captures.indexOf(capture)
+        if (index >= 0) this.captures.splice(index, 1)
       },
     })
 
@@ -287,16 +287,16 @@ export class ResourceTable {
     resource.oldestRevision = oldestRevision
 
     if (typeof state === 'string') {
-      resource.passivated = this.shared(state)
+      resource.passivated = this.intern(state)
     } else {
-      resource.executor = this.executorOf(type, id)
+      resource.executor = this.createExecutor(type, id)
       // Register it first: if the installation is aborted, the next `clear` must find the timers restored so far.
       this.byId.set(id, resource)
       yield* resource.executor.installInSlices(state)
     }
 
     this.add(resource)
-    this.hashes.restored(resource, hash ?? this.read(resource, hashOf))
+    this.hashes.record(resource, hash ?? this.read(resource, hashOf))
     yield* forEachInSlices(owners, (owner) => this.uses.add(owner, resource))
   }
 
@@ -312,12 +312,12 @@ export class ResourceTable {
   }
 
   private reload(resource: ManagedResource): StateMachineExecutor {
-    const executor = this.installed(resource)
+    const executor = this.restoreExecutor(resource)
     resource.executor = executor
     resource.passivated = undefined
 
     if (executor.reported !== undefined) this.reporters.add(resource)
-    this.schedule.loaded(resource)
+    this.schedule.recordLoad(resource)
     this.backgroundBytes += bytesPerLoad
     return executor
   }
@@ -326,17 +326,17 @@ export class ResourceTable {
   private read<T>(resource: ManagedResource, reader: (executor: StateMachineExecutor) => T): T {
     if (resource.executor !== undefined) return reader(resource.executor)
 
-    const executor = this.installed(resource)
+    const executor = this.restoreExecutor(resource)
     const result = reader(executor)
     executor.close()
     return result
   }
 
   /** Creates an executor and installs the state of a passivated resource in it. */
-  private installed({ id, path, type, passivated }: ManagedResource): StateMachineExecutor {
+  private restoreExecutor({ id, path, type, passivated }: ManagedResource): StateMachineExecutor {
     try {
-      const executor = this.executorOf(type, id)
-      executor.install(unpacked(passivated!))
+      const executor = this.createExecutor(type, id)
+      executor.install(unpackState(passivated!))
       return executor
     } catch (cause) {
       // Halt rather than fail the command: on other replicas the resource may be loaded, and the command would succeed.
@@ -349,7 +349,7 @@ export class ResourceTable {
     if (executor === undefined || !resource.isIdle) return
 
     try {
-      const state = packed(executor.snapshot())
+      const state = packState(executor.snapshot())
       if (typeof state === 'string') this.replaceByState(resource, state)
       else state.return?.()
     } catch {
@@ -358,18 +358,18 @@ export class ResourceTable {
   }
 
   private replaceByState(resource: ManagedResource, state: SmallState): void {
-    this.hashes.of(resource)
+    this.hashes.ensureHash(resource)
 
     // No session owns anything in an idle resource, so it need not be notified when sessions end.
     this.uses.delete(resource)
     this.reporters.delete(resource)
 
     resource.executor = undefined
-    resource.passivated = this.shared(state)
-    this.schedule.passivated(resource)
+    resource.passivated = this.intern(state)
+    this.schedule.recordPassivation(resource)
   }
 
-  private shared(state: SmallState): SmallState {
+  private intern(state: SmallState): SmallState {
     if (state !== this.latestState) this.latestState = state
     return this.latestState
   }

@@ -11,7 +11,7 @@ const maxLength = 4_096
  * Packs the chunks of a snapshot into one string, if they are small enough.
  * @returns the packed state; or, for a larger snapshot, an iterator that still yields all its chunks lazily.
  */
-export function packed(chunks: Iterator<Uint8Array>): SmallState | IterableIterator<Uint8Array> {
+export function packState(chunks: Iterator<Uint8Array>): SmallState | IterableIterator<Uint8Array> {
   const taken: Uint8Array[] = []
   let length = 0
   for (let step = chunks.next(); step.done !== true; step = chunks.next()) {
@@ -26,25 +26,25 @@ export function packed(chunks: Iterator<Uint8Array>): SmallState | IterableItera
   return latin1FromBytes(out.flip().readView(end), 0, end)
 }
 
-/** The chunks that {@link packed} put together. */
-export function* unpacked(state: SmallState): Generator<Uint8Array, void, undefined> {
+/** The chunks that {@link packState} put together. */
+export function* unpackState(state: SmallState): Generator<Uint8Array, void, undefined> {
   const input = HeapBuffer.wrap(Uint8Array.from(state, (character) => character.charCodeAt(0)))
   while (input.remaining > 0) yield input.readBytes(input.readVarint())
 }
 
 function rest(taken: readonly Uint8Array[], chunks: Iterator<Uint8Array>): IterableIterator<Uint8Array> {
-  let at = 0
+  let index = 0
   const iterator: IterableIterator<Uint8Array> = {
     [Symbol.iterator]: () => iterator,
     next: () => {
-      if (at >= taken.length) return chunks.next()
+      if (index >= taken.length) return chunks.next()
 
-      const value = taken[at]!
-      at += 1
+      const value = taken[index]!
+      index += 1
       return { done: false, value }
     },
     return: () => {
-      at = taken.length
+      index = taken.length
       return chunks.return?.() ?? { done: true, value: undefined }
     },
   }

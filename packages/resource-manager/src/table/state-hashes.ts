@@ -15,20 +15,20 @@ export class StateHashes {
   private recent = new Set<ManagedResource>()
 
   /** Invalidates the hash of a resource that was added, or is about to change. */
-  changing(resource: ManagedResource): void {
+  invalidate(resource: ManagedResource): void {
     if (resource.hash !== undefined) this.sum = (this.sum - contributionOf(resource, resource.hash)) | 0
     resource.hash = undefined
     this.changed.add(resource)
   }
 
   /** Sets the known hash of a resource, such as one from a snapshot, and adds it to the total. */
-  restored(resource: ManagedResource, hash: number): void {
+  record(resource: ManagedResource, hash: number): void {
     resource.hash = hash
     this.sum = (this.sum + contributionOf(resource, hash)) | 0
   }
 
-  deleted(resource: ManagedResource): void {
-    this.changing(resource)
+  remove(resource: ManagedResource): void {
+    this.invalidate(resource)
     this.changed.delete(resource)
     this.recent.delete(resource)
   }
@@ -39,7 +39,7 @@ export class StateHashes {
     this.recent.clear()
   }
 
-  of(resource: ManagedResource): number {
+  ensureHash(resource: ManagedResource): number {
     if (resource.hash !== undefined) return resource.hash
 
     this.changed.delete(resource)
@@ -48,7 +48,7 @@ export class StateHashes {
     this.recent.add(resource)
 
     const hash = hashOf(resource.executor!)
-    this.restored(resource, hash)
+    this.record(resource, hash)
     return hash
   }
 
@@ -63,12 +63,12 @@ export class StateHashes {
     const left = Math.max(maxChanged, this.changed.size - maxChanged)
     for (const resource of this.changed) {
       if (this.changed.size <= left) return
-      this.of(resource)
+      this.ensureHash(resource)
     }
   }
 
   total(): number {
-    for (const resource of this.changed) this.of(resource)
+    for (const resource of this.changed) this.ensureHash(resource)
     return this.sum
   }
 }

@@ -53,7 +53,7 @@ export function checkMalformedOperations({ create, before, refused, noOps, probe
     assert(tester.stateHash() === state && other.stateHash() === state, () => `${what} changed the state`)
 
   for (const [what, operation] of Object.entries(refused)) {
-    const errors = [hostile, other.session(hostile.id)].map((session) => refusalOf(() => session.submit(operation)))
+    const errors = [hostile, other.session(hostile.id)].map((session) => captureRefusal(() => session.submit(operation)))
     assert(
       errors[0] !== undefined && !internalError.test(errors[0]),
       () => `${what} was not rejected with a clear error: ${errors[0]}`,
@@ -70,7 +70,7 @@ export function checkMalformedOperations({ create, before, refused, noOps, probe
   assert(String(hostile.submit(probe)) === shown, 'the state machine no longer shows what it did before')
 }
 
-function refusalOf(run: () => unknown): string | undefined {
+function captureRefusal(run: () => unknown): string | undefined {
   try {
     run()
     return undefined

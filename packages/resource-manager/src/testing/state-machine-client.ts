@@ -154,7 +154,7 @@ export class StateMachineClient implements OperationClient {
     const refusal = runtime.admit(bytes, 0, bytes.length)
     if (typeof refusal === 'object') return throughWire(refusal, decode)
 
-    const result = resultOf(() => this.cluster.command(bytes, this.sessionId))
+    const result = captureResult(() => this.cluster.command(bytes, this.sessionId))
     if (failure !== undefined) throw failure
 
     await this.delivered
@@ -175,7 +175,7 @@ export class StateMachineClient implements OperationClient {
     const failure = this.nextFailure()
     if (failure !== undefined) throw failure
 
-    const result = resultOf(() => this.cluster.query(bytes, this.sessionId))
+    const result = captureResult(() => this.cluster.query(bytes, this.sessionId))
     await this.delivered
     return throughWire(result, decode)
   }
@@ -294,7 +294,7 @@ function encode(write: (out: BufferOutput) => void): Uint8Array {
   return out.flip().readBytes(out.remaining)
 }
 
-function resultOf(apply: () => EncodedResult): EncodedResult | CopycatError {
+function captureResult(apply: () => EncodedResult): EncodedResult | CopycatError {
   try {
     return apply()
   } catch (error) {

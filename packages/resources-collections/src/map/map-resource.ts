@@ -428,17 +428,17 @@ export abstract class MapResource<K, V> extends Resource {
       throw error
     }
 
-    const listen: WatchPorts['listen'] = (told, onGap, onDelete) => {
+    const listen: WatchPorts['listen'] = (onChange, onGap, onDelete) => {
       const handleChange = (change: PublishedChange): void => {
-        if (includes(change)) told(change)
+        if (includes(change)) onChange(change)
       }
       return retryInNewSession(() => this.subscribe(changed, topic, handleChange, { onGap, onDelete, ...withSignal }))
     }
 
-    const changes: WatchPorts['changes'] = (from, received) =>
+    const changes: WatchPorts['changes'] = (from, onReceived) =>
       retryInNewSession(() => {
         const answer = this.submit(new ReadChanges({ topic: key, from }), reading)
-        return answer.then((all) => received({ ...all, changes: all.changes.filter(includes) }))
+        return answer.then((all) => onReceived({ ...all, changes: all.changes.filter(includes) }))
       })
 
     const ports: WatchPorts = {
@@ -474,8 +474,8 @@ export abstract class MapResource<K, V> extends Resource {
   ): AsyncGenerator<[K, V], void, undefined> {
     const decoder = new ValueDecoder(this, options)
     for await (const fields of pages)
-      for (let at = 0; at < fields.length; at += 2) {
-        const entry = this.decodeEntry(decoder, fields[at]!, fields[at + 1]!)
+      for (let index = 0; index < fields.length; index += 2) {
+        const entry = this.decodeEntry(decoder, fields[index]!, fields[index + 1]!)
         if (entry !== undecodable) yield entry
       }
   }
@@ -486,7 +486,7 @@ export abstract class MapResource<K, V> extends Resource {
     options: DecodeErrorOptions | undefined,
   ): AsyncGenerator<K, void, undefined> {
     const decoder = new ValueDecoder(this, options)
-    return decodeFields(pages, (key) => this.keyOf(decoder, key))
+    return decodeFields(pages, (key) => this.tryDecodeKey(decoder, key))
   }
 
   private listen(
@@ -509,12 +509,12 @@ export abstract class MapResource<K, V> extends Resource {
     return this.subscribe(changed, topic, tell, options)
   }
 
-  private keyOf(decoder: ValueDecoder, bytes: Uint8Array): Decoded<K> {
+  private tryDecodeKey(decoder: ValueDecoder, bytes: Uint8Array): Decoded<K> {
     return decoder.decode(bytes, undefined, () => this.decodeKey(bytes))
   }
 
   private decodeEntry(decoder: ValueDecoder, keyBytes: Uint8Array, bytes: Uint8Array): Decoded<[K, V]> {
-    const key = this.keyOf(decoder, keyBytes)
+    const key = this.tryDecodeKey(decoder, keyBytes)
     if (key === undecodable) return undecodable
 
     const value = decoder.decode<V>(bytes, key)
@@ -523,7 +523,7 @@ export abstract class MapResource<K, V> extends Resource {
 
   private decodeChange(decoder: ValueDecoder, change: PublishedChange, ordinal: number): Decoded<MapChange<K, V>> {
     const [type, version, keyBytes, bytes, previous] = change
-    const key = this.keyOf(decoder, keyBytes)
+    const key = this.tryDecodeKey(decoder, keyBytes)
     if (key === undecodable) return undecodable
 
     const value = bytes && decoder.decode<V>(bytes, key)

@@ -36,6 +36,6 @@ export function oneKey(bytes: Uint8Array): Selection {
 /** Turns pages with the content `versions` into changes of type `set`. */
 export async function* changesOfPages(pages: AsyncIterable<Uint8Array[]>): AsyncGenerator<PublishedChange, void, undefined> {
   for await (const fields of pages)
-    for (let at = 0; at < fields.length; at += 3)
-      yield ['set', Number(opaqueText(fields[at]!)), fields[at + 1]!, fields[at + 2], undefined]
+    for (let index = 0; index < fields.length; index += 3)
+      yield ['set', Number(opaqueText(fields[index]!)), fields[index + 1]!, fields[index + 2], undefined]
 }

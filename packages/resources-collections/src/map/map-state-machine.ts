@@ -65,7 +65,7 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
   static override readonly deterministic = true
 
   protected readonly values: StoredValues = new StoredValues((key, { value }, { index }) => {
-    this.tell({ type: 'expire', version: index, key, value: undefined, previous: value })
+    this.publishChange({ type: 'expire', version: index, key, value: undefined, previous: value })
   })
   private readonly subscribers = new Subscribers()
   private readonly history = new ChangeHistory()
@@ -152,10 +152,10 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
   private setAll(commit: CommitOf<typeof SetAll>): void {
     const { fields, retention } = commit.operation.input
     // Check all keys first, so that a malformed one changes nothing.
-    for (let at = 0; at < fields.length; at += 2) this.checkKey(opaqueText(fields[at]!))
+    for (let index = 0; index < fields.length; index += 2) this.checkKey(opaqueText(fields[index]!))
 
-    for (let at = 0; at < fields.length; at += 2)
-      this.write(opaqueText(fields[at]!), opaqueText(fields[at + 1]!), retention, commit)
+    for (let index = 0; index < fields.length; index += 2)
+      this.write(opaqueText(fields[index]!), opaqueText(fields[index + 1]!), retention, commit)
   }
 
   private replace(commit: CommitOf<typeof Replace>): boolean {
@@ -224,7 +224,7 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
     if (this.values.size + this.values.orphanCount > maxCleared) this.notifyGap(index)
     else if (this.history.isKept) {
       for (const [key, { value }] of this.values.between(0, this.values.lastOrdinal)) {
-        this.tell({ type: 'delete', version: index, key, value: undefined, previous: value })
+        this.publishChange({ type: 'delete', version: index, key, value: undefined, previous: value })
       }
     }
 
@@ -250,13 +250,13 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
   /** @returns the previous value. */
   protected write(key: string, value: string, retention: Retention, commit: Commit<unknown>): string | undefined {
     const previous = this.values.set(key, value, retention, commit)?.value
-    if (this.history.isKept) this.tell(writtenChange(commit.index, key, value, previous))
+    if (this.history.isKept) this.publishChange(writtenChange(commit.index, key, value, previous))
     return previous
   }
 
   protected delete(key: string, index: number): string | undefined {
     const previous = this.values.delete(key)?.value
-    if (previous !== undefined) this.tell({ type: 'delete', version: index, key, value: undefined, previous })
+    if (previous !== undefined) this.publishChange({ type: 'delete', version: index, key, value: undefined, previous })
     return previous
   }
 
@@ -267,7 +267,7 @@ export class MapStateMachine extends StateMachine implements Snapshottable {
     this.subscribers.publishGap()
   }
 
-  private tell(change: StoredChange): void {
+  private publishChange(change: StoredChange): void {
     if (!this.history.isKept) return
 
     this.history.add(change)

@@ -99,9 +99,9 @@ function checkPosition(option: string, value: unknown): void {
 export interface WatchPorts {
   /** Index of the entry that created the map. */
   readonly created: LogIndex
-  readonly listen: (changed: (change: PublishedChange) => void, gap: () => void, deleted: () => void) => Promise<Listener>
-  /** Reads the changes from an index on. The events of later changes may arrive before `received` is called. */
-  readonly changes: (from: LogIndex, received: (changes: Changes) => void) => Promise<void>
+  readonly listen: (onChange: (change: PublishedChange) => void, onGap: () => void, onDelete: () => void) => Promise<Listener>
+  /** Reads the changes from an index on. The events of later changes may arrive before `onReceived` is called. */
+  readonly changes: (from: LogIndex, onReceived: (changes: Changes) => void) => Promise<void>
   /** The current state, as changes of type `set`. */
   readonly state: () => AsyncIterable<PublishedChange>
   /** The error with which the watch of a deleted map ends. */
@@ -217,7 +217,7 @@ export class MapWatch {
     this.throwIfAborted()
 
     const listener = await this.ports.listen(
-      (change) => this.told(change),
+      (change) => this.handleChange(change),
       () => this.fallBehind(),
       () => this.fail(this.ports.deletionError()),
     )
@@ -252,7 +252,7 @@ export class MapWatch {
           yield undefined
         } else {
           if (this.failure !== undefined) throw this.failure
-          await this.more()
+          await this.waitForMore()
         }
       }
     } finally {
@@ -264,7 +264,7 @@ export class MapWatch {
     }
   }
 
-  private told(change: PublishedChange): void {
+  private handleChange(change: PublishedChange): void {
     if (this.isBehind) return
 
     this.waiting.push(change)
@@ -294,7 +294,7 @@ export class MapWatch {
     )
   }
 
-  private more(): Promise<void> {
+  private waitForMore(): Promise<void> {
     this.shown = undefined
     // The application may have begun to close its client while the watch asked the cluster.
     if (this.ports.isClosing()) return Promise.resolve()

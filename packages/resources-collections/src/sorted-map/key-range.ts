@@ -78,20 +78,20 @@ function checkText(option: string, value: unknown): void {
 export function encodeSortedKey(key: string): Uint8Array {
   checkText('key', key)
   if (key === '') throw new ConfigurationError('key', key, 'must not be empty')
-  return utf8Of(key)
+  return encodeUtf8(key)
 }
 
-function utf8Of(text: string): Uint8Array {
+function encodeUtf8(text: string): Uint8Array {
   const bytes = new Uint8Array(utf8Length(text))
   writeUtf8(bytes, 0, text)
   return bytes
 }
 
 export function boundsOf(range: KeyRange): KeyBounds {
-  const first = opaqueText(utf8Of(range.prefix ?? ''))
+  const first = opaqueText(encodeUtf8(range.prefix ?? ''))
   const end = first + prefixEnd
-  const from = range.from === undefined ? first : opaqueText(utf8Of(range.from))
-  const to = range.to === undefined ? end : opaqueText(utf8Of(range.to))
+  const from = range.from === undefined ? first : opaqueText(encodeUtf8(range.from))
+  const to = range.to === undefined ? end : opaqueText(encodeUtf8(range.to))
   return { from: from > first ? from : first, to: to < end ? to : end }
 }
 
@@ -122,10 +122,10 @@ export async function* readRange(
 
 /** The keys with a prefix. Servers filter changes by the prefix up to its last `/`, and the client filters the rest. */
 export function keysWithPrefix(prefix: string = ''): Selection {
-  const bytes = utf8Of(prefix)
+  const bytes = encodeUtf8(prefix)
   return {
     topic: levelsOf(opaqueText(bytes)).at(-1) ?? '',
-    includes: ([, , key]) => bytes.every((byte, at) => key[at] === byte),
+    includes: ([, , key]) => bytes.every((byte, index) => key[index] === byte),
     state: (send, options) => changesOfPages(readRange(send, 'versions', { ...options, prefix })),
   }
 }

@@ -20,8 +20,8 @@ const maxLevelBytes = 256
 export function levelsOf(key: string): string[] {
   const head = key.slice(0, maxLevelBytes)
   const levels: string[] = []
-  for (let at = head.indexOf('/'); at >= 0 && levels.length < maxLevels; at = head.indexOf('/', at + 1))
-    levels.push(head.slice(0, at + 1))
+  for (let offset = head.indexOf('/'); offset >= 0 && levels.length < maxLevels; offset = head.indexOf('/', offset + 1))
+    levels.push(head.slice(0, offset + 1))
   return levels
 }
 

@@ -37,7 +37,7 @@ export interface CandidacyPorts {
   readonly beginWork: () => () => void
   readonly after: (milliseconds: number, callback: () => void) => Timer
   /** Called when the election was deleted. */
-  readonly deleted: () => void
+  readonly onDelete: () => void
 }
 
 /** A candidate that requests the leadership again and again, until its listener is closed. */
@@ -80,13 +80,13 @@ export class Candidacy {
       }
 
       this.ports.campaign({ timeout: Infinity, signal: this.withdrawal.signal, onRegistered, retries }).then(
-        (leadership) => this.won(leadership),
+        (leadership) => this.handleElection(leadership),
         (error: unknown) => {
           this.isCampaigning = false
           reject(error instanceof Error ? error : new Error(String(error)))
 
           if (CopycatError.is(error, 'COPYCAT_RESOURCE_DELETED')) {
-            if (this.isKnown && !this.withdrawal.signal.aborted) this.ports.deleted()
+            if (this.isKnown && !this.withdrawal.signal.aborted) this.ports.onDelete()
             return
           }
 
@@ -126,7 +126,7 @@ export class Candidacy {
     if (!this.isCampaigning && !this.isBusy) this.campaignAgain()
   }
 
-  private won(leadership: Leadership): void {
+  private handleElection(leadership: Leadership): void {
     this.isCampaigning = false
     this.leadership = leadership
 
@@ -160,15 +160,15 @@ export class Candidacy {
 
     try {
       await this.ports.listener(epoch, signal)
-      this.finished()
+      this.handleListenerEnd()
     } catch (error) {
       if (isAborted(error, signal)) {
-        this.finished()
+        this.handleListenerEnd()
         return
       }
 
       this.ports.logger.error('an election listener failed; this candidate is resigning and will campaign again later', error)
-      this.pause = this.ports.after(failurePause, () => this.finished())
+      this.pause = this.ports.after(failurePause, () => this.handleListenerEnd())
       // If this fails, the session has ended, and the leadership with it.
       resign().catch(() => undefined)
     } finally {
@@ -176,7 +176,7 @@ export class Candidacy {
     }
   }
 
-  private finished(): void {
+  private handleListenerEnd(): void {
     this.isBusy = false
     if (this.isDue) this.campaignAgain()
   }

@@ -68,7 +68,7 @@ export class ElectionStateMachine extends PermitStateMachine implements Snapshot
   }
 
   /** Publishes one event for each change, also if a leader follows another one in the same step. */
-  protected override holdersChanged(): void {
+  protected override onHoldersChanged(): void {
     const [leader] = this.holders()
     const epoch = leader?.[0] ?? 0
     if (epoch === this.known) return

@@ -112,7 +112,7 @@ export abstract class PermitResource extends CoordinationResource {
     )
 
     // The handle may outlive the application request that acquired it, so it must not keep that async context.
-    if (token !== undefined) return withoutAsyncContext(() => this.heldBy(token, request))
+    if (token !== undefined) return withoutAsyncContext(() => this.createHandle(token, request))
 
     // A resent request may have arrived after the wait timed out. The cluster would then have a new request that no call waits
     // for, so release it.
@@ -120,7 +120,7 @@ export abstract class PermitResource extends CoordinationResource {
     return undefined
   }
 
-  private heldBy(token: LogIndex, request: number): LeasedLockHandle {
+  private createHandle(token: LogIndex, request: number): LeasedLockHandle {
     const { lease } = this
     if (!lease.isValid()) {
       this.submitRelease(new Release(request)).catch(() => undefined)

@@ -121,7 +121,7 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
 
     executor.register(Acquire, this.acquire)
     executor.register(Release, ({ operation, session }) => this.release(session.id, operation.input))
-    executor.register(WaitOver, this.waitOver)
+    executor.register(WaitOver, this.handleWaitOver)
     executor.register(IsPending, ({ operation, session }) => this.requests.has(session.id, operation.input), cannotFail)
     executor.register(Permits, ({ operation }) => [this.total, Math.max(0, this.available(opaqueText(operation.input)))] as const)
     executor.register(Holders, ({ operation }) => this.holders(opaqueText(operation.input)))
@@ -169,7 +169,7 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
   }
 
   /** Called at the end of each step in which the set of holders may have changed. */
-  protected holdersChanged(): void {}
+  protected onHoldersChanged(): void {}
 
   snapshot(): Iterable<Uint8Array> {
     return this.parts.snapshot()
@@ -194,7 +194,7 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
 
   private endSession(session: SessionId): void {
     for (const request of this.requests.of(session)) {
-      if (this.loop.shouldYield(session)) return this.holdersChanged()
+      if (this.loop.shouldYield(session)) return this.onHoldersChanged()
 
       this.remove(request)
       // A later slice would not know which keys this one has freed.
@@ -203,7 +203,7 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
     }
 
     this.grant(noKey)
-    this.holdersChanged()
+    this.onHoldersChanged()
   }
 
   private acquire({ operation, session, index, timeOfDay }: CommitOf<typeof Acquire>): number | undefined {
@@ -229,7 +229,7 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
 
     if (this.waiterCount(key) === 0 && permits <= this.available(key)) {
       this.add({ ...asked, isHeld: true })
-      this.holdersChanged()
+      this.onHoldersChanged()
       return heldAnswer(index, true)
     }
 
@@ -245,20 +245,20 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
 
     this.remove(request)
     this.grant(this.keyOf(request.data))
-    this.holdersChanged()
+    this.onHoldersChanged()
     return request.isHeld
   }
 
-  private waitOver({ operation: { input: token } }: CommitOf<typeof WaitOver>): void {
+  private handleWaitOver({ operation: { input: token } }: CommitOf<typeof WaitOver>): void {
     const request = this.waiting.get(token)
     if (request === undefined) return
 
     this.remove(request)
-    this.tell(request, undefined)
+    this.notifyWaiter(request, undefined)
 
     // The next request may need fewer permits, so that it can get them now.
     this.grant(this.keyOf(request.data))
-    this.holdersChanged()
+    this.onHoldersChanged()
   }
 
   private addPermits({ operation: { input: count } }: CommitOf<typeof AddPermits>): number {
@@ -311,7 +311,7 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
       this.stopTimer(request.token)
 
       this.add({ ...request, isHeld: true, since: this.executor!.context.timeOfDay() })
-      this.tell(request, request.token)
+      this.notifyWaiter(request, request.token)
     }
   }
 
@@ -339,7 +339,7 @@ export class PermitStateMachine extends StateMachine implements Snapshottable {
     }
   }
 
-  private tell({ session, request }: Request, token: LogIndex | undefined): void {
+  private notifyWaiter({ session, request }: Request, token: LogIndex | undefined): void {
     this.executor!.context.sessions.get(session)?.publish(waitEnded.of({ request, token }))
   }
 
