@@ -107,6 +107,7 @@ export class ClientService {
     // In-process transports give a description, not an address, as `remoteAddress`. Show the member's id instead.
     const address = connection.remoteAddress.includes(' ') ? `member ${this.options.memberId}` : connection.remoteAddress
     const client: Client = { connection, address, seen: { index: 0 }, caller, filter: this.filterFor(caller) }
+
     for (const [type, request] of clientRequestTypes) {
       const serve = guarded((bytes, respond) => this.serve(client, type, request, bytes, respond))
       const serveLimited = guarded((bytes, respond) => traffic.serve(request, bytes, respond, serve))
@@ -114,6 +115,7 @@ export class ClientService {
         serveLimited(bytes, respond && (this.attached?.member.observe(respond) ?? respond)),
       )
     }
+
     const closed = (): void => {
       traffic.close()
       this.attached?.delivery.closed(connection)
@@ -137,10 +139,12 @@ export class ClientService {
   private serve(client: Client, type: number, request: ClientRequest, sent: Uint8Array, respond: Respond): void {
     const { attached } = this
     if (attached === undefined) throw new NotLeaderError(undefined)
+
     const { seen, caller } = client
     const answer = bindingFor(attached, client, request, sent, respond)
     const bytes = request === 'register' ? withAddress(client.address, sent) : sent
     if (attached.member.leader.serveAsLeader(request, bytes, answer, caller)) return
+
     const forwardFrame = (frame: Uint8Array): void => forward(attached, client, type, frame, answer)
     if (request === 'queries') attached.followerReads.serve(bytes, { respond: answer, seen, caller, forwardFrame })
     else forwardFrame(bytes)
@@ -166,15 +170,18 @@ function bindingFor(
   if (request === 'keepAlive') {
     const { session, binding, eventIndex } = decodeKeepAliveRequest(bytes)
     if (binding === 0) return respond
+
     return (parts) => {
       if (isOk(parts)) requests.delivery.bind(session, binding, eventIndex, connection, filter)
       respond(parts)
     }
   }
+
   if (request !== 'register') {
     checkIsBound(requests, requestSession(bytes), connection)
     return respond
   }
+
   return (parts) => {
     const session = registeredSession(parts)
     if (session !== undefined) requests.delivery.bind(session, 1, 0, connection, filter)
@@ -191,6 +198,7 @@ function checkIsBound({ delivery, member: { state } }: ClientRequests, session: 
   // While a snapshot is installed, all sessions look ended, so the next check would let anybody use any session.
   if (state.isInstalling) throw new NotLeaderError(undefined)
   if (session <= state.lastApplied && state.sessions.get(session) === undefined) return
+
   throw new ForbiddenError(`session ${session} is not attached to this connection`)
 }
 

@@ -9,6 +9,7 @@ import type { RaftState } from './raft-state.ts'
 export function sendAckReports(state: RaftState): void {
   noteAcknowledged(state)
   if (!state.acknowledged.hasChanged) return
+
   state.acknowledged.hasChanged = false
   for (const { incarnation } of state.followers) sendAckReport(state, incarnation)
 }
@@ -39,6 +40,7 @@ export function noteAcknowledged({ acknowledged, followers, incarnation, log, no
   const note = (server: Incarnation, index: number): void => {
     if (index >= noopIndex) acknowledged.learn({ server, index, term: log.lastTerm })
   }
+
   note(incarnation, log.durableIndex)
   for (const follower of followers) note(follower.incarnation, follower.matchIndex)
 }

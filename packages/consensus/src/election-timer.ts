@@ -82,6 +82,7 @@ export class ElectionTimer {
    */
   grace(until: number): boolean {
     if (this.#hadGrace) return false
+
     this.#hadGrace = true
     this.#deadline = until
     return true

@@ -25,10 +25,12 @@ export function finishChange(state: RaftState): void {
     return
   }
   if (!state.isChanging) return
+
   const { index, configuration } = state.configurations.newest
   // The previous step must be committed, and so must an entry of this term. Before that, a server with a competing
   // configuration from an earlier leader could still be elected (FAULTS M1).
   if (state.commitIndex < state.noopIndex || state.commitIndex < index) return
+
   if (configuration.isJoint === true) {
     configure(state, { servers: finishedServers(configuration), settings: configuration.settings })
   } else {
@@ -36,6 +38,7 @@ export function finishChange(state: RaftState): void {
     // Call `keepsUp` for every joining server, even after one is too slow, because it also starts the next catch-up round.
     const areReady = state.followers.filter(({ isVoter, willVote }) => willVote && !isVoter).map((each) => keepsUp(state, each))
     if (areReady.includes(false)) return
+
     if (answers(state, joint)) enterJoint(state, joint)
     else cover('finish-change.no-majority')
   }
@@ -43,6 +46,7 @@ export function finishChange(state: RaftState): void {
 
 function enterJoint(state: RaftState, joint: Configuration): void {
   configure(state, joint)
+
   // The leader now also needs a majority of the future voters, which may have been silent for longer (FAULTS E11).
   if (!state.isAlone) state.quorumDue = Math.min(state.quorumDue, quorumContactAt(state) + state.options.electionTimeout)
 }
@@ -52,6 +56,7 @@ export function configure(state: RaftState, next: Configuration): void {
   const { log, currentTerm: term } = state
   const configuration = withRemovedIds(state.configurations.newest.configuration, next)
   const block = { kind: 'configuration', firstIndex: log.lastIndex + 1, count: 1, term, configuration } as const
+
   state.append(block)
   state.persist([block])
 }

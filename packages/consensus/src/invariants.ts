@@ -28,6 +28,7 @@ export class Invariants {
   /** @throws {InvariantError} if an invariant is violated. */
   check(state: RaftState): void {
     const { startIndex, lastIndex, durableIndex, tail } = state.log
+
     assert(state.currentTerm >= this.#term, 'the term never falls (§3.3)')
     if (state.currentTerm === this.#term) {
       assert(this.#votedFor === undefined || state.votedFor === this.#votedFor, 'a vote stands for its term (§3.4)')
@@ -36,6 +37,7 @@ export class Invariants {
       }
     }
     assert(!state.isHardStateDirty, 'a changed term or vote is handed to the disk in the same step')
+
     assert(state.log.lastTerm <= state.currentTerm, 'no entry is of a later term')
     assert(durableIndex <= lastIndex, 'only what is in the log is durable')
     assert(startIndex >= this.#startIndex && startIndex <= state.lastApplied, 'a snapshot stands for what is gone from the log')
@@ -47,9 +49,11 @@ export class Invariants {
       state.lastApplied >= this.#lastApplied && state.lastApplied <= state.commitIndex,
       'only committed entries are applied, once',
     )
+
     assert(state.installingIndex === undefined || state.role === 'follower', 'a server without a state does not campaign')
     if (state.role === 'leader') this.#checkLeader(state, startIndex, lastIndex)
     else assert(!state.reads.isOut && !state.reads.isWaiting, 'only a leader keeps reads')
+
     this.#remember(state)
   }
 
@@ -59,6 +63,7 @@ export class Invariants {
       'a leader voted for itself',
     )
     assert(state.noopIndex >= 1 && state.noopIndex <= lastIndex, 'a leader has an entry of its term')
+
     for (const follower of state.followers) {
       assert(follower.matchIndex < follower.nextIndex, 'matchIndex < nextIndex')
       assert(follower.nextIndex >= 1 && follower.nextIndex <= lastIndex + 1, 'nextIndex lies within the log or just behind it')

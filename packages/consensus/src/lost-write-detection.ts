@@ -32,9 +32,11 @@ const waitTimeouts = 2
 export function checkForLostEntries(state: RaftState): void {
   const entry = state.acknowledged.of(state.incarnation)
   if (entry === undefined || state.lostWrite !== undefined || state.isLossAccepted || !isLost(state, entry)) return
+
   cover('lost-writes.detected')
   state.trace?.(`${state.id}: has lost entry ${entry.index} of term ${entry.term}`)
   state.lostWrite = { entry, since: state.now }
+
   becomeFollower(state, undefined)
   for (const { incarnation } of state.followers) sendAckReport(state, incarnation)
 }
@@ -77,14 +79,17 @@ export function isWorseThanBest(state: RaftState, lastTerm: number, lastIndex: n
 export function acceptsAfterLostWrite(state: RaftState, { type, term }: RaftMessage): boolean {
   const { entry, since } = state.lostWrite!
   const isOfLeader = type === 'AppendEntriesRequest' || type === 'InstallSnapshotRequest'
+
   if (state.isNeeded) {
     if (!isOfLeader) return true
     // Ignore a leader from before this server's restart: it may still count the lost entries as stored here. Without responses,
     // it steps down.
     if (term <= state.restart!.uncertainTerm) return false
+
     state.acceptLoss()
     return true
   }
+
   // A leader that has lasted this long without this server's answers has a majority without it, and can admit it anew. The server
   // must not reset earlier, because its files may be the best that the cluster has left.
   if (isOfLeader && term >= state.currentTerm && state.now - since >= waitTimeouts * state.options.electionTimeout)

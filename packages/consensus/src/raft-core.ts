@@ -49,6 +49,7 @@ export class RaftCore {
   constructor(options: RaftCoreOptions) {
     const state = new RaftState(options)
     const { now } = options
+
     if (state.isAlone) {
       // The only voter need not wait for another leader or its lease, so it elects itself at the first tick (FAULTS E14).
       state.timer.hasten(now)
@@ -57,6 +58,7 @@ export class RaftCore {
       state.restart = new RestartVoteGuard(state.currentTerm, voters, now + state.promiseMillis)
     }
     checkForLostEntries(state)
+
     this.#state = state
     this.#invariants = new Invariants(state)
   }
@@ -175,6 +177,7 @@ export class RaftCore {
   readIndexFor(follower: Incarnation, term: Term): LogIndex | undefined {
     const state = this.#state
     if (!state.isServing || term !== state.currentTerm) return undefined
+
     return state.voters.areEnough(new Set([state.incarnation, follower])) ? state.commitIndex : undefined
   }
 
@@ -251,10 +254,13 @@ export class RaftCore {
     const state = this.#state
     assert(now >= state.now, 'time does not go back')
     state.now = now
+
     const effects: Effect[] = []
     state.effects = effects
+
     this.#take(input)
     this.#settle()
+
     this.#invariants.check(state)
     return effects
   }
@@ -314,17 +320,21 @@ export class RaftCore {
     const state = this.#state
     if (state.role === 'leader') finishChange(state)
     state.settleHardState()
+
     if (state.role === 'leader') {
       settleReads(state)
       replicate(state)
       if (state.transfer !== undefined) settleTransfer(state, state.transfer)
     }
+
     if (state.commitIndex > state.applyAsked) {
       state.applyAsked = state.commitIndex
       state.effects.push({ type: 'apply', through: state.commitIndex })
     }
+
     const through = state.reads.takeReady(state.lastApplied)
     if (through > 0) state.effects.push({ type: 'readReady', through })
+
     state.settleTransferEffect()
     state.settleRole()
   }

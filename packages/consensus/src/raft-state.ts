@@ -142,17 +142,21 @@ export class RaftState {
     this.incarnation = options.incarnation
     this.trace = options.trace
     this.now = options.now
+
     this.currentTerm = options.hardState.currentTerm
     this.votedFor = options.hardState.votedFor
     this.log = new RaftLog(options.logStart, options.termRuns, options.lastIndex)
+
     const { snapshotIndex } = options
     assert(
       snapshotIndex >= this.log.startIndex && snapshotIndex <= this.log.lastIndex,
       'the state at the start lies within the log',
     )
     this.commitIndex = this.lastApplied = this.applyAsked = snapshotIndex
+
     this.timer = new ElectionTimer(options.electionTimeout, options.random)
     this.acknowledged = new AcknowledgedEntries(options.acknowledged)
+
     this.configurations = new Configurations(options.configurations)
     assert(
       this.configurations.committed.index === 0 && this.configurations.newest.index <= options.lastIndex,
@@ -161,6 +165,7 @@ export class RaftState {
     this.configurations.commitThrough(snapshotIndex)
     this.#configure()
     this.#reportedTerm = this.currentTerm
+
     // A term below that of an entry would let an old log win against a newer one (FAULTS E3).
     const { currentTerm } = this
     assert(Number.isSafeInteger(currentTerm) && currentTerm >= this.log.lastTerm, 'no entry has a term above the durable one')
@@ -249,6 +254,7 @@ export class RaftState {
    */
   acceptLoss(): void {
     if (this.lostWrite === undefined) return
+
     cover('lost-writes.accepted')
     this.lostWrite = undefined
     this.isLossAccepted = true
@@ -258,6 +264,7 @@ export class RaftState {
   append(block: BlockRange): void {
     this.log.append(block)
     if (block.kind !== 'configuration') return
+
     assert(block.configuration !== undefined && block.count === 1, 'a block with a configuration says which')
     this.configurations.append({ index: block.firstIndex, configuration: block.configuration })
     this.#configure()
@@ -281,8 +288,10 @@ export class RaftState {
   /** The entries up to `index` are committed; the commit index never falls. */
   commitThrough(index: LogIndex): void {
     if (index <= this.commitIndex) return
+
     this.commitIndex = index
     if (!this.configurations.commitThrough(index)) return
+
     this.#settleTimers()
     this.acknowledged.keepOnly((server) => this.configurations.lists(server))
   }
@@ -296,20 +305,24 @@ export class RaftState {
   #configure(): void {
     const { configuration } = this.configurations.newest
     this.isChanging = isChanging(configuration)
+
     this.followers = configuration.servers
       .filter(({ incarnation }) => incarnation !== this.incarnation && incarnation !== '')
       .map((server) => this.#followerOf.get(server.incarnation) ?? this.#newFollower(server))
     this.#followerOf.clear()
     for (const follower of this.followers) this.#followerOf.set(follower.incarnation, follower)
     assert(this.#followerOf.size === this.followers.length, 'a configuration lists a server once')
+
     this.voters = new Voters(configuration, this.incarnation, (incarnation) => this.#followerOf.get(incarnation))
     this.isAlone = this.voters.isOnly(this.incarnation)
     this.isVoter = this.voters.has(this.incarnation)
+
     const future = finishedServers(configuration).filter(({ role }) => role === 'voter')
     for (const follower of this.followers) {
       follower.isVoter = this.voters.has(follower.incarnation)
       follower.willVote = future.some(({ incarnation }) => incarnation === follower.incarnation)
     }
+
     this.#settleTimers()
   }
 
@@ -352,6 +365,7 @@ export class RaftState {
   settleTransferEffect(): void {
     const successor = this.transfer?.to
     if (successor === this.#reportedSuccessor) return
+
     this.#reportedSuccessor = successor
     this.effects.push({ type: 'transfer', to: this.memberOf(successor) })
   }
@@ -359,6 +373,7 @@ export class RaftState {
   settleRole(): void {
     const leader = this.memberOf(this.leader)
     if (this.role === this.#reportedRole && this.currentTerm === this.#reportedTerm && leader === this.#reportedLeader) return
+
     this.#reportedRole = this.role
     this.#reportedTerm = this.currentTerm
     this.#reportedLeader = leader
@@ -389,6 +404,7 @@ export class RaftState {
     const id = tail.start(this.log.lastIndex)
     const epoch = tail.epoch
     if (!this.isHardStateDirty && cut === undefined) return { type: 'persist', id, epoch, blocks }
+
     const effect: { -readonly [Key in keyof PersistEffect]: PersistEffect[Key] } = { type: 'persist', id, epoch, blocks, ...cut }
     if (this.isHardStateDirty) {
       const hardState: HardState = { currentTerm: this.currentTerm, votedFor: this.votedFor }

@@ -48,18 +48,22 @@ export class RestartVoteGuard {
   /** Called when a stream to the server opens. If its ack report is still missing, the wait for it is extended to `until`. */
   reached(server: Incarnation, until: number): void {
     if (!this.#pendingReports.has(server)) return
+
     this.#pendingReports.set(server, until)
     this.#settle()
   }
 
   reportReceived(server: Incarnation, { term, lastLogIndex, lastLogTerm, hasLostWrites }: AckReport): void {
     if (hasLostWrites) this.intactVoters.delete(server)
+
     // Only a voter's first ack report counts. Later ones may report terms that began after this server's restart.
     if (!this.#pendingReports.delete(server)) return
+
     // If this server ever voted for the sender, it did so in the sender's current term or an earlier one.
     this.uncertainTerm = Math.max(this.uncertainTerm, term)
     const end = { index: lastLogIndex, term: lastLogTerm }
     if (isLater(end, this.bestEnd)) this.bestEnd = end
+
     this.#settle()
   }
 

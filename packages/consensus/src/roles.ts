@@ -11,6 +11,7 @@ import { noteAcknowledged } from './ack-reports.ts'
 export function adoptTerm(state: RaftState, term: Term): void {
   assert(term > state.currentTerm, 'terms only rise')
   state.trace?.(`${state.id}: term ${state.currentTerm} -> ${term}`)
+
   state.currentTerm = term
   state.votedFor = undefined
   state.isHardStateDirty = true
@@ -35,10 +36,12 @@ export function becomeFollower(state: RaftState, leader: Incarnation | undefined
 export function followLeader(state: RaftState, leader: Incarnation): void {
   assert(state.role !== 'leader', 'one leader per term')
   assert(state.leader === undefined || state.leader === leader, 'one leader per term')
+
   becomeFollower(state, leader)
   state.leaderHeardAt = state.now
   state.storingSince = undefined
   state.timer.leaderElected()
+
   if (!state.mayCampaign) return
   state.timer.restart(state.now)
   promiseLeader(state)
@@ -79,9 +82,11 @@ function becomePreCandidate(state: RaftState): void {
   leaveRole(state)
   state.role = 'preCandidate'
   state.leader = undefined
+
   state.timer.start(state.now)
   // A pre-vote is cheap. If it finds no majority, for instance because a restarted server abstains, it is soon repeated.
   state.timer.hasten(state.now + state.options.heartbeatInterval * (1 + state.options.random()))
+
   state.preVoteRound++
   state.granted.add(state.incarnation)
   state.trace?.(`${state.id}: pre-vote ${state.preVoteRound} for term ${state.votedThrough + 1}`)
@@ -107,13 +112,16 @@ function becomeCandidate(state: RaftState, isTransferCampaign = false): void {
   leaveRole(state)
   state.isTransferCampaign = isTransferCampaign
   assert(Number.isSafeInteger(state.votedThrough + 1), 'terms are safe integers')
+
   state.role = 'candidate'
   state.leader = undefined
   state.currentTerm = state.votedThrough + 1
   state.votedFor = state.incarnation
   state.isHardStateDirty = true
+
   state.candidacyPersist = state.persist()
   state.timer.voted(state.now)
+
   state.trace?.(`${state.id}: campaigns in term ${state.currentTerm}`)
   for (const { isVoter, incarnation } of state.followers) if (isVoter) askForVote(state, incarnation)
 }
@@ -132,6 +140,7 @@ export function askForVote(state: RaftState, voter: Incarnation): void {
 export function countGrant(state: RaftState, from: Incarnation): void {
   state.granted.add(from)
   if (state.lostVoter === undefined && !state.voters.areEnough(state.granted)) return
+
   if (state.role === 'preCandidate') becomeCandidate(state)
   else if (state.role === 'candidate') becomeLeader(state)
 }
@@ -146,6 +155,7 @@ function becomeLeader(state: RaftState): void {
     state.votedFor === state.incarnation && state.log.tail.isDurable(state.candidacyPersist),
     'a leader has voted for itself, durably',
   )
+
   leaveRole(state)
   state.acceptLoss()
   state.role = 'leader'
@@ -153,6 +163,7 @@ function becomeLeader(state: RaftState): void {
   state.timer.stop()
   state.timer.leaderElected()
   for (const follower of state.followers) follower.startTerm(state.log.lastIndex, state.now)
+
   const noop = { kind: 'noop', firstIndex: state.log.lastIndex + 1, count: 1, term: state.currentTerm } as const
   state.noopIndex = noop.firstIndex
   const blocks: BlockRange[] = [noop]
@@ -162,6 +173,7 @@ function becomeLeader(state: RaftState): void {
   }
   for (const block of blocks) state.append(block)
   state.persist(blocks)
+
   state.heartbeatDue = state.followers.length > 0 ? state.now + state.options.heartbeatInterval : Infinity
   state.quorumDue = state.isAlone ? Infinity : state.now + state.options.electionTimeout
   state.hadQuorumGrace = false
@@ -173,6 +185,7 @@ function leaveRole(state: RaftState): void {
   state.isTransferCampaign = false
   state.lostVoter = undefined
   if (state.role !== 'leader') return
+
   noteAcknowledged(state)
   state.noopIndex = 0
   state.reads.clear()

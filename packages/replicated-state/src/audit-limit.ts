@@ -29,6 +29,7 @@ export class AuditLimit {
       if (this.limits.size >= maxClients) this.limits.clear()
       this.limits.set(client, (limit = new LogLimit(rate)))
     }
+
     return limit.admit(this.context.monotonic())
   }
 }

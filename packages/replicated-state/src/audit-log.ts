@@ -44,9 +44,11 @@ export class AuditLog {
   write(event: Omit<AuditEvent, 'member'>): void {
     const { memberId, logger } = this.options
     if (this.channel.hasSubscribers) this.channel.publish({ ...event, member: memberId } satisfies AuditEvent)
+
     const { action, path, details, session, origin } = event
     const omitted = this.lineLimit.admit(origin.account)
     if (omitted === undefined) return
+
     const what = path === '' ? `${action}(${details})` : `${action} ${JSON.stringify(path)} (${details})`
     const who = `${session === 0 ? '' : `session ${session} of `}${originText(origin)}`
     logger.info?.(`audit: ${what} by ${who}${omitted === 0 ? '' : `; ${omitted} lines from this client were omitted`}`)

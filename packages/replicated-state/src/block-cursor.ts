@@ -15,6 +15,7 @@ export interface BlockCursor {
 export function placeOf(block: Block, index: LogIndex): BlockCursor {
   const view = viewOf(block)
   const entry = index - block.firstIndex
+
   let at = 0
   for (let before = 0; before < entry; before++) at = recordEnd(view, at)
   return { block, entry, at }

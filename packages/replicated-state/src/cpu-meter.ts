@@ -22,6 +22,7 @@ export class CpuMeter {
    */
   begin(now: number): void {
     if (now - this.sampledAt < sampleInterval) return
+
     this.sampledAt = now
     this.sample = this.context.cpuTime?.()
   }
@@ -34,6 +35,7 @@ export class CpuMeter {
   usedOf(now: number, millis: number): number {
     const current = this.context.cpuTime?.()
     if (current === undefined || this.sample === undefined) return millis
+
     const beforeStretch = now - millis - this.sampledAt
     return Math.max(0, Math.min(millis, current - this.sample - beforeStretch))
   }

@@ -46,6 +46,7 @@ export function describeMismatch(index: LogIndex, loggedAt: number, matchedAt: L
     if (recent.length > 0) suspects.push(`${name} ran ${recent.join(' and ')}`)
     if (suspects.length === maxNamed) break
   }
+
   const date = new Date(loggedAt).toISOString()
   const since = suspects.length === 0 ? '' : ` Since the hashes last matched, ${suspects.join('; ')}.`
   return `the state after entry ${index} differs from the hash that the leader logged at ${date}.${since}`

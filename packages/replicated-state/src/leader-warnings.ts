@@ -16,6 +16,7 @@ export class LeaderWarnings {
 
   write(message: string): void {
     if (!this.isLeader) return
+
     const { context, logger } = this.options
     const line = this.limit.line(message, context.monotonic())
     if (line !== undefined) logger.warn(line)

@@ -66,6 +66,7 @@ export class SlowCommands {
    */
   slowMillis(millis: number, index: LogIndex): number {
     if (millis <= maxTurnMillis || index <= this.replayedThrough) return 0
+
     const used = this.cpu.usedOf(this.options.context.monotonic(), millis)
     return used > maxTurnMillis ? used : 0
   }
@@ -75,6 +76,7 @@ export class SlowCommands {
     const { at: _at, ...facts } = slow
     const { index, commands, operation, millis, session, origin } = slow
     this.latest = [slow, ...this.latest].slice(0, maxKept)
+
     if (this.isWorthWarning(operation, millis)) {
       const which = commands === 1 ? operation : `one of ${commands} commands, the last of which is ${operation},`
       const sender = origin === undefined ? '' : `; it came from session ${session} of ${originText(origin)}`
@@ -83,6 +85,7 @@ export class SlowCommands {
           + 'Send less data per call or, if the handler is your own, split its work',
       )
     }
+
     if (this.channel.hasSubscribers)
       this.channel.publish({ type: 'slowCommand', member: memberId, ...facts } satisfies ReplicatedStateEvent)
   }
@@ -90,6 +93,7 @@ export class SlowCommands {
   /** Warns that the timers which fired before this entry took too long. */
   reportTimers(index: LogIndex, millis: number): void {
     if (!this.isWorthWarning('', millis)) return
+
     this.options.logger.warn(
       `the timers that were due at entry ${index} blocked the event loop for ${Math.round(millis)} ms. `
         + 'Stagger their due times or, if the handler is your own, split its work',
@@ -98,8 +102,10 @@ export class SlowCommands {
 
   private isWorthWarning(operation: string, millis: number): boolean {
     if (millis < repeatedlySlow) return false
+
     const now = this.options.context.monotonic()
     for (const [other, at] of this.slowAt) if (now - at > repeatWindow) this.slowAt.delete(other)
+
     const isRepeated = this.slowAt.has(operation)
     this.slowAt.set(operation, now)
     return isRepeated || millis >= verySlow
@@ -118,6 +124,7 @@ export function slowCommandOf(
   const operation = runtime.describe(body, payloadStart(body, at), recordEnd(view, at))
   const session = recordSession(view, at)
   const origin = sessions.get(session)?.origin
+
   const slow = { at: time + clockOffset.millis, index: firstIndex + entry, commands, operation, millis, session }
   return origin === undefined ? slow : { ...slow, origin }
 }

@@ -73,18 +73,22 @@ function* chunksOf(
     yield undefined
     const out = new ChunkWriter()
     writeHeader(out.buffer, position)
+
     for (const [session, error] of sessions.reasons) {
       out.buffer.writeUint8(kinds.reason).writeSafeInteger(session)
       writeBytes(out.buffer, encodeError(error))
       if (out.isFull) yield out.take()
     }
+
     for (let session = sessions.take(); session !== undefined; session = sessions.take()) {
       writeSession(out.buffer, session)
       if (out.isFull) yield out.take()
+
       for (let sequence = session.acknowledgedSequence + 1; sequence <= session.lastSequence; sequence++) {
         writeResult(out.buffer.writeUint8(kinds.result), session.resultOf(sequence))
         if (out.isFull) yield out.take()
       }
+
       for (const batch of session.events?.batchesAfter(0, Infinity) ?? []) {
         out.buffer.writeUint8(kinds.events).writeSafeInteger(batch.index).writeSafeInteger(batch.previousIndex)
         out.buffer.writeUint32(batch.events.length)
@@ -92,9 +96,11 @@ function* chunksOf(
         if (out.isFull) yield out.take()
       }
     }
+
     out.buffer.writeUint8(kinds.end)
     yield out.take()
     sessions.close()
+
     for (let step = machine.next(); step.done !== true; step = machine.next()) yield step.value
     isMachineDone = true
   } finally {
@@ -114,8 +120,10 @@ export function* readState(chunks: Iterable<Uint8Array>): SnapshotInstallation<R
     if (step.done === true) throw new RangeError('a snapshot ends in the middle of its sessions')
     return HeapBuffer.wrap(step.value)
   }
+
   let input = next()
   const position = readHeader(input)
+
   const sessions: Session[] = []
   const reasons: EndReason[] = []
   for (;;) {
@@ -123,6 +131,7 @@ export function* readState(chunks: Iterable<Uint8Array>): SnapshotInstallation<R
       yield
       input = next()
     }
+
     switch (input.readUint8()) {
       case kinds.end:
         return { ...position, sessions, reasons, machine: { [Symbol.iterator]: () => iterator } }
@@ -164,6 +173,7 @@ function writeHeader(out: HeapBuffer, position: StatePosition): void {
 export function readHeader(input: HeapBuffer): StatePosition {
   const format = input.readUint8()
   if (format !== version) throw new RangeError(`a snapshot has format ${format}; this version reads ${version}`)
+
   return {
     lastApplied: input.readSafeInteger(),
     lastTime: input.readSafeInteger(),
@@ -213,11 +223,13 @@ function writeSession(out: HeapBuffer, session: Session): void {
   const { id, client, timeout, acknowledgedSequence, lastRenewal, events, origin } = session
   const name = new Uint8Array(client.length)
   writeLatin1(name, 0, client)
+
   writeBytes(out.writeUint8(kinds.session).writeSafeInteger(id), name)
   writeOrigin(out.writeUint32(timeout), origin)
     .writeDouble(origin.startedAt)
     .writeSafeInteger(acknowledgedSequence)
     .writeSafeInteger(lastRenewal)
+
   out.writeUint8((events === undefined ? 0 : sessionFlags.hasEvents) | (session.isConnected ? 0 : sessionFlags.isDisconnected))
   if (events === undefined) return
   out.writeSafeInteger(events.lastIndex).writeSafeInteger(events.acknowledged).writeSafeInteger(events.lostThrough)
@@ -230,16 +242,19 @@ function readSession(input: HeapBuffer): Session {
     ...readOrigin(input),
     startedAt: input.readDouble(),
   })
+
   const acknowledgedSequence = input.readSafeInteger()
   const lastRenewal = input.readSafeInteger()
   const flags = input.readUint8()
   const position = { acknowledgedSequence, lastRenewal, isConnected: (flags & sessionFlags.isDisconnected) === 0 }
+
   const events = (flags & sessionFlags.hasEvents) === 0 ? undefined : new SessionEvents()
   if (events !== undefined) {
     events.lastIndex = input.readSafeInteger()
     events.acknowledged = input.readSafeInteger()
     events.lostThrough = input.readSafeInteger()
   }
+
   session.restore(position, events)
   return session
 }
@@ -258,6 +273,7 @@ function writeResult(out: HeapBuffer, result: OperationResult): void {
 function readResult(input: HeapBuffer): OperationResult {
   const kind = input.readUint8()
   if (kind === results.none) return undefined
+
   const bytes = readBytes(input)
   return kind === results.error ? decodeError(bytes) : bytes
 }

@@ -78,9 +78,11 @@ export class CommitLog implements AsyncDisposable {
     this.checkOpen()
     if (!ArrayBuffer.isView(entry) || entry.length !== entry.byteLength)
       throw new ConfigurationError('entry', entry, 'must be a Uint8Array')
+
     const body = new Uint8Array(lengthBytes + entry.length)
     new DataView(body.buffer).setUint32(0, entry.length, true)
     body.set(entry, lengthBytes)
+
     const firstIndex = this.lastIndex + 1
     this.log.append({ kind: 'commands', firstIndex, count: 1, term, time: 0, body, bodyCrc: this.context.checksum(body) })
     await this.sync()
@@ -95,6 +97,7 @@ export class CommitLog implements AsyncDisposable {
     this.checkOpen()
     checkInteger('index', index, 0)
     if (index < this.firstIndex) return undefined
+
     const [block] = await this.log.read(index, 1, index)
     return block === undefined ? undefined : new Uint8Array(block.body.subarray(lengthBytes))
   }
@@ -106,6 +109,7 @@ export class CommitLog implements AsyncDisposable {
   async truncate(fromIndex: LogIndex): Promise<void> {
     this.checkOpen()
     checkInteger('fromIndex', fromIndex, this.firstIndex)
+
     this.log.truncate(fromIndex)
     await this.sync()
   }
@@ -118,6 +122,7 @@ export class CommitLog implements AsyncDisposable {
   async compact(throughIndex: LogIndex): Promise<void> {
     this.checkOpen()
     checkInteger('throughIndex', throughIndex, 0, this.lastIndex)
+
     // Set at once, and kept after a failure: a truncation must never reach below a snapshot that may be on disk.
     this.compactedIndex = Math.max(this.compactedIndex, throughIndex)
     const compacted = this.compactions.then(() => this.compactFiles(throughIndex))
@@ -147,6 +152,7 @@ export class CommitLog implements AsyncDisposable {
       if (index > this.log.syncedIndex) await this.sync()
       await (await snapshots.create({ index, term })).publish()
     }
+
     this.log.compact(index)
     await snapshots.retain(1)
   }

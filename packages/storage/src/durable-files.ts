@@ -18,6 +18,7 @@ const cannotSync: ReadonlySet<unknown> = new Set(['EACCES', 'EPERM', 'ERR_ACCESS
 export async function publishFile<T>(fileSystem: FileSystem, path: string, write: (file: File) => T | Promise<T>): Promise<T> {
   const temporary = `${path}.tmp`
   const file = await fileSystem.open(temporary, { create: true })
+
   try {
     let result: T
     try {
@@ -26,6 +27,7 @@ export async function publishFile<T>(fileSystem: FileSystem, path: string, write
     } finally {
       await file.close()
     }
+
     await renameDurably(fileSystem, temporary, path)
     return result
   } catch (error) {
@@ -58,6 +60,7 @@ export async function syncRenames(fileSystem: FileSystem, from: string, to: stri
  */
 export async function makeDirectoryDurably(fileSystem: FileSystem, path: string): Promise<void> {
   await fileSystem.makeDirectory(path)
+
   for (let folder = path; dirname(folder) !== folder; folder = dirname(folder)) {
     await fileSystem.syncDirectory(dirname(folder)).catch((error: unknown) => {
       // This process may lack permission to sync a parent folder, or the folder may be read-only. The member must start anyway.

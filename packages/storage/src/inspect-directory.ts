@@ -90,6 +90,7 @@ export function inspectDirectory(directory: string, options: InspectionOptions):
     for (let attempt = 1; ; attempt++) {
       const pid = (await lockOwner(`${directory}/lock`))?.pid
       const isLast = pid === undefined || attempt === maxAttempts
+
       try {
         const report = await new Inspection(directory, options).run(pid)
         if (isLast || report.corruption.length === 0) return report
@@ -118,10 +119,12 @@ class Inspection {
   async run(pid: number | undefined): Promise<DirectoryReport> {
     const { files, directory, corruption } = this
     const { context } = this.options
+
     const identity = await this.collect(undefined, () => readIdentity(files, directory, context))
     const hardState = await this.collect(undefined, () => this.readHardState())
     const acknowledged = await AcknowledgedFile.open(files, directory, context)
     await acknowledged.close()
+
     const snapshots = await this.readSnapshots(identity?.bootstrap?.clusterId)
     const log = await this.readLog(identity, snapshots.ofLog, pid !== undefined)
     return { pid, identity, hardState, acknowledged: acknowledged.entries, snapshots: snapshots.found, ...log, corruption }
@@ -141,12 +144,14 @@ class Inspection {
   private async readHardState(): Promise<HardState | undefined> {
     const { files, directory, checksum } = this
     if (!(await files.list(directory)).includes('meta')) return undefined
+
     const path = `${directory}/meta`
     const file = await files.open(path)
     try {
       const offsets = [0, slotDistance]
       const contents = [await file.read(0, slotBytes), await file.read(slotDistance, slotBytes)]
       const slots = contents.map((bytes) => decodeMetaSlot(path, bytes, checksum))
+
       for (const [at, slot] of slots.entries())
         if (slot === undefined)
           this.corruption.push(new StorageCorruptionError(path, offsets[at]!, 0, 'this copy of the term and vote is corrupt'))
@@ -160,10 +165,12 @@ class Inspection {
     clusterId: string | undefined,
   ): Promise<{ readonly found: InspectedSnapshot[]; readonly ofLog: SnapshotsOfLog }> {
     if (clusterId === undefined) return { found: [], ofLog: { newest: beforeFirst, corrupt: undefined } }
+
     const { files, directory, checksum } = this
     const { whole, corrupt } = await findSnapshots({ fileSystem: files, path: `${directory}/snapshots`, clusterId, checksum })
     const found = corrupt.map(({ path, index, term, size }) => ({ path, index, term, size, isWhole: false }))
     this.corruption.push(...corrupt.map(({ error }) => error))
+
     for (const snapshot of whole) {
       const { path, index, term, size } = snapshot
       const isWhole = await this.collect(false, async () => {
@@ -177,6 +184,7 @@ class Inspection {
       }).finally(() => snapshot.close())
       found.push({ path, index, term, size, isWhole })
     }
+
     const newest = whole[0] ?? beforeFirst
     const newer = corrupt[0] !== undefined && corrupt[0].index > newest.index ? corrupt[0] : undefined
     return { found: found.sort(newestFirst), ofLog: { newest, corrupt: newer } }
@@ -190,10 +198,12 @@ class Inspection {
     const { onStart, onBlock } = this.options
     let log: InspectedLog = { start: beforeFirst, last: beforeFirst, lastTime: 0, bytes: 0 }
     if (identity?.bootstrap === undefined) return { log, torn: undefined }
+
     const { files: fileSystem, checksum } = this
     const path = `${this.directory}/log`
     const owner = { clusterId: identity.bootstrap.clusterId, memberId: identity.memberId, incarnation: identity.incarnation }
     if (isRunning) await this.freezeEnd(path)
+
     const torn = await this.collect(undefined, async () => {
       const recovered = await recoverLog({ fileSystem, path, owner, checksum }, snapshots, {
         start: (start) => {
@@ -207,9 +217,11 @@ class Inspection {
         },
         end: () => {},
       })
+
       for (const { file } of recovered.segments) await file.close()
       return recovered.torn
     })
+
     return { log, torn }
   }
 

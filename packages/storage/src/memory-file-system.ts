@@ -88,24 +88,28 @@ export class MemoryFileSystem implements FileSystem {
   powerCut(keep?: Random): void {
     this.life += 1
     this.locks.clear()
+
     const contents = new Set([...this.names.values(), ...this.durableNames.values()])
     for (const content of contents) {
       const size = keep?.integer(2) === 1 ? content.size : content.durableSize
       const after = new Uint8Array(size)
       after.set(content.durable.subarray(0, Math.min(size, content.durableSize)))
       if (keep !== undefined) keepSectors(content, after, keep)
+
       content.durable = after
       content.durableSize = after.length
       content.volatile = after.slice()
       content.size = after.length
       content.dirty.clear()
     }
+
     for (const change of this.unsyncedNames) if (keep?.integer(2) === 1) rename(this.durableNames, change)
     this.unsyncedNames = []
     for (const [folder, isDurable] of this.folders) {
       if (isDurable || keep?.integer(2) === 1) this.folders.set(folder, true)
       else this.loseFolder(folder)
     }
+
     this.names = new Map(this.durableNames)
   }
 
@@ -117,6 +121,7 @@ export class MemoryFileSystem implements FileSystem {
       if (!contents.has(content)) contents.set(content, content!.copy())
       return contents.get(content) as T
     }
+
     for (const [path, content] of this.names) copy.names.set(path, copyOf(content))
     for (const [path, content] of this.durableNames) copy.durableNames.set(path, copyOf(content))
     copy.unsyncedNames = this.unsyncedNames.map((change) =>
@@ -152,6 +157,7 @@ export class MemoryFileSystem implements FileSystem {
         content = new Content()
         this.change([{ path, content }])
       }
+
       return new MemoryFile(this, path, content, this.guard())
     })
   }
@@ -191,10 +197,12 @@ export class MemoryFileSystem implements FileSystem {
   syncDirectory(path: string): Promise<void> {
     return this.run('syncDirectory', path, () => {
       if (this.faults.syncIsNoOp === true) return
+
       const inside = (name: string): boolean => posix.dirname(name) === path
       for (const folder of this.folders.keys()) if (inside(folder)) this.folders.set(folder, true)
       for (const name of this.durableNames.keys()) if (inside(name) && !this.names.has(name)) this.durableNames.delete(name)
       for (const [name, content] of this.names) if (inside(name)) this.durableNames.set(name, content)
+
       this.unsyncedNames = this.unsyncedNames.filter(([{ path: name } = { path: '' }]) => !inside(name))
     })
   }
@@ -205,6 +213,7 @@ export class MemoryFileSystem implements FileSystem {
 
   lock(path: string): Promise<FileLock> {
     if (this.locks.has(path)) return Promise.reject(new StorageLockedError(path, 0))
+
     this.locks.add(path)
     const isSameLife = this.guard()
     return Promise.resolve({
@@ -270,6 +279,7 @@ class MemoryFile implements File {
       this.grow(end)
       this.content.volatile.set(bytes.subarray(0, end - position), position)
     }
+
     for (let sector = Math.floor(position / sectorBytes); sector * sectorBytes < end; sector++) this.content.dirty.add(sector)
     if (end < position + bytes.length) throw systemError('ENOSPC', this.path)
   }
@@ -277,6 +287,7 @@ class MemoryFile implements File {
   allocate(size: number, from: number = this.content.size): Promise<void> {
     return this.later('write', () => {
       if (size <= from) return
+
       const end = this.writableEnd(size)
       this.grow(end)
       this.content.volatile.fill(0, from, end)
@@ -300,16 +311,19 @@ class MemoryFile implements File {
   sync(): Promise<void> {
     const { content } = this
     if (this.fileSystem.faults.syncIsNoOp === true) return this.later('sync', () => {})
+
     return this.later('sync', () => {
       if (content.durable.length < content.size) {
         const larger = new Uint8Array(content.volatile.length)
         larger.set(content.durable)
         content.durable = larger
       }
+
       for (const sector of content.dirty) {
         const start = sector * sectorBytes
         content.durable.set(content.volatile.subarray(start, Math.min(start + sectorBytes, content.durable.length)), start)
       }
+
       content.durableSize = content.size
       content.dirty.clear()
     })
@@ -349,6 +363,7 @@ class MemoryFile implements File {
       larger.set(content.volatile)
       content.volatile = larger
     }
+
     content.size = Math.max(content.size, size)
   }
 }

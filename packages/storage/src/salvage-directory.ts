@@ -52,12 +52,15 @@ class Salvage implements SalvagedDirectory {
     const { fileSystem, directory, context } = this
     const owner = await this.findOwner()
     if (owner === undefined) return this
+
     await fileSystem.unlink(`${directory}/meta`)
     await (await MetaFile.open({ fileSystem, directory, context, memberId: owner.memberId, logger: silentLogger }, true)).close()
+
     const snapshot = await this.dropCorruptSnapshots(owner)
     await this.restoreSizes(owner)
     for (let error; (error = await this.findBadBlock(owner, snapshot)) !== undefined;) await this.cutLog(error, snapshot)
     if ((await this.segments()).length === 0) await this.startLog(owner, snapshot)
+
     return this
   }
 
@@ -67,14 +70,17 @@ class Salvage implements SalvagedDirectory {
     const identity = await readIdentity(fileSystem, directory, context).catch(corruptionOf)
     if (identity !== undefined && !(identity instanceof Error))
       return identity.bootstrap && { ...identity, clusterId: identity.bootstrap.clusterId }
+
     for (const { path } of await this.segments()) {
       const owner = decodeSegmentOwner(await this.withFile(path, (file) => file.read(0, segmentHeaderBytes)), this.checksum)
       if (owner === undefined) continue
+
       const bootstrap = { clusterId: owner.clusterId, members: [{ id: owner.memberId, incarnation: owner.incarnation }] }
       await writeIdentity(fileSystem, directory, { ...owner, bootstrap, hasOtherVoters: false }, context)
       this.repairs.push(`${directory}/identity is missing or corrupt, but it holds no data.`)
       return owner
     }
+
     if (identity !== undefined) throw identity
     return undefined
   }
@@ -83,6 +89,7 @@ class Salvage implements SalvagedDirectory {
   private async dropCorruptSnapshots({ clusterId }: LogOwner): Promise<LogPosition> {
     const { fileSystem, directory, checksum } = this
     const { whole, corrupt } = await findSnapshots({ fileSystem, path: `${directory}/snapshots`, clusterId, checksum })
+
     const dropped = corrupt.map(({ path }) => path)
     let newest: LogPosition | undefined
     for (const snapshot of whole) {
@@ -93,10 +100,12 @@ class Salvage implements SalvagedDirectory {
       if (result instanceof Error) dropped.push(snapshot.path)
       else newest ??= snapshot
     }
+
     for (const path of dropped) {
       await fileSystem.unlink(path)
       this.repairs.push(`The snapshot ${path} is corrupt, and is not used.`)
     }
+
     return newest ?? { index: 0, term: 0 }
   }
 
@@ -106,6 +115,7 @@ class Salvage implements SalvagedDirectory {
         const header = decodeSegmentHeader(await file.read(0, segmentHeaderBytes), owner, this.checksum)
         const size = await file.size()
         if (header === undefined || 'newer' in header || header.size === size) return
+
         await file.truncate(header.size)
         this.repairs.push(`${path} has ${size} bytes instead of ${header.size}, so any entries beyond its end are lost.`)
       })
@@ -129,12 +139,14 @@ class Salvage implements SalvagedDirectory {
     const bad = segments.find(({ path }) => path === error.file)
     const repair = `${error.message}. The log is dropped from entry ${Math.max(error.index, snapshot.index + 1)} on.`
     if (bad === undefined || this.repairs.includes(repair)) throw error
+
     const later = segments.filter(({ firstIndex }) => firstIndex > bad.firstIndex)
     if (later.some(({ firstIndex }) => firstIndex <= snapshot.index + 1)) {
       for (const segment of segments) if (!later.includes(segment)) await this.fileSystem.unlink(segment.path)
       this.repairs.push(`${error.message}. A snapshot has these entries too.`)
       return
     }
+
     // Older generations of the bad segment go too, because their entries were replaced.
     for (const { path, firstIndex } of segments)
       if (firstIndex >= bad.firstIndex && (path !== bad.path || error.offset === 0)) await this.fileSystem.unlink(path)

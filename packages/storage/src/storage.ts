@@ -84,9 +84,11 @@ export class Storage {
   /** @throws {ConfigurationError} when an option is invalid. */
   constructor(options: StorageOptions) {
     checkOptions(options, optionRules, 'new Storage(options)')
+
     const memory = options.level === 'MEMORY' ? { maxSegmentSize: memorySegmentSize } : {}
     this.options = Object.freeze({ ...storageDefaults, ...memory, ...definedOptions(options) })
     this.cacheBytes = withTuning({ cacheBytes }, options).cacheBytes
+
     const { level, directory, maxSegmentSize } = this.options
     if (level !== 'DISK' && level !== 'MEMORY') throw new ConfigurationError('level', level, "must be 'DISK' or 'MEMORY'")
     if (level === 'DISK' && (typeof directory !== 'string' || directory === ''))

@@ -63,12 +63,14 @@ const accesses: ReadonlySet<unknown> = new Set<ClientAccess>(['read', 'write', '
 export function checkPermissions(permissions: unknown): void {
   if (!Array.isArray(permissions))
     throw new ConfigurationError('permissions', permissions, "must be a list of { client?, path?, access: ['read', ...] }")
+
   for (const permission of permissions as readonly unknown[]) {
     if (typeof permission !== 'object' || permission === null)
       throw new ConfigurationError('permissions[]', permission, "must be { client?, path?, access: ['read', ...] }")
     for (const key of Object.keys(permission))
       if (key !== 'client' && key !== 'path' && key !== 'access')
         throw new ConfigurationError(`permissions[].${key}`, permission, 'is unknown; the valid keys are client, path and access')
+
     const { client, path, access } = permission as Partial<Permission>
     if (client !== undefined && (typeof client !== 'string' || client === ''))
       throw new ConfigurationError('permissions[].client', client, 'must be the name of a client')
@@ -129,6 +131,7 @@ export class Permissions {
     const input = HeapBuffer.wrap(bytes)
     const tag = input.readUint8()
     if (tag !== memberTag && tag !== clientTag) throw new RangeError('a forwarded request does not say who sent it')
+
     const name = tag === memberTag ? undefined : input.readString()
     return { caller: this.caller(name, input.readString()), frame: bytes.subarray(bytes.length - input.remaining) }
   }
@@ -141,6 +144,7 @@ export class Permissions {
     const key = `${name?.length ?? 'member'} ${account}`
     let caller = this.callers.get(key)
     if (caller !== undefined) return caller
+
     if (this.callers.size >= maxCallers) this.callers.clear()
     this.callers.set(key, (caller = name === undefined ? member(account) : this.client(name, account)))
     return caller
@@ -155,6 +159,7 @@ export class Permissions {
   private audit(denied: Omit<DeniedEvent, 'member'>): void {
     const omitted = this.channel.hasSubscribers ? this.auditLimit.admit(denied.client) : undefined
     if (omitted === undefined) return
+
     const event: DeniedEvent = { ...denied, member: this.options.memberId, path: denied.path.slice(0, maxAuditedPathLength) }
     this.channel.publish(omitted === 0 ? event : { ...event, omitted })
   }
@@ -244,6 +249,7 @@ export class Caller {
   /** @throws {ForbiddenError} if the caller may not administer the cluster. */
   checkAdmin(): void {
     if (this.isAdmin) return
+
     this.denied({ client: this.name ?? '', access: 'admin', path: '', session: undefined })
     throw this.refusal('administer', 'the cluster')
   }
@@ -265,9 +271,11 @@ export class Caller {
       return this.refusal('administer', 'the cluster')
     }
     if (this.usesEverything || this.allows(access, path, lists)) return undefined
+
     // To open a resource, a client first tries to create it and then reads it. That refusal is normal, and is not audited.
     const isOpening = access === 'create' && exists && this.allows('read', path)
     if (!isOpening) this.denied({ client: this.name ?? '', access, path, session })
+
     // Ids are easy to guess, so the error reveals the path only to a client that may read the resource.
     if (byId && !this.allows('read', path)) return this.refusal(access, 'this resource')
     return this.refusal(access, path === '' ? 'the cluster' : `'${path}'`)

@@ -60,6 +60,7 @@ export class Admission {
   check(session: Session, commands: number, bytes: number): void {
     const fits = this.clients.fitsShare(commands, bytes, session.account.name) && this.fitsSession(session.id, commands, bytes)
     if (fits && !buggify('admission.refuses')) return
+
     cover('admission.refused')
     this.refused()
     throw new OverloadedError(`the leader is overloaded: ${this.waitingText} are pending`)
@@ -100,6 +101,7 @@ export class Admission {
     if (now - this.lastRefusal >= cooldownMillis) this.since = now
     this.lastRefusal = now
     this.refusals += 1
+
     if (now - this.lastLine < logInterval) return
     this.lastLine = now
     this.logger.warn(`overloaded: ${this.waitingText} are waiting, ${this.refusals} frames rejected so far`)

@@ -82,6 +82,7 @@ export class ClientTraffic {
       refusals: undefined,
     }
     this.clients.set(account, traffic)
+
     const connection = new ConnectionTraffic(this, traffic, new OperationRate(context))
     traffic.connections.add(connection)
     return connection
@@ -102,6 +103,7 @@ export class ClientTraffic {
     const factor = request === 'keepAlive' ? 2 : 1
     if (!own.fits(1, bytes.length, factor) || !traffic.waiting.fits(1, bytes.length, factor)) this.refuse(traffic)
     if (request !== 'commands' && request !== 'queries') return
+
     const maxRate = this.maxRateOf(traffic.account)
     if (!traffic.rate.take(operationCountOf(request, bytes), maxRate))
       throw new OverloadedError(`an operator has limited client '${traffic.account}' to ${maxRate} operations per second`)
@@ -118,11 +120,13 @@ export class ClientTraffic {
     const now = this.options.context.monotonic()
     const { count } = traffic.waiting.total
     const message = `client '${traffic.account}' has ${count} requests waiting on this server, which is the limit`
+
     if (this.isRefused(traffic)) traffic.refusals!.last = now
     else {
       traffic.refusals = { code: 'COPYCAT_QUOTA', message, since: now, last: now }
       this.options.logger.warn(`a request was rejected: ${message}`)
     }
+
     throw new OverloadedError(message)
   }
 }
@@ -153,13 +157,16 @@ export class ConnectionTraffic {
     const name = request === 'keepAlive' ? 'renewals' : 'changes'
     const queue = this.traffic.queues[name]
     this.clients.check(this.traffic, this.own, request, bytes)
+
     if (request === 'commands' || request === 'queries') {
       // Skip a frame that is too short to hold a session id. The handler refuses it.
       if (bytes.length >= 8) this.session = requestSession(bytes)
       this.rate.take(operationCountOf(request, bytes), undefined)
     }
+
     this.add(1, bytes.length)
     const answer = this.once(respond, () => this.add(-1, -bytes.length))
+
     if (request === 'commands' || request === 'queries') handler(bytes, answer)
     else if (queue.hasRoom) this.serveSession(name, bytes, answer, handler)
     else {
@@ -174,6 +181,7 @@ export class ConnectionTraffic {
   close(): void {
     this.add(-this.own.total.count, -this.own.total.bytes)
     this.isClosed = true
+
     for (const name of ['renewals', 'changes'] as const) this.traffic.queues[name].end(this.inFlight[name])
     this.clients.disconnect(this.traffic, this)
   }
@@ -182,6 +190,7 @@ export class ConnectionTraffic {
     const queue = this.traffic.queues[name]
     queue.begin()
     this.inFlight[name] += 1
+
     const answer = this.once(respond, () => {
       this.inFlight[name] -= 1
       queue.end(1)

@@ -25,6 +25,7 @@ export function clientUsages(registry: SessionRegistry, { byAccount }: ClientTra
       limits: accounts.limitsOf(client),
     }
   })
+
   // Omit accounts without sessions, operations or limits, such as the connections of other members and operators.
   return uses
     .filter(({ sessions, operationsPerSecond, limits }) => sessions.used + operationsPerSecond + Object.keys(limits).length > 0)

@@ -64,11 +64,13 @@ export class FairScheduler {
   add(caller: Caller, session: SessionId, task: Task): void {
     const key = caller.isNamed ? caller : session
     const now = this.context.monotonic()
+
     if (!this.queue.has(key) && key !== this.running) {
       if (!this.isSliceOver && this.run(task, now)) return
       cover('fair-scheduler.waits')
       this.schedule()
     }
+
     if (this.memory.usageOf(key).bytes > requestMemoryLimits.tasksPerClient) return task.fail(overloaded())
     this.memory.add(1, taskBytes + task.bytes, key)
     this.queue.push(key, { task, since: now })
@@ -86,6 +88,7 @@ export class FairScheduler {
     this.memory.clear()
     this.blocked.clear()
     if (waiting.length === 0) return
+
     const error = new NotLeaderError(undefined)
     for (const { task } of waiting) task.fail(error)
   }
@@ -114,6 +117,7 @@ export class FairScheduler {
 
   private schedule(): void {
     if (this.isScheduled) return
+
     this.isScheduled = true
     this.context.nextTurn(() => {
       this.isScheduled = false
@@ -123,6 +127,7 @@ export class FairScheduler {
 
   private runSlice(): void {
     this.slice.reset()
+
     // A key with further tasks goes to the back of the queue, and is visited again.
     for (const key of this.queue.clients()) {
       if (this.isSliceOver) return this.schedule()
@@ -134,10 +139,12 @@ export class FairScheduler {
     const first = this.queue.shift(key)!
     const { task, since } = first
     this.memory.release(1, taskBytes + task.bytes, key)
+
     this.running = key
     const isDone = this.run(task, now, since)
     this.running = undefined
     if (isDone) return
+
     this.blocked.add(key)
     this.memory.add(1, taskBytes + task.bytes, key)
     this.queue.unshift(key, first)

@@ -7,6 +7,7 @@ import { CopycatError } from '@copycat/utils'
 export function guarded(handler: (bytes: Uint8Array, respond: Respond) => void): MessageHandler {
   return (bytes, respond) => {
     if (respond === undefined) return
+
     try {
       handler(bytes, respond)
     } catch (error) {

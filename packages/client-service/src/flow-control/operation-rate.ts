@@ -33,6 +33,7 @@ export class OperationRate {
     const now = this.context.monotonic()
     this.recent = this.recentAt(now)
     this.at = now
+
     if (maxPerSecond !== undefined && !this.pay(operations, maxPerSecond, now)) return false
     this.recent += operations
     return true
@@ -44,6 +45,7 @@ export class OperationRate {
     bucket.perSecond = maxPerSecond
     bucket.capacity = (maxPerSecond * burstMillis) / 1_000
     bucket.refill(now)
+
     if (bucket.tokens <= 0) return false
     bucket.tokens -= operations
     return true

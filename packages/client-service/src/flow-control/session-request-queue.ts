@@ -42,9 +42,11 @@ export class SessionRequestQueue {
   /** Serves waiting requests in the next turn. Thousands may wait and be answered at once, which would block this turn. */
   private serveLater(): void {
     if (this.isScheduled || this.waiting.size === 0 || this.inFlight >= this.maxInFlight) return
+
     this.isScheduled = true
     this.context.nextTurn(() => {
       this.isScheduled = false
+
       let room = this.maxInFlight - this.inFlight
       for (const serve of this.waiting) {
         if (room === 0) break
@@ -52,6 +54,7 @@ export class SessionRequestQueue {
         this.waiting.delete(serve)
         serve()
       }
+
       this.serveLater()
     })
   }

@@ -99,6 +99,7 @@ export class FollowerReads {
   receive(bytes: Uint8Array, origin: QueryOrigin): boolean {
     // The client may have had the result of a command from the leader before this server has applied that command.
     if (this.isBehind(origin)) return false
+
     const frame = checkQueryFrame(bytes, new DataView(bytes.buffer, bytes.byteOffset, bytes.length))
     const answer = this.queries.answerAtOnce(bytes, frame, origin.caller)
     if (answer !== undefined) {
@@ -106,10 +107,12 @@ export class FollowerReads {
       this.signalLocalReads()
       return true
     }
+
     if (frame.consistency !== Consistency.LINEARIZABLE || this.count >= maxReads || !this.queries.isInStep(frame)) {
       cover('follower-reads.forwarded')
       return false
     }
+
     this.count += 1
     this.batch().reads.push({ bytes: retainBytes(bytes), frame, origin })
     return true
@@ -135,9 +138,11 @@ export class FollowerReads {
 
   private batch(): Batch {
     if (this.gathering !== undefined) return this.gathering
+
     const batch: Batch = { reads: [], index: undefined }
     this.gathering = batch
     this.batches.add(batch)
+
     this.context.nextTurn(() => {
       this.gathering = undefined
       if (this.batches.has(batch)) this.ask(batch)
@@ -165,10 +170,12 @@ export class FollowerReads {
 
   private answer(batch: Batch): void {
     if (!this.end(batch)) return
+
     for (const { bytes, frame, origin } of batch.reads) {
       this.inTurn(bytes, origin, () => {
         const isOvertaken = this.isBehind(origin)
         if (isOvertaken) cover('follower-reads.overtaken')
+
         const answer = isOvertaken ? undefined : this.queries.answer(bytes, frame, origin.caller)
         if (answer === undefined) origin.forwardFrame(bytes)
         else this.respond(origin, answer)
@@ -194,9 +201,11 @@ export class FollowerReads {
       seen.index = index
       return [answer]
     }
+
     cover('follower-reads.answered-anew')
     // The client has seen a newer state than both this answer and this server have, so it must ask again.
     if (this.isBehind({ seen })) return encodeFailure(new NotLeaderError(undefined))
+
     seen.index = this.state.lastApplied
     const frame = checkQueryFrame(bytes, new DataView(bytes.buffer, bytes.byteOffset, bytes.length))
     return this.queries.answer(bytes, frame, caller) ?? encodeFailure(new NotLeaderError(undefined))
@@ -209,6 +218,7 @@ export class FollowerReads {
   private signalLocalReads(): void {
     const now = this.context.monotonic()
     if (now < this.signaledAt + signalInterval) return
+
     this.signaledAt = now
     this.requestReadIndex().catch(() => {})
   }
@@ -225,6 +235,7 @@ export class FollowerReads {
 
   private fail(batch: Batch): void {
     if (!this.end(batch)) return
+
     cover('follower-reads.failed')
     for (const { origin } of batch.reads) origin.respond(encodeFailure(new NotLeaderError(undefined)))
   }
@@ -235,6 +246,7 @@ export class FollowerReads {
    */
   private end(batch: Batch): boolean {
     if (!this.batches.delete(batch)) return false
+
     if (this.gathering === batch) this.gathering = undefined
     this.count -= batch.reads.length
     return true

@@ -109,6 +109,7 @@ export class QueryRunner {
       const session = this.state.sessions.live(frame.session)
       const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
       const writer = new ResultsWriter(64 + Math.ceil(this.resultBytes * frame.count))
+
       this.turn.begin()
       let at = queryFrameHeaderBytes
       for (let query = 0; query < frame.count; query++) {
@@ -119,6 +120,7 @@ export class QueryRunner {
         // An untrusted client could hide slow queries behind fast ones, so for named clients the clock is read after each query.
         if (this.turn.count(caller.isNamed) !== undefined && this.turn.isOver) break
       }
+
       const answer = writer.finish(this.state.lastApplied, session.eventIndex)
       this.resultBytes = Math.max(32, (1.1 * answer.length) / frame.count)
       return [answer]
@@ -130,6 +132,7 @@ export class QueryRunner {
   /** Answers under the leader lease. It is checked again afterwards, because the process may have been paused (FAULTS L4). */
   private answerByLease(bytes: Uint8Array, frame: QueryFrame, caller: Caller): readonly Uint8Array[] | undefined {
     if (!this.hasLease || !this.hasCommandsBefore(frame)) return undefined
+
     const answer = this.answerAs(bytes, frame, caller)
     return this.hasLease ? answer : undefined
   }
@@ -154,6 +157,7 @@ export class QueryRunner {
         maxStaleness,
       } satisfies QueriesAnswered)
     }
+
     return answer
   }
 
@@ -172,6 +176,7 @@ export class QueryRunner {
    */
   private resultOf(error: unknown): CopycatError {
     if (!stopsServer(error)) return resultOfError(error)
+
     this.halted(error)
     return new ApplicationError(String(error), { cause: error })
   }

@@ -21,5 +21,6 @@ export function decodeConnectionReport(bytes: Uint8Array): ConnectionReport {
   const input = HeapBuffer.wrap(bytes)
   const kind = kinds[input.readUint8()]
   if (kind === undefined || bytes.length % 8 !== 1) throw new ProtocolError('a report of connected clients is malformed')
+
   return { kind, sessions: Array.from({ length: (bytes.length - 1) / 8 }, () => input.readSafeInteger()) }
 }

@@ -70,16 +70,19 @@ export class EventDelivery {
    */
   bind(session: SessionId, number: number, eventIndex: LogIndex, connection: Connection, filter?: EventFilter): void {
     if (!connection.isOpen) return
+
     const before = this.bindings.get(session)
     if (before !== undefined) {
       // Ignore a delayed keep-alive from an earlier connection: its binding number is lower.
       if (before.number > number) return
       this.release(before)
     } else if (this.bindings.size >= this.maxBindings() && !this.evictBinding()) return
+
     const outlet = this.outletOf(connection)
     const binding = { session, number, outlet, filter, cursor: eventIndex }
     this.bindings.set(session, binding)
     outlet.bindings.set(session, binding)
+
     if (before === undefined) this.onBindingChange?.(session)
     this.enqueue(binding)
     this.deliver()
@@ -88,6 +91,7 @@ export class EventDelivery {
   /** Releases the bindings of sessions that this server does not know. */
   private evictBinding(): boolean {
     if (this.isPaused) return false
+
     for (const binding of [...this.bindings.values()]) if (this.sessions.get(binding.session) === undefined) this.release(binding)
     return this.bindings.size < this.maxBindings()
   }
@@ -106,8 +110,10 @@ export class EventDelivery {
     const binding = this.bindings.get(session)
     if (binding === undefined) return
     this.release(binding)
+
     const { connection } = binding.outlet
     if (error === undefined || !connection.isOpen) return
+
     const message = encodeSessionEnded({ session, error })
     // If the message is too large for this client, it learns of the end from its next keep-alive.
     if (message.length <= connection.maxMessageBytes) connection.send(MessageType.sessionEnded, [message])
@@ -126,6 +132,7 @@ export class EventDelivery {
       // End only sessions that the snapshot covers. A newer session may be bound although its registration is not applied yet.
       else if (session <= lastApplied) this.ended(session, this.sessions.endOf(session))
     }
+
     this.deliver()
   }
 
@@ -133,6 +140,7 @@ export class EventDelivery {
   closed(connection: Connection): void {
     const outlet = this.outlets.get(connection)
     if (outlet === undefined) return
+
     this.outlets.delete(connection)
     this.ready.delete(outlet)
     for (const binding of outlet.bindings.values()) this.bindings.delete(binding.session)
@@ -165,6 +173,7 @@ export class EventDelivery {
    */
   deliver(): void {
     if (this.isPaused) return
+
     let left = buggify('event-delivery.short-turn') ? 1 : messagesPerTurn
     for (const outlet of this.ready) {
       let hasSent = false
@@ -176,8 +185,10 @@ export class EventDelivery {
           this.schedule()
           return
         }
+
         outlet.waiting.delete(binding)
         if (!this.sendNext(binding)) continue
+
         left -= 1
         hasSent = true
         // The session may have more events, so it goes to the back of the queue.
@@ -196,12 +207,15 @@ export class EventDelivery {
     const { outlet, cursor } = binding
     const events = this.sessions.get(binding.session)?.events
     if (events === undefined) return false
+
     const batches = filtered(batchesToSend(events, cursor), binding.filter)
     const last = batches.at(-1)
     if (last === undefined) return false
+
     binding.cursor = last.index
     const hasRoom = this.send(binding, batches) ?? this.sendAlone(binding, batches[0]!, cursor)
     if (hasRoom && !buggify('event-delivery.connection-is-full')) return true
+
     cover('event-delivery.connection-is-full')
     outlet.isFull = true
     if (hasRoom) this.context.nextTurn(() => this.hasRoom(outlet))
@@ -240,6 +254,7 @@ export class EventDelivery {
 
   private schedule(): void {
     if (this.isScheduled) return
+
     this.isScheduled = true
     this.context.nextTurn(() => {
       this.isScheduled = false
@@ -269,6 +284,7 @@ export class EventDelivery {
 /** The next batches for a client that has all events up to `cursor`. A batch without events tells it that some were dropped. */
 function batchesToSend(events: SessionEvents, cursor: LogIndex): readonly EventBatch[] {
   if (events.lostThrough <= cursor) return events.batchesAfter(cursor, maxMessageBytes)
+
   cover('event-delivery.gap')
   return [
     { index: events.lostThrough, previousIndex: cursor, events: [] },
@@ -278,6 +294,7 @@ function batchesToSend(events: SessionEvents, cursor: LogIndex): readonly EventB
 
 function filtered(batches: readonly EventBatch[], filter: EventFilter | undefined): readonly EventBatch[] {
   if (filter === undefined) return batches
+
   return batches.map(({ index, previousIndex, events }) => {
     const visible = events.map(filter)
     return { index, previousIndex, events: visible.every((event) => event !== undefined) ? visible : [] }

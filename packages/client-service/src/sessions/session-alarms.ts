@@ -15,6 +15,7 @@ const consequences: Readonly<Record<QuotaKind, string>> = {
 export function sessionAlarms({ limits, sessions }: ReplicatedState): Alarm[] {
   const alarms = (Object.keys(consequences) as QuotaKind[]).flatMap((kept) => clientAlarms(sessions.accounts, kept))
   if (sessions.size < limits.maxSessions) return alarms
+
   const message =
     `the cluster has ${sessions.size} sessions, which is the maxSessions limit: `
     + 'close some clients, or raise the limit with cluster.setLimits'
@@ -28,6 +29,7 @@ function clientAlarms(accounts: ClientAccounts, kept: QuotaKind): Alarm[] {
     const quota = accounts.fairShare(account, kept)
     const part = kept === 'sessions' ? 1 : usedPart
     if (account[kept] === 0 || account[kept] < part * quota) continue
+
     const message =
       `client '${name}' has ${account[kept]} ${consequences[kept]} its quota: `
       + 'check that client, end sessions with cluster.endSession, or raise its quota with cluster.setClientLimits'

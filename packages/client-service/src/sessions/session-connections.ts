@@ -76,10 +76,12 @@ export class SessionConnections {
     const before = this.reported.get(from) ?? new Set<SessionId>()
     const after = kind === 'all' ? new Set<SessionId>() : before
     this.reported.set(from, after)
+
     for (const session of sessions) {
       if (kind === 'disconnected') after.delete(session)
       else after.add(session)
     }
+
     for (const session of kind === 'all' ? [...before, ...sessions] : sessions) this.review(session)
   }
 
@@ -91,6 +93,7 @@ export class SessionConnections {
 
   everySecond(): void {
     for (const session of [...this.postponed]) this.review(session)
+
     // Reports are not acknowledged, and a lost one must not leave a connected client without work.
     const misjudged = [...this.delivery.boundSessions].filter((id) => this.sessions.get(id)?.isConnected === false)
     if (misjudged.length > 0) this.report('connected', misjudged)
@@ -105,10 +108,12 @@ export class SessionConnections {
   private review(session: SessionId): void {
     const { disconnected, postponed } = this
     if (disconnected === undefined) return
+
     const isConnected = this.delivery.isBound(session) || [...this.reported.values()].some((sessions) => sessions.has(session))
     if (!postponed.delete(session) && isConnected !== disconnected.has(session)) return
     if (!isConnected && !this.sessions.isConnectionWatched(session)) return
     if (!this.leader.isServing()) return void postponed.add(session)
+
     if (isConnected) disconnected.delete(session)
     else disconnected.add(session)
     this.log.add('session', encodeSessionRecord({ kind: isConnected ? 'reconnect' : 'disconnect', session }), 1, (index) => {

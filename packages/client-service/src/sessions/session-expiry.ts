@@ -47,6 +47,7 @@ export class SessionExpiry {
     this.timer?.cancel()
     this.checkAt = Infinity
     this.leases.onAdded = undefined
+
     // This server will not learn the outcome of these expiries as leader. Release the renewals that wait, so that they fail.
     const waiting = [...this.expiring.values()].flat()
     this.expiring.clear()
@@ -60,6 +61,7 @@ export class SessionExpiry {
    */
   afterPendingExpiry(id: SessionId, goOn: () => void): boolean {
     if (!this.leases.isExpiring(id)) return false
+
     this.expiring.get(id)?.push(goOn)
     return true
   }
@@ -67,6 +69,7 @@ export class SessionExpiry {
   private checkBy(due: number): void {
     const at = Math.max(due, this.context.monotonic() + checkInterval)
     if (at >= this.checkAt) return
+
     this.timer?.cancel()
     this.checkAt = at
     this.timer = this.context.timer(at, () => {
@@ -84,6 +87,7 @@ export class SessionExpiry {
         cover('session-expiry.renewed-meanwhile')
         continue
       }
+
       const record = { kind: 'expire', session: id, lastRenewal: session.lastRenewal } as const
       this.leases.setExpiring(id, true)
       this.expiring.set(id, [])
@@ -91,6 +95,7 @@ export class SessionExpiry {
         if (index !== undefined) this.placed(index, () => this.expiryApplied(id))
       })
     }
+
     // Close the block at once. If the process were paused before the end of the turn, it would log an outdated decision that
     // ignores the renewals which arrived meanwhile.
     this.replicatedLog.openBlock.close()
@@ -99,6 +104,7 @@ export class SessionExpiry {
   private expiryApplied(id: SessionId): void {
     // If the session still exists, its expiry had no effect, because a renewal was logged before it. Its timeout starts again.
     this.leases.setExpiring(id, false)
+
     const waiting = this.expiring.get(id) ?? []
     this.expiring.delete(id)
     for (const goOn of waiting) goOn()

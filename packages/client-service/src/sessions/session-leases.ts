@@ -62,6 +62,7 @@ export class SessionLeases {
       idleSince: renewedAt,
     }
     this.leases.set(session.id, lease)
+
     // Without leases there were no checks, and the next one need not walk through all that time.
     if (this.slices.size === 0) this.nextSlice = this.sliceAt(this.context.monotonic())
     this.file(lease)
@@ -102,6 +103,7 @@ export class SessionLeases {
   isIdle({ id, lastSequence }: Session, at: number): boolean {
     const lease = this.leases.get(id)
     if (lease === undefined) return false
+
     if (lease.lastSequence !== lastSequence) {
       lease.lastSequence = lastSequence
       lease.idleSince = at
@@ -116,6 +118,7 @@ export class SessionLeases {
   setExpiring(session: SessionId, expiring: boolean): void {
     const lease = this.leases.get(session)
     if (lease === undefined) return
+
     lease.expiring = expiring
     if (!expiring) lease.renewedAt = this.context.monotonic()
   }
@@ -130,6 +133,7 @@ export class SessionLeases {
   overdue(): SessionId[] {
     const now = this.context.monotonic()
     const last = this.sliceAt(now)
+
     const due: Lease[] = []
     for (; this.nextSlice < last; this.nextSlice++) {
       const slice = this.slices.get(this.nextSlice)
@@ -138,6 +142,7 @@ export class SessionLeases {
       // `push(...slice)` could overflow the stack with a hundred thousand leases.
       for (const lease of slice) due.push(lease)
     }
+
     const result: SessionId[] = []
     for (const lease of due) {
       if (this.leases.get(lease.session) !== lease) continue

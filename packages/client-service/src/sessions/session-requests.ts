@@ -93,10 +93,12 @@ export class SessionRequests {
   stop(): void {
     this.isLeading = false
     this.leases.clear()
+
     if (this.records.size > 0) cover('session-requests.leadership-lost-with-records')
     const records = [...this.records.values()]
     this.records.clear()
     for (const settle of records) settle(undefined)
+
     this.expiry.stop()
   }
 
@@ -127,6 +129,7 @@ export class SessionRequests {
     const session = this.state.sessions.get(id)
     if (session !== undefined) return session
     if (id <= this.state.lastApplied) throw this.state.sessions.endOf(id)
+
     cover('session-requests.of-a-later-leader')
     this.replicatedLog.reads.add({
       ready: () =>
@@ -147,12 +150,14 @@ export class SessionRequests {
     const timeout = Math.min(request.timeout === 0 ? sessionTimeout : request.timeout, maxSessionTimeout)
     const replaced = this.state.sessions.get(request.replaces)
     const replaces = replaced !== undefined && isKeyOf(replaced, request.replacedKey) ? replaced.id : 0
+
     this.log(
       { kind: 'register', client: hashOfKey(request.key), timeout, replaces, origin: request.origin },
       respond,
       (result) => {
         if (result.error !== undefined) throw result.error
         this.leases.renew(result.session)
+
         // Return the session's actual timeout: a retried registration may ask for a different one than the first attempt did.
         const granted = this.state.sessions.get(result.session)?.timeout ?? timeout
         return encodeRegisterResponse({ session: result.session, timeout: granted, ...this.leader.clusterView })
@@ -173,6 +178,7 @@ export class SessionRequests {
     const session = this.find(request.session, respond)
     if (session === undefined) return
     if (!isKeyOf(session, request.key)) throw new ForbiddenError(`session ${session.id} has a different key`)
+
     const receivedAt = this.context.monotonic()
     const { acknowledgedSequence, eventIndex } = request
     const isIdle = this.leases.isIdle(session, receivedAt)
@@ -204,6 +210,7 @@ export class SessionRequests {
       if (found.length >= Math.min(limit, maxSessionPage)) break
       if (session.id > after) found.push(this.statusOf(session))
     }
+
     respond(encodeOk(encodeSessionList(found)))
   }
 
@@ -275,6 +282,7 @@ export class SessionRequests {
         respond(encodeFailure(new NotLeaderError(undefined)))
         return
       }
+
       this.records.set(index, (outcome) => {
         respond(
           outcome === undefined

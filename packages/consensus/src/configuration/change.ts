@@ -26,9 +26,11 @@ export function markedFor(present: Configuration, goal: readonly Wanted[]): Conf
     if (wanted === undefined) return server.role === 'learner' ? [] : [{ ...unmarked(server), targetRole: 'removed' }]
     return [{ ...wanted, role: server.role, ...(wanted.role === server.role ? {} : { targetRole: wanted.role }) }]
   })
+
   const joiningMembers = goal
     .filter(({ incarnation, id }) => !present.servers.some((server) => server.incarnation === incarnation && server.id === id))
     .map((server): Server => ({ ...server, role: 'learner', ...(server.role === 'voter' ? { targetRole: 'voter' } : {}) }))
+
   return { ...present, servers: [...staying, ...joiningMembers] }
 }
 
@@ -41,9 +43,11 @@ export function withoutVoter(present: Configuration, lost: MemberId, remainingVo
     .filter(({ id }) => id !== lost)
     .map((server): Server => {
       if (server.incarnation === remainingVoter) return { ...unmarked(server), role: 'voter' }
+
       const isLearner = (server.targetRole ?? server.role) !== 'voter'
       return { ...unmarked(server), role: 'learner', ...(isLearner ? {} : { isPromotionDeferred: true }) }
     })
+
   return withRemovedIds(present, { servers, settings: present.settings })
 }
 

@@ -27,6 +27,7 @@ export class Configurations {
       entries.every(({ index }, position) => position === 0 || index > entries[position - 1]!.index),
       'configurations ascend along the log',
     )
+
     this.#entries = []
     for (const entry of entries) this.#push(entry)
   }
@@ -82,6 +83,7 @@ export class Configurations {
     const before = this.#entries.length
     while (this.#entries.length > 1 && this.newest.index >= index) this.#entries.pop()
     if (this.#entries.length === before) return false
+
     this.#updateLeases()
     return true
   }
@@ -94,6 +96,7 @@ export class Configurations {
     let older = 0
     while (older + 1 < this.#entries.length && this.#entries[older + 1]!.index <= index) older++
     if (older === 0) return false
+
     this.#entries.splice(0, older)
     this.#updateLeases()
     return true
@@ -124,8 +127,10 @@ export class Configurations {
 function withKnown(entry: LoggedConfiguration, known: readonly KnownMember[]): LoggedConfiguration {
   const met = (server: Server): KnownMember | undefined =>
     server.incarnation === '' ? known.find(({ id, incarnation }) => id === server.id && incarnation !== '') : undefined
+
   const { index, configuration } = entry
   if (!configuration.servers.some((server) => met(server) !== undefined)) return entry
+
   const servers = configuration.servers.map((server) => ({
     ...server,
     incarnation: met(server)?.incarnation ?? server.incarnation,

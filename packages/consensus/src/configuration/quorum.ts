@@ -19,15 +19,18 @@ export function majority(count: number): number {
 export function quorumMatchIndex(values: readonly LogIndex[]): LogIndex {
   const count = values.length
   assert(count > 0, 'a quorum has voters')
+
   const needed = majority(count)
   let best = -Infinity
   for (let position = 0; position < count; position++) {
     const value = values[position]!
     if (value <= best) continue
+
     let reached = 0
     for (let other = 0; other < count; other++) if (values[other]! >= value) reached++
     if (reached >= needed) best = value
   }
+
   return best
 }
 

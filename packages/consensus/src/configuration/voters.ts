@@ -73,6 +73,7 @@ export class Voters<Follower> {
       for (const voter of followers) this.#values.push(voter === self ? own : voter === undefined ? -Infinity : valueOf(voter))
       least = Math.min(least, quorumMatchIndex(this.#values))
     }
+
     return least
   }
 }

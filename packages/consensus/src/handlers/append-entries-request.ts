@@ -27,6 +27,7 @@ export function handleAppendEntriesRequest(state: RaftState, from: Incarnation, 
     state.trace?.(`${state.id}: ignores a malformed AppendEntriesRequest of ${state.memberOf(from)}`)
     return
   }
+
   if (message.term > state.currentTerm) adoptTerm(state, message.term)
   followLeader(state, from)
 
@@ -43,6 +44,7 @@ export function handleAppendEntriesRequest(state: RaftState, from: Incarnation, 
   const newFrom = firstNewIndex(state, message)
   if (newFrom <= provenIndex) store(state, message.blocks, newFrom)
   else if (lastBlock !== undefined) cover('append-entries.repeated')
+
   // 5. commitIndex = min(leaderCommit, index of last new entry): nothing past what this request proves (FAULTS R2).
   state.commitThrough(Math.min(message.commitIndex, provenIndex))
   state.freshness.heard(state.now, message.commitIndex, state.lastApplied)
@@ -59,6 +61,7 @@ function firstNewIndex(state: RaftState, message: AppendEntriesRequest): LogInde
   let index = message.prevLogIndex + 1
   // The usual case: everything comes after our last entry.
   if (index > state.log.lastIndex) return index
+
   for (const block of message.blocks) {
     const end = block.firstIndex + block.count
     index = state.log.firstDifference(block.firstIndex, end - 1, block.term)
@@ -76,8 +79,10 @@ function store(state: RaftState, blocks: readonly BlockRange[], newFrom: LogInde
     state.trace?.(`${state.id}: removes ${newFrom} to ${state.log.lastIndex}`)
     state.truncateFrom(newFrom)
   }
+
   const fresh = blocks[0]!.firstIndex === newFrom ? blocks : cut(blocks, newFrom)
   for (const block of fresh) state.append(block)
+
   // The new entries may enable lease reads. The leader then counts this very response towards its lease, so the promise not to
   // campaign must start now.
   promiseLeader(state)
@@ -118,6 +123,7 @@ function acknowledge(state: RaftState, to: Incarnation, request: AppendEntriesRe
  */
 function refuse(state: RaftState, to: Incarnation, request: AppendEntriesRequest, hintIndex: LogIndex): void {
   if (!request.respond) return
+
   state.send(
     to,
     {
@@ -139,11 +145,13 @@ function isWellFormed(message: AppendEntriesRequest): boolean {
   let next = message.prevLogIndex + 1
   let term = message.prevLogTerm
   if (next < 1 || term > message.term) return false
+
   for (const block of message.blocks) {
     if (block.firstIndex !== next || block.count < 1 || block.term < term || block.term < 1 || block.term > message.term)
       return false
     next += block.count
     term = block.term
   }
+
   return Number.isSafeInteger(next)
 }

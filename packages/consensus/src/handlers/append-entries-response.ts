@@ -9,6 +9,7 @@ import { adoptTerm } from '../roles.ts'
 export function handleAppendEntriesResponse(state: RaftState, from: Incarnation, message: AppendEntriesResponse): void {
   if (message.term > state.currentTerm) return adoptTerm(state, message.term)
   if (state.role !== 'leader' || message.term < state.currentTerm) return
+
   const follower = state.follower(from)!
   countAnswer(state, follower, message.round)
 
@@ -17,18 +18,22 @@ export function handleAppendEntriesResponse(state: RaftState, from: Incarnation,
       state.trace?.(`${state.id}: ignores a match of ${follower.id} at ${message.matchIndex}, behind the log`)
       return
     }
+
     if (follower.succeed(message.matchIndex) && message.matchIndex > state.commitIndex) advanceCommit(state)
     return
   }
+
   if (!follower.isRefusalCurrent(message.rejectedIndex)) {
     cover('append-entries-response.refusal-overtaken')
     return
   }
+
   // Up to `hintIndex`, the follower has no term above `hintTerm`. So skip this leader's entries of later terms: they cannot
   // match.
   const hint = state.log.lastIndexNotAbove(message.hintIndex, message.hintTerm)
   cover('append-entries-response.refused')
   if (hint < message.hintIndex) cover('append-entries-response.hint-lowered')
+
   follower.refuse(message.rejectedIndex, hint)
   state.trace?.(`${state.id}: probes ${follower.id} at ${follower.nextIndex}`)
 }

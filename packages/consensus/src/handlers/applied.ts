@@ -10,6 +10,7 @@ export function handleApplied(state: RaftState, input: Extract<Input, { type: 'a
     input.index >= state.lastApplied && input.index <= state.commitIndex,
     'entries are applied in order, and when they are committed',
   )
+
   state.lastApplied = input.index
   state.freshness.applied(input.index)
   allowForOthers(state, state.now - (input.startedAt ?? state.now))
@@ -22,6 +23,7 @@ export function handleApplied(state: RaftState, input: Extract<Input, { type: 'a
 function allowForOthers(state: RaftState, busyMillis: number): void {
   const { heartbeatInterval, electionTimeout } = state.options
   if (busyMillis <= heartbeatInterval) return
+
   const until = state.now + Math.min(busyMillis, maxGraceTimeouts * electionTimeout)
   if (state.role === 'leader') state.quorumDue = Math.max(state.quorumDue, until)
   else state.timer.forbidBefore(until)

@@ -16,9 +16,11 @@ export type ChangeRefusal =
 /** Appends the new configuration, which takes effect at once (§4.1). */
 export function handleConfigure(state: RaftState, { settings, servers }: Extract<Input, { type: 'configure' }>): void {
   assert(state.role === 'leader', 'only a leader changes the configuration')
+
   const present = state.configurations.newest.configuration
   const changed = { ...present, settings: { ...present.settings, ...settings } }
   if (servers === undefined) return configure(state, changed)
+
   assert(refusalOf(state, servers) === undefined, 'one change of the members at a time')
   configure(state, markedFor(changed, servers))
 }
@@ -29,9 +31,11 @@ export function handleConfigure(state: RaftState, { settings, servers }: Extract
  */
 export function refusalOf(state: RaftState, goal: Parameters<typeof markedFor>[1]): ChangeRefusal | undefined {
   if (state.role !== 'leader') return 'not-leader'
+
   const { index, configuration } = state.configurations.newest
   // A change of addresses alone affects no majority, so it is safe at any time.
   if (isSameMembership(configuration, markedFor(configuration, goal))) return undefined
+
   if (state.commitIndex < state.noopIndex || state.commitIndex < index) return 'too-early'
   return configuration.isJoint === true && isChanging(configuration) ? 'under-way' : undefined
 }

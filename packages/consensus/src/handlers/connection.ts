@@ -18,6 +18,7 @@ export function handleConnected(state: RaftState, server: Incarnation): void {
   // Send the ack report first: a server that runs on an old copy of its data directory must find that out before it votes.
   sendAckReport(state, server)
   state.restart?.reached(server, state.now + state.options.electionTimeout)
+
   if (state.role === 'leader') restartStream(state, server)
   else if (state.voters.has(server) && server !== state.incarnation && !state.granted.has(server)) {
     cover('connection.vote-asked-again')
@@ -35,6 +36,7 @@ export function handleDisconnected(state: RaftState, server: Incarnation): void 
     // leader may be alive and serving reads.
     cover('connection.leader-closed')
     becomeFollower(state, undefined)
+
     // All followers get here at once. With short random waits they would often split the vote, which costs an election timeout.
     // So they campaign in the order of their ids. If that fails, the usual random timers follow (§3.4).
     const rank = state.followers.filter(
@@ -51,9 +53,11 @@ export function handleDisconnected(state: RaftState, server: Incarnation): void 
  */
 export function handleUnfit(state: RaftState): void {
   if (state.isAlone) return
+
   if (state.role === 'leader') {
     cover('unfit.leader-steps-down')
     resign(state)
   } else if (state.role !== 'follower') becomeFollower(state, undefined)
+
   state.timer.forbidBefore(state.now + state.options.electionTimeout)
 }

@@ -17,6 +17,7 @@ export function handleInstallSnapshotRequest(state: RaftState, from: Incarnation
     state.trace?.(`${state.id}: ignores a malformed InstallSnapshotRequest of ${state.memberOf(from)}`)
     return
   }
+
   if (message.term > state.currentTerm) adoptTerm(state, message.term)
   followLeader(state, from)
 
@@ -26,6 +27,7 @@ export function handleInstallSnapshotRequest(state: RaftState, from: Incarnation
     state.commitThrough(message.lastIndex)
     return answer(state, from, message, message.size)
   }
+
   assert(message.lastIndex > state.commitIndex, 'committed entries are the same everywhere')
   if (state.isReceiving) {
     // The driver is still storing another chunk. Drop this one; the leader sends it again.
@@ -33,6 +35,7 @@ export function handleInstallSnapshotRequest(state: RaftState, from: Incarnation
     if (message.lastIndex > (state.installingIndex ?? Infinity)) cover('install-snapshot.newer-while-installing')
     return
   }
+
   state.isReceiving = true
   state.effects.push({ type: 'receiveSnapshot', from, request: message })
 }
@@ -42,7 +45,9 @@ export function handleSnapshotReceived(state: RaftState, input: Extract<Input, {
   const { from, request, offset } = input
   assert(state.isReceiving, 'a chunk was to be stored')
   assert(offset < request.size || request.lastIndex <= state.commitIndex, 'a whole snapshot is installed before that is told')
+
   state.isReceiving = false
+
   // An answer counts towards the leader's lease, so it is sent only if this server still follows that leader in that term.
   if (state.leader === from && state.currentTerm === request.term) answer(state, from, request, offset)
   else cover('install-snapshot.leader-gone')

@@ -24,6 +24,7 @@ type Answer = Exclude<RaftMessage, { readonly type: `${string}Request` | 'AckRep
 export function handleMessage(state: RaftState, from: Incarnation, message: RaftMessage): void {
   if (message.type === 'AckReport') return handleAckReport(state, from, message)
   if (state.lostWrite !== undefined && !acceptsAfterLostWrite(state, message)) return
+
   switch (message.type) {
     case 'AppendEntriesRequest':
       return handleAppendEntriesRequest(state, from, message)

@@ -21,5 +21,6 @@ export function handlePreVoteRequest(state: RaftState, from: Incarnation, messag
     && state.log.isUpToDate(message.lastLogTerm, message.lastLogIndex)
     && !isWorseThanBest(state, message.lastLogTerm, message.lastLogIndex)
   if (!granted) cover('pre-vote.refused')
+
   state.send(from, { type: 'PreVoteResponse', term: granted ? message.term : state.votedThrough, granted, round: message.round })
 }

@@ -23,12 +23,15 @@ export function handleRequestVoteRequest(state: RaftState, from: Incarnation, me
     cover('request-vote.leader-may-live')
     return refuse(state, from)
   }
+
   if (message.term > state.currentTerm) adoptTerm(state, message.term)
+
   // 1. Reply false if term < currentTerm (§3.3).
   if (message.term < state.currentTerm) {
     cover('request-vote.old-term')
     return refuse(state, from)
   }
+
   // 2. If votedFor is null or candidateId, and candidate's log is at least as up to date, grant vote (§3.4, §3.6).
   if (state.votedFor !== undefined && state.votedFor !== from) {
     cover('request-vote.voted-for-another')
@@ -38,21 +41,25 @@ export function handleRequestVoteRequest(state: RaftState, from: Incarnation, me
     cover('request-vote.may-have-voted')
     return refuse(state, from)
   }
+
   const { lastLogTerm, lastLogIndex } = message
   if (!state.log.isUpToDate(lastLogTerm, lastLogIndex) || isWorseThanBest(state, lastLogTerm, lastLogIndex)) {
     cover('request-vote.log-behind')
     return refuse(state, from)
   }
+
   if (state.votedFor === from) cover('request-vote.repeated')
   if (state.votedFor === undefined) {
     state.votedFor = from
     state.isHardStateDirty = true
     state.persist()
+
     // Only a voter restarts its election timer. A learner has none, but may be asked to vote by a server whose newer
     // configuration makes it a voter (§4.2.2).
     if (state.mayCampaign) state.timer.voted(state.now)
     state.trace?.(`${state.id}: votes for ${state.memberOf(from)} in term ${state.currentTerm}`)
   }
+
   // The answer waits until the vote is on disk (§3.8). A repeated request waits too: the first write may not have ended.
   state.send(from, { type: 'RequestVoteResponse', term: state.currentTerm, granted: true }, state.awaitHardState())
 }

@@ -12,5 +12,6 @@ export function handleRequestVoteResponse(state: RaftState, from: Incarnation, m
     return
   }
   if (state.role !== 'candidate' || !message.granted) return
+
   countGrant(state, from)
 }

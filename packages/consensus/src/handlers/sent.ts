@@ -6,6 +6,7 @@ export function handleSent(state: RaftState, input: Extract<Input, { type: 'sent
   const follower = state.follower(input.to)
   // The follower was removed from the configuration while the driver was sending.
   if (follower === undefined || follower.fill === 'none') return
+
   assert(follower.fill === 'stale' || input.through <= state.log.lastIndex, 'only entries of the log are sent')
   follower.sent(input.through, input.bytes)
 }

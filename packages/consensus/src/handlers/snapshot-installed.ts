@@ -18,6 +18,7 @@ export function handleSnapshotInstalled(state: RaftState, input: Extract<Input, 
   const { position, configuration } = input
   assert(position.index > state.lastApplied, 'a snapshot never takes the state back')
   state.installingIndex = undefined
+
   if (state.log.holds(position.index, position.term)) {
     // The entries arrived while the snapshot was being installed. Keep the log: later entries may be acknowledged already.
     cover('snapshot-installed.log-goes-on')
@@ -30,8 +31,10 @@ export function handleSnapshotInstalled(state: RaftState, input: Extract<Input, 
     // last heard the leader.
     promiseLeader(state)
   }
+
   // The snapshot's configuration may show that this server is no longer a voter. Then it stops campaigning.
   if (state.role !== 'leader' && !state.mayCampaign) becomeFollower(state, state.leader)
+
   state.lastApplied = position.index
   state.applyAsked = Math.max(state.applyAsked, position.index)
   state.freshness.applied(position.index)

@@ -17,6 +17,7 @@ function campaignDue(state: RaftState): number {
   if (state.installingIndex !== undefined) return Infinity
   // Another campaign would only queue one more write behind the one that the disk still owes.
   if (state.storingSince !== undefined) return Infinity
+
   return Math.max(state.timer.due, state.abstainsUntil, rejectsLogUntil(state, state.log.lastTerm, state.log.lastIndex))
 }
 
@@ -33,6 +34,7 @@ export function handleTick(state: RaftState): void {
   // A very late tick means that this process was paused. Timers run before sockets are read, so the others only seem silent:
   // their messages may be waiting (FAULTS L16).
   const isStalled = !state.isAlone && state.now > nextTick(state) + heartbeatInterval
+
   if (state.role === 'leader') {
     if (state.now >= state.quorumDue) checkQuorum(state, isStalled)
     if (state.transfer !== undefined && state.now >= state.transfer.until) abortTransfer(state)
@@ -42,6 +44,7 @@ export function handleTick(state: RaftState): void {
       cover('tick.election-grace')
       return
     }
+
     campaign(state)
   }
 }

@@ -8,8 +8,10 @@ import { bestSuccessor, maySucceed } from '../replication/transfer.ts'
  */
 export function handleTransferLeadership(state: RaftState, input: Extract<Input, { type: 'transferLeadership' }>): void {
   if (state.role !== 'leader') return
+
   const successor = input.to === undefined ? bestSuccessor(state) : state.followers.find(({ id }) => id === input.to)
   if (successor === undefined || !maySucceed(successor)) return
+
   state.trace?.(`${state.id}: transfers leadership to ${successor.id}`)
   state.transfer = { to: successor.incarnation, until: state.now + state.options.electionTimeout, isOffered: false }
 }

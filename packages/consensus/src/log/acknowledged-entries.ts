@@ -25,6 +25,7 @@ export class AcknowledgedEntries {
   learn(entry: AcknowledgedEntry): void {
     const known = this.#latest.get(entry.server)
     if (known !== undefined && !isLater(entry, known)) return
+
     this.#latest.set(entry.server, entry)
     this.hasChanged = true
   }

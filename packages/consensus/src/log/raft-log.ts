@@ -23,11 +23,13 @@ export class RaftLog {
       termRuns.length > 0 ? termRuns[0]!.firstIndex === start.index + 1 : lastIndex === start.index,
       'the term runs cover the log from its start',
     )
+
     this.#runs = new TermRuns(start)
     termRuns.forEach((run, position) => {
       const end = termRuns[position + 1]?.firstIndex ?? lastIndex + 1
       this.#runs.append(end - run.firstIndex, run.term)
     })
+
     this.tail = new UnstableTail(lastIndex)
   }
 

@@ -48,6 +48,7 @@ export class TermRuns {
   term(index: LogIndex): Term {
     if (index === 0) return 0
     assert(index >= this.startIndex && index <= this.#lastIndex, 'a term is asked of an entry that the log has')
+
     if (index >= this.#lastRunStart) return this.#lastTerm
     return this.#terms[this.#runOf(index)]!
   }
@@ -56,6 +57,7 @@ export class TermRuns {
   append(count: number, term: Term): void {
     assert(count >= 1 && Number.isSafeInteger(this.#lastIndex + count), 'indexes are safe integers')
     assert(term >= this.#lastTerm && Number.isSafeInteger(term) && term >= 1, 'terms never fall along a log')
+
     if (term > this.#lastTerm) {
       this.#lastRunStart = this.#lastIndex + 1
       this.#firstIndexes.push(this.#lastRunStart)
@@ -68,10 +70,12 @@ export class TermRuns {
   /** Forgets `index` and all after it. */
   truncateFrom(index: LogIndex): void {
     assert(index > this.startIndex && index <= this.#lastIndex, 'truncation removes at least one entry, and none that is gone')
+
     while (this.#firstIndexes.at(-1)! >= index) {
       this.#firstIndexes.pop()
       this.#terms.pop()
     }
+
     this.#lastIndex = index - 1
     this.#lastTerm = this.#terms.at(-1)!
     this.#lastRunStart = this.#firstIndexes.at(-1)!
@@ -80,6 +84,7 @@ export class TermRuns {
   /** Forgets the entries up to `index`, except for the term of that entry. */
   startBehind(index: LogIndex): void {
     assert(index >= this.startIndex && index <= this.#lastIndex, 'the start of a log moves forward, within the log')
+
     const run = this.#runOf(index)
     this.#firstIndexes.splice(0, run)
     this.#terms.splice(0, run)
@@ -94,8 +99,10 @@ export class TermRuns {
   lastIndexNotAbove(index: LogIndex, term: Term): LogIndex {
     const last = Math.min(index, this.#lastIndex)
     if (last < this.startIndex) return last
+
     let run = this.#runOf(last)
     if (this.#terms[run]! <= term) return last
+
     cover('term-runs.hint-skips-a-term')
     while (run >= 0 && this.#terms[run]! > term) run--
     return run < 0 ? 0 : this.#firstIndexes[run + 1]! - 1
@@ -106,8 +113,10 @@ export class TermRuns {
     const from = Math.max(first, this.startIndex)
     if (from > last) return last + 1
     if (from > this.#lastIndex) return from
+
     const run = this.#runOf(from)
     if (this.#terms[run] !== term) return from
+
     const nextRunStart = this.#firstIndexes[run + 1] ?? this.#lastIndex + 1
     return Math.min(nextRunStart, last + 1)
   }

@@ -47,6 +47,7 @@ export class UnstableTail {
   truncateFrom(index: LogIndex): void {
     this.#epoch++
     this.#durableIndex = Math.min(this.#durableIndex, index - 1)
+
     if (this.#pending.length > 0) cover('unstable-tail.truncated-while-writing')
     for (const pending of this.#pending) pending.through = Math.min(pending.through, index - 1)
   }
@@ -67,11 +68,13 @@ export class UnstableTail {
       return false
     }
     if (id <= this.#durableId) return false
+
     let done = 0
     while (done < this.#pending.length && this.#pending[done]!.id <= id) {
       this.#durableIndex = Math.max(this.#durableIndex, this.#pending[done]!.through)
       done++
     }
+
     if (done === 1) this.#pending.shift()
     else this.#pending.splice(0, done)
     this.#durableId = id
@@ -85,6 +88,7 @@ export class UnstableTail {
   /** The first pending persist effect that makes the log durable up to `index`. Undefined if it is durable already. */
   persistOf(index: LogIndex): PersistId | undefined {
     if (index <= this.#durableIndex) return undefined
+
     for (const pending of this.#pending) if (pending.through >= index) return pending.id
     assert(false, 'every entry of the log is durable or handed to the disk')
   }

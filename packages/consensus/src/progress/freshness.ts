@@ -20,6 +20,7 @@ export class Freshness {
       this.at = now
       return
     }
+
     this.#newestAt = now
     this.#newestCommit = commitIndex
     if (!this.#isWaiting) this.#waitForNewest()

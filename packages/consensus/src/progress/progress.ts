@@ -90,6 +90,7 @@ export class Progress {
     this.heardAt = heardAt
     this.receivingAt = -Infinity
     this.catchUp = undefined
+
     // A new leader does not know on which followers clients wait, so at first it assumes that they wait on all.
     this.clientWaiting(heardAt)
     this.#probeFrom(lastIndex + 1)
@@ -127,12 +128,14 @@ export class Progress {
       this.isCatchingUp = true
       this.#staleFill()
     }
+
     if (this.matchIndex >= commitIndex) this.isCatchingUp = false
   }
 
   #startSnapshot(): void {
     if (this.state === 'snapshot') cover('progress.snapshot-outdated')
     else cover('progress.needs-snapshot')
+
     this.state = 'snapshot'
     this.snapshot = new SnapshotProgress()
     this.isCatchingUp = false
@@ -175,12 +178,14 @@ export class Progress {
       cover('progress.snapshot-fill-stale')
       return
     }
+
     if (snapshot !== undefined) this.snapshot!.sent(snapshot)
   }
 
   canSend(lastIndex: LogIndex): boolean {
     if (this.fill !== 'none' || this.isBlocked || this.nextIndex > lastIndex || this.state === 'snapshot') return false
     if (buggify('progress.window-of-one') && this.window.count > 0) return false
+
     return this.state === 'replicate' ? !this.window.isFull : !this.isProbeOut
   }
 
@@ -198,6 +203,7 @@ export class Progress {
       cover('progress.fill-stale')
       return
     }
+
     if (through < this.fillFrom) {
       cover('progress.blocked')
       this.isBlocked = true
@@ -217,20 +223,24 @@ export class Progress {
    */
   succeed(matchIndex: LogIndex): boolean {
     this.isBlocked = false
+
     const rose = matchIndex > this.matchIndex
     if (!rose) cover('progress.older-match')
     if (rose) this.matchIndex = matchIndex
     this.window.freeThrough(matchIndex)
+
     if (this.state === 'probe' && matchIndex >= this.nextIndex - 1) {
       this.state = 'replicate'
       this.isProbeOut = false
     }
+
     if (this.nextIndex <= this.matchIndex) {
       cover('progress.match-overtakes-next')
       this.nextIndex = this.matchIndex + 1
       // Leave a running snapshot transfer alone. `settle` ends it if this match index has made it unnecessary.
       if (this.state !== 'snapshot') this.#staleFill()
     }
+
     return rose
   }
 
@@ -253,6 +263,7 @@ export class Progress {
 
   #probeFrom(nextIndex: LogIndex): void {
     assert(nextIndex >= 1 && nextIndex > this.matchIndex, 'matchIndex < nextIndex and nextIndex >= 1')
+
     this.state = 'probe'
     this.snapshot = undefined
     this.nextIndex = nextIndex

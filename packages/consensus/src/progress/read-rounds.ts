@@ -74,6 +74,7 @@ export class ReadRounds {
    */
   get due(): number {
     if (!this.#isUrgent || this.isFull) return Infinity
+
     const last = this.#out.at(-1)
     return last === undefined ? -Infinity : last.startedAt + Math.max(minSpacing, this.#duration * spacingPart)
   }
@@ -106,6 +107,7 @@ export class ReadRounds {
   /** Starts a round for all waiting reads, with the current commit index as their read index. */
   start(commitIndex: LogIndex, now: number): void {
     if (this.isOut) cover('read-rounds.overlap')
+
     this.beat(now)
     this.#out.push({ number: this.round, through: this.#waiting, readIndex: commitIndex, startedAt: now })
     this.#waiting = 0
@@ -117,6 +119,7 @@ export class ReadRounds {
     while (this.#out.length > 0 && this.#out[0]!.number <= round) {
       const confirmed = this.#out.shift()!
       this.#duration = now - confirmed.startedAt
+
       const last = this.#confirmed.at(-1)
       if (last !== undefined && (last.readIndex === confirmed.readIndex || this.#confirmed.length >= maxConfirmed)) {
         cover('read-rounds.confirmed-together')
@@ -135,6 +138,7 @@ export class ReadRounds {
     while (this.#confirmed.length > 0 && this.#confirmed[0]!.readIndex <= lastApplied) {
       through = this.#confirmed.shift()!.through
     }
+
     if (this.#confirmed.length > 0) cover('read-rounds.waits-for-apply')
     return through
   }
@@ -142,6 +146,7 @@ export class ReadRounds {
   /** Drops all reads, because leadership is lost. The driver fails them when it gets the role effect. */
   clear(): void {
     if (this.isOut || this.#waiting > 0) cover('read-rounds.lost-with-leadership')
+
     this.#waiting = 0
     this.#isUrgent = false
     this.#out.length = 0

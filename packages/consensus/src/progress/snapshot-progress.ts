@@ -62,6 +62,7 @@ export class SnapshotProgress {
    */
   beat(heardAt: number): void {
     if (!this.#isChunkOut || heardAt - this.#askedAt < this.#resendTimeout) return
+
     cover('snapshot-progress.chunk-unanswered')
     this.#resendTimeout = Math.min(2 * this.#resendTimeout, maxResendTimeout)
     this.askAgain()
@@ -77,11 +78,13 @@ export class SnapshotProgress {
       return false
     }
     if (offset === this.#size) return true
+
     // The requested chunk is in flight already. So this response is a duplicate, or the follower could not store the chunk.
     if (this.#isChunkOut && offset === this.offset) {
       cover('snapshot-progress.repeated-answer')
       return false
     }
+
     if (offset < this.offset) cover('snapshot-progress.goes-back')
     this.offset = offset
     this.#resendTimeout = minResendTimeout

@@ -13,6 +13,7 @@ import type { RaftState } from '../raft-state.ts'
  */
 export function advanceCommit(state: RaftState): void {
   if (state.role !== 'leader') return
+
   const candidate = state.voters.reached(state.log.durableIndex, ({ matchIndex }) => matchIndex)
   // The no-op is the first entry of this term, so comparing with its index tells whether an entry is of this term.
   if (candidate <= state.commitIndex) return
@@ -20,6 +21,7 @@ export function advanceCommit(state: RaftState): void {
     cover('commitment.older-term-waits')
     return
   }
+
   state.commitThrough(candidate)
 }
 

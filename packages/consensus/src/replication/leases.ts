@@ -30,11 +30,13 @@ export function isLeaseActive(state: RaftState): boolean {
  */
 export function leaseUntil(state: RaftState): number {
   if (!isLeaseActive(state)) return -Infinity
+
   const { electionTimeout, leaseTimeout, maxClockDriftRatio } = state.options
   const { index } = state.configurations.newest
   // A voter that has not stored this configuration may not know that leases are on, so its answer is no promise.
   const promisedAt = state.voters.reached(Infinity, ({ matchIndex, confirmedAt }) =>
     matchIndex >= index ? confirmedAt : -Infinity,
   )
+
   return promisedAt + Math.min(electionTimeout, leaseTimeout) * (1 - 2 * maxClockDriftRatio)
 }

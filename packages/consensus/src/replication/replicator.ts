@@ -16,6 +16,7 @@ const noBlocks: readonly BlockRange[] = Object.freeze([])
 export function sendEmpty(state: RaftState, follower: Progress, respond: boolean): void {
   const prevLogIndex = follower.nextIndex > state.log.startIndex ? follower.nextIndex - 1 : 0
   follower.sentCommitIndex = state.commitIndex
+
   state.send(follower.incarnation, {
     type: 'AppendEntriesRequest',
     term: state.currentTerm,
@@ -69,6 +70,7 @@ function sendSnapshot(state: RaftState, follower: Progress): void {
   follower.askSnapshot(state.now)
   const { lastIndex, offset } = follower.snapshot!
   if (offset === 0) state.trace?.(`${state.id}: sends a snapshot to ${follower.id}`)
+
   const { incarnation: to } = follower
   state.effects.push({ type: 'sendSnapshot', to, term: state.currentTerm, lastIndex, offset, round: state.reads.round })
 }
@@ -77,6 +79,7 @@ function sendSnapshot(state: RaftState, follower: Progress): void {
 export function sendHeartbeats(state: RaftState): void {
   const { heartbeatInterval } = state.options
   state.heartbeatDue = state.now + (buggify('replicator.early-heartbeat') ? heartbeatInterval / 10 : heartbeatInterval)
+
   // A lease counts from the start of the answered round, so a heartbeat must start a new round to renew it.
   const { reads } = state
   if (state.isServing && reads.isWaiting && !reads.isFull) reads.start(state.commitIndex, state.now)
@@ -84,13 +87,16 @@ export function sendHeartbeats(state: RaftState): void {
     reads.hasten()
     if (isLeaseActive(state)) reads.beat(state.now)
   }
+
   // The TimeoutNow request of a leadership transfer may have been lost, so it is repeated with each heartbeat.
   if (state.transfer !== undefined) state.transfer.isOffered = false
+
   for (const follower of state.followers) {
     follower.isBlocked = false
     follower.snapshot?.beat(follower.heardAt)
     sendEmpty(state, follower, true)
   }
+
   sendAckReports(state)
 }
 
@@ -98,8 +104,10 @@ export function sendHeartbeats(state: RaftState): void {
 export function restartStream(state: RaftState, server: Incarnation): void {
   const follower = state.follower(server)
   if (follower === undefined) return
+
   follower.loseStream()
   follower.snapshot?.askAgain()
+
   // If there are entries to send, `replicate` sends them at the end of this step, and they serve as the probe.
   if (!follower.canSend(state.log.lastIndex)) sendEmpty(state, follower, true)
 }
@@ -109,8 +117,10 @@ export function settleReads(state: RaftState): void {
   const { reads } = state
   if (reads.isOut) reads.confirm(quorumRound(state), state.now)
   if (!reads.isWaiting || !state.isServing) return
+
   if (state.isAlone || state.transfer !== undefined) reads.hasten()
   if (reads.due > state.now) return
+
   reads.start(state.commitIndex, state.now)
   for (const follower of state.followers) if (follower.isVoter) sendEmpty(state, follower, true)
   if (state.isAlone) reads.confirm(reads.round, state.now)

@@ -10,6 +10,7 @@ const maxSilence = 30_000
  */
 export function neededFrom(state: RaftState): LogIndex {
   if (state.role !== 'leader') return Infinity
+
   let needed = Infinity
   for (const follower of state.followers) {
     if (state.now - follower.contactAt < maxSilence) needed = Math.min(needed, follower.neededFrom)

@@ -28,6 +28,7 @@ export function settleTransfer(state: RaftState, transfer: Transfer): void {
   // The successor may have been removed or demoted meanwhile, or may need a snapshot now.
   if (successor === undefined || !maySucceed(successor)) return abortTransfer(state)
   if (transfer.isOffered || state.lastApplied < lastIndex || successor.matchIndex < lastIndex) return
+
   transfer.isOffered = true
   state.hasOffered = true
   state.trace?.(`${state.id}: asks ${state.memberOf(transfer.to)} to take over`)

@@ -126,6 +126,7 @@ export class AdminRequests implements ClusterPorts {
   /** Adds the client's name and address to each session that uses a resource. */
   withOrigins(resource: ResourceStatus): ResourceStatus {
     if (resource.users === undefined) return resource
+
     const users = resource.users.slice(0, maxUsers).map((user) => {
       const origin = this.originOf(user.session)
       return origin === undefined ? user : { ...user, origin }
@@ -160,6 +161,7 @@ export class AdminRequests implements ClusterPorts {
   /** A snapshot with everything that was acknowledged before the call. */
   async snapshot(): Promise<StoredSnapshot> {
     const index = await this.confirmedIndex()
+
     const target = this.server.target()
     if (target === undefined) throw new NotLeaderError(undefined)
     return target.takeSnapshot(index)
@@ -177,12 +179,14 @@ export class AdminRequests implements ClusterPorts {
    */
   async assignId(address: Address): Promise<MemberId> {
     await this.established()
+
     const connection = await this.options.transport.connect(address, { timeout: dialBackTimeout }).catch((cause: unknown) => {
       const message = `member ${this.memberId} cannot connect to ${formatAddress(address)}: ${(cause as Error).message}`
       if (CopycatError.is(cause, 'COPYCAT_TRANSPORT_AUTHENTICATION')) throw new ForbiddenError(message)
       throw new UnreachableAddressError(message, { cause })
     })
     connection.close()
+
     return (await this.established()).settings.assignId(address, this.members())
   }
 
@@ -194,13 +198,17 @@ export class AdminRequests implements ClusterPorts {
     const { context } = this.options
     const end = context.monotonic() + timeout
     let lost = request.type === 'role' && request.isForced === true ? request.id : undefined
+
     for (;;) {
       // A leader that removes itself steps down, and learns of its removal from the next leader.
       if (request.type === 'role' && request.id === this.memberId && this.server.target()?.isRemoved === true) return
+
       const obstacle = lost === undefined ? undefined : this.continueWithout(lost)
       if (obstacle === undefined) lost = undefined
+
       const reason = obstacle ?? (await this.askForChange(encodeMembershipRequest(request)))
       if (reason === undefined) return
+
       if (context.monotonic() >= end) {
         const outcome = obstacle === undefined ? 'unknown' : 'not-applied'
         const peers = this.server.target()?.peers
@@ -208,6 +216,7 @@ export class AdminRequests implements ClusterPorts {
         const explanation = advice === '' ? reason : `${reason}; ${advice}`
         throw new TimeoutError(`the membership change did not complete within ${timeout} ms: ${explanation}`, { outcome })
       }
+
       await this.pause()
     }
   }
@@ -223,11 +232,14 @@ export class AdminRequests implements ClusterPorts {
    */
   private continueWithout(id: MemberId): string | undefined {
     if (this.server.isClosing()) throw new ClosedError('the server was closed', { outcome: 'not-applied' })
+
     const target = this.server.target()
     if (target === undefined) return 'this server has not read its log yet'
+
     const lost = target.core.configuration.servers.find((server) => server.id === id && server.role === 'voter')
     // The member was removed already, or is a learner, which no quorum needs.
     if (lost === undefined) return undefined
+
     const refusal = target.core.singleVoterRefusalOf(id)
     if (refusal === 'not-of-two') {
       const rule = 'is allowed only on the remaining member of a cluster with two voters'
@@ -241,6 +253,7 @@ export class AdminRequests implements ClusterPorts {
     if (target.peers.isReached(lost.incarnation))
       throw new ConfigurationError('force', true, `is not allowed while member ${id} is still responding`)
     if (refusal === 'leader-heard') return 'this server has not been without a leader for a full election timeout'
+
     this.options.logger.warn(`member ${id} was forcibly removed: member ${this.memberId} continues as the only voter`)
     target.forceSingleVoter(id)
     return undefined
@@ -252,6 +265,7 @@ export class AdminRequests implements ClusterPorts {
    */
   private async askForChange(request: Uint8Array): Promise<string | undefined> {
     if (this.server.target()?.isStopped === true) throw new ClosedError('the server was closed', { outcome: 'unknown' })
+
     try {
       const answer = decodeMembershipAnswer(await this.askLeader('membership', request))
       return answer.isDone ? undefined : answer.reason
@@ -268,6 +282,7 @@ export class AdminRequests implements ClusterPorts {
   async established(): Promise<AdminTarget> {
     const target = this.server.target()
     if (target?.core.role !== 'leader') throw new NotLeaderError(this.leader())
+
     if (!target.leadership.isEstablished && !target.isStopped) await target.leadership.whenServing()
     return target
   }

@@ -77,6 +77,7 @@ export class AdminService {
       if (typeof client !== 'string' || client === '' || client.length > 256)
         throw new ConfigurationError('client', client, 'must be a name of 1 to 256 characters')
       checkOptions(limits, clientLimitRules)
+
       return (await this.requests.established()).settings.setClientLimits(client, definedOptions(limits))
     },
     upgrade: async () => (await this.requests.established()).upgrade(),
@@ -85,6 +86,7 @@ export class AdminService {
       const { after = 0, limit = 1_000 } = options
       checkInteger('after', after, 0)
       checkInteger('limit', limit, 1, 10_000)
+
       return this.requests.sessions({ after, limit })
     },
     endSession: (id) => {
@@ -95,6 +97,7 @@ export class AdminService {
       checkOptions(options, { prefix: true, after: true, limit: true })
       const { prefix = '', after = '', limit = 100 } = options
       checkInteger('limit', limit, 1, 1000)
+
       this.requests.checkHasState()
       const found = this.runtime.listResources?.({ prefix: String(prefix), after: String(after), limit }) ?? []
       return found.map((resource) => this.requests.withOrigins(resource))
@@ -158,6 +161,7 @@ export class AdminService {
     // The operator's name from the last call. Requests for snapshot bytes carry none, but always follow a call.
     let name = ''
     let recorded = 0
+
     return {
       call: async (bytes) => {
         const call = decodeAdminCall(bytes)
@@ -169,9 +173,11 @@ export class AdminService {
         const snapshot = this.requests.snapshotAt(index)
         if (snapshot === undefined || offset >= snapshot.size)
           throw new ProtocolError(`this server has no byte ${offset} of a snapshot at entry ${index}`)
+
         // Write one audit line per backup: at the first read of this snapshot, whatever its offset.
         if (index !== recorded) this.requests.record('backup', `the state after entry ${index}`, { ...peer, name })
         recorded = index
+
         return snapshot.read(offset, maxChunkBytes)
       },
     }
@@ -181,8 +187,10 @@ export class AdminService {
   private async run(handlers: Handlers, call: AdminCall, origin: ClientOrigin): Promise<unknown> {
     const { method, args } = call
     if (!Object.hasOwn(handlers, method)) throw new ProtocolError(`this server has no admin method '${method}'`)
+
     const handler = handlers[method as keyof Handlers] as (...args: readonly unknown[]) => unknown
     if (!isAudited[method as keyof Handlers]) return await handler(...args)
+
     const details = this.detailsOf(call)
     try {
       const result = await handler(...args)

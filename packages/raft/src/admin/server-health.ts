@@ -59,10 +59,12 @@ const certificateNotice = 14 * 86_400_000
 /** Reports a certificate that expires soon, or has expired. Both times are in milliseconds since 1970. */
 export function certificateProblems(end: number | undefined, now: number): HealthProblem[] {
   if (end === undefined || now < end - certificateNotice) return []
+
   const code = 'COPYCAT_CERTIFICATE'
   const subject = "this server's certificate or its authority"
   const date = new Date(end).toISOString()
   if (now >= end) return [{ code, message: `${subject} expired at ${date}, so new connections fail. Renew it`, since: end }]
+
   const message = `${subject} expires at ${date}. Renew it before then, or new connections will fail`
   return [{ code, message, since: end - certificateNotice }]
 }
@@ -101,21 +103,27 @@ export class ServerHealth {
   evaluate(facts: HealthFacts): Health {
     const end = this.end(facts)
     if (end !== undefined) return { isLive: false, isReady: false, canWrite: false, problems: [end] }
+
     const blockers = this.blockers(facts)
     const canServe = blockers.length === 0
+
     const notes: HealthProblem[] = []
     const { notReadyReason, change } = facts
     if (canServe && notReadyReason !== '')
       notes.push(this.problem('COPYCAT_STARTING', `this server is not ready yet: ${notReadyReason}`, this.openedAt))
+
     this.changingSince = change === '' ? undefined : (this.changingSince ?? this.context.monotonic())
     if (this.changingSince !== undefined)
       notes.push(this.problem('COPYCAT_MEMBERSHIP_CHANGING', `a membership change is in progress: ${change}`, this.changingSince))
+
     const alarms = this.problemsOf(facts.alarms)
     notes.push(...alarms.filter(({ code }) => limitCodes.has(code)))
     const canWrite = canServe && !facts.alarms.some(({ refusesWrites }) => refusesWrites)
+
     for (const missing of facts.missingMembers) notes.push(...this.absence(missing))
     notes.push(...(facts.warnings ?? []))
     notes.push(...alarms.filter(({ code }) => !limitCodes.has(code)))
+
     const { snapshotFailure, certificateEnd } = facts
     notes.push(...certificateProblems(certificateEnd, this.context.wall()))
     if (snapshotFailure !== undefined) {
@@ -132,6 +140,7 @@ export class ServerHealth {
         ),
       )
     }
+
     const health = { isLive: true, isReady: canServe && notReadyReason === '', canWrite, problems: [...blockers, ...notes] }
     return facts.revisions.length === 0 ? health : { ...health, revisions: facts.revisions }
   }
@@ -139,8 +148,10 @@ export class ServerHealth {
   private problemsOf(alarms: readonly Alarm[]): HealthProblem[] {
     const before = this.firstSeen
     this.firstSeen = new Map()
+
     return alarms.map(({ code, message, since, key = code }) => {
       if (since !== undefined) return this.problem(code, message, since)
+
       const seenAt = before.get(key) ?? this.context.monotonic()
       this.firstSeen.set(key, seenAt)
       return this.problem(code, message, seenAt)
@@ -151,6 +162,7 @@ export class ServerHealth {
     const at = this.endedAt ?? this.context.monotonic()
     if (failure !== undefined)
       return this.problem(CopycatError.is(failure) ? failure.code : 'COPYCAT_FAILED', failure.message, at)
+
     return isClosed ? this.problem('COPYCAT_CLOSED', 'the server was closed', at) : undefined
   }
 
@@ -159,6 +171,7 @@ export class ServerHealth {
     if (reason !== undefined)
       return [this.problem('COPYCAT_MEMBER_MISSING', `member ${id} cannot be reached: ${reason}`, reachedAt)]
     if (behind <= maxBehind) return []
+
     const now = this.context.monotonic()
     return [
       this.problem('COPYCAT_MEMBER_BEHIND', `member ${id} has yet to confirm that it has stored the last ${behind} entries`, now),
@@ -179,12 +192,15 @@ export class ServerHealth {
     } = facts
     const now = this.context.monotonic()
     const why = waitingFor === '' ? '' : `: ${waitingFor}`
+
     if (role === undefined)
       return [this.problem('COPYCAT_STARTING', `the server has not joined its cluster yet${why}`, this.openedAt)]
     if (leader === undefined) return [this.problem('COPYCAT_NO_LEADER', `no leader is known${why}`, this.leaderlessSince ?? now)]
+
     const found: HealthProblem[] = []
     if (role === 'leader' && !isServing)
       found.push(this.problem('COPYCAT_NOT_SERVING', 'this leader has just been elected, or is transferring leadership', now))
+
     if (role !== 'leader' && !isConnected)
       found.push(
         this.problem('COPYCAT_LEADER_UNREACHABLE', `there is no connection to the leader, member ${leader}${why}`, freshAt),
@@ -193,6 +209,7 @@ export class ServerHealth {
       found.push(this.problem('COPYCAT_LEADER_SILENT', `the leader, member ${leader}, is silent`, leaderHeardAt))
     else if (role !== 'leader' && now - freshAt > this.electionTimeout)
       found.push(this.problem('COPYCAT_MEMBER_BEHIND', `this member is catching up with the leader, member ${leader}`, freshAt))
+
     // On a slow disk, it is normal for a write to wait for the sync before its own.
     if (pendingWriteMillis > this.electionTimeout + 3 * (facts.slowSyncMillis ?? 0))
       found.push(
@@ -202,6 +219,7 @@ export class ServerHealth {
           now - pendingWriteMillis,
         ),
       )
+
     return found
   }
 

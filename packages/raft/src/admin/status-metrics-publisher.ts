@@ -45,12 +45,15 @@ export class StatusMetricsPublisher {
 
   publish(): void {
     if (!this.channel.hasSubscribers) return
+
     const { cluster = '', state, failure, health, consensus, clients, certificateEnd } = this.server()
+
     // A failed server stays in the metrics, so that it raises an alert. There are two exceptions: a removal is intended, and a
     // status without a cluster id would never be overwritten, because the next successful start publishes under the real id.
     const isGone = state === 'closed' || CopycatError.is(failure, 'COPYCAT_REMOVED') || (state === 'failed' && cluster === '')
     if (isGone || cluster !== this.publishedCluster) this.withdraw()
     if (isGone) return
+
     this.publishedCluster = cluster
     const status = {
       state,
@@ -68,6 +71,7 @@ export class StatusMetricsPublisher {
 
   private withdraw(): void {
     if (this.publishedCluster === undefined) return
+
     this.channel.publish({ type: 'closed', cluster: this.publishedCluster, member: this.member } satisfies MetricEvent)
     this.publishedCluster = undefined
   }

@@ -60,6 +60,7 @@ export class MetricsRecorder {
   appending(blocks: readonly Block[]): void {
     const last = blocks.at(-1)
     if (last === undefined || this.core.role !== 'leader' || !this.areWanted) return
+
     this.appended.push({ index: last.firstIndex + last.count - 1, at: this.context.monotonic() })
   }
 
@@ -77,6 +78,7 @@ export class MetricsRecorder {
   roleChanged(leader: MemberId | undefined, term: Term): void {
     this.appended.length = 0
     if (leader === undefined || term === this.knownTerm) return
+
     this.knownTerm = term
     if (this.areWanted) this.publish({ type: 'leaderChange' })
   }
@@ -84,6 +86,7 @@ export class MetricsRecorder {
   /** Wraps `respond` so that error responses are counted, if the channel has subscribers. */
   observe(respond: Respond): Respond {
     if (!this.areWanted) return respond
+
     return (parts) => {
       this.answered(parts)
       respond(parts)
@@ -93,6 +96,7 @@ export class MetricsRecorder {
   /** Publishes a refusal if this answer to a client is an error. */
   private answered(parts: readonly Uint8Array[]): void {
     if (isOk(parts)) return
+
     try {
       decodeResponse(joinBytes(parts))
     } catch (error) {

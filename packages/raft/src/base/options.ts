@@ -281,6 +281,7 @@ export const anyAddresses: ReadonlySet<string> = new Set(['0.0.0.0', '::'])
 /** @throws {ConfigurationError} naming option, value and rule. */
 export function resolveRaftServerOptions(options: RaftServerOptions): ResolvedRaftServerOptions {
   checkOptions(options, serverOptionRules, 'open(options)')
+
   const context = options.context ?? new SystemContext()
   const maxMemoryBytes = options.maxMemoryBytes ?? Math.floor((context.memoryLimit?.() ?? Infinity) / 2)
   const resolved = {
@@ -295,6 +296,7 @@ export function resolveRaftServerOptions(options: RaftServerOptions): ResolvedRa
     givenType: options.type,
     logger: loggerOf(options.logger ?? warningLogger(), `member ${options.memberId}`, context),
   } as ResolvedRaftServerOptions
+
   checkInteger('memberId', resolved.memberId, 1, 0xffff_ffff)
   checkMembers(resolved.members, resolved.memberId)
   checkJoin(resolved)
@@ -303,6 +305,7 @@ export function resolveRaftServerOptions(options: RaftServerOptions): ResolvedRa
     if (typeof resolved[option] !== 'object' || resolved[option] === null)
       throw new ConfigurationError(option, resolved[option], 'is required')
   }
+
   checkInteger('sessionTimeout', resolved.sessionTimeout, 1, resolved.maxSessionTimeout)
   if (resolved.electionTimeout < 3 * resolved.heartbeatInterval) {
     throw new ConfigurationError(
@@ -311,6 +314,7 @@ export function resolveRaftServerOptions(options: RaftServerOptions): ResolvedRa
       `must be at least 3 × heartbeatInterval (${resolved.heartbeatInterval})`,
     )
   }
+
   return Object.freeze(resolved)
 }
 
@@ -325,8 +329,10 @@ function checkJoin({ join, type, members, memberId, restore }: ResolvedRaftServe
   if (type === 'learner' && !join)
     throw new ConfigurationError('type', type, "must be 'voter' unless join is true: all initial members vote")
   if (!join) return
+
   if (members.length === 1)
     throw new ConfigurationError('members', members, 'must include the address of a member of the cluster to join')
+
   const own = members.find(({ id }) => id === memberId)!
   if (anyAddresses.has(own.host) || own.port === 0)
     throw new ConfigurationError(
@@ -334,6 +340,7 @@ function checkJoin({ join, type, members, memberId, restore }: ResolvedRaftServe
       `${own.host}:${own.port}`,
       'must be the address at which the other members reach this server',
     )
+
   if (restore !== undefined)
     throw new ConfigurationError(
       'restore',
@@ -346,6 +353,7 @@ function checkBootstrap({ bootstrap, restore, members, clusterId }: ResolvedRaft
   if (bootstrap === 'local' && members.length === 1) return
   if (!['all', 'majority', 'single'].includes(bootstrap))
     throw new ConfigurationError('bootstrap', bootstrap, "must be 'all', 'majority' or 'single'")
+
   // With a cluster id, the server never bootstraps, so both options are only left over from its first start.
   const needsAll = bootstrap === 'all' || (bootstrap === 'single' && (members.length === 1 || clusterId !== undefined))
   if (restore !== undefined && !needsAll)
@@ -361,6 +369,7 @@ function checkListen(listen: unknown): void {
   for (const option of Object.keys(listen))
     if (option !== 'host' && option !== 'port')
       throw new ConfigurationError(`listen.${option}`, listen, 'is unknown; the valid keys are host and port')
+
   const { host, port } = listen as ListenOptions
   if (host !== undefined && (typeof host !== 'string' || host === ''))
     throw new ConfigurationError('listen.host', host, 'must name a host')
@@ -370,6 +379,7 @@ function checkListen(listen: unknown): void {
 function checkMembers(members: unknown, memberId: MemberId): void {
   if (!Array.isArray(members) || members.length === 0)
     throw new ConfigurationError('members', members, 'must list every bootstrap member')
+
   const ids = new Set<MemberId>()
   for (const member of members as readonly Member[]) {
     checkInteger('members[].id', member.id, 1, 0xffff_ffff)
@@ -379,9 +389,11 @@ function checkMembers(members: unknown, memberId: MemberId): void {
     if (member.id !== memberId && anyAddresses.has(member.host)) {
       throw new ConfigurationError('members[].host', member.host, 'must be an address at which the member can be reached')
     }
+
     if (ids.has(member.id)) throw new ConfigurationError('members[].id', member.id, 'must be unique')
     ids.add(member.id)
   }
+
   if (!ids.has(memberId))
     throw new ConfigurationError('memberId', memberId, `must be the id of one of the members (${[...ids].join(', ')})`)
 }

@@ -73,9 +73,11 @@ export class ClockSync {
   /** Records the wall clock reading `wall` that came with a follower's AppendEntries response. */
   heard(follower: Incarnation, wall: number): void {
     if (this.driver.core.role !== 'leader' || isUnsetClock(wall)) return
+
     const best = this.readings.get(follower)
     const reading = wall - this.driver.clock.now()
     if (best === undefined || reading > best) this.readings.set(follower, reading)
+
     // A new leader starts with the clocks of a bare majority. Each further clock may move the median.
     if (best === undefined && this.isFirstRound) this.adjust(tolerance)
   }
@@ -94,18 +96,23 @@ export class ClockSync {
     const { core, clock, openBlock } = this.driver
     const wall = Math.floor(this.context.wall())
     const own = isUnsetClock(wall) ? undefined : wall - clock.now()
+
     const voters = core.configuration.servers.filter(({ role }) => role === 'voter')
     const clocks = voters.map(({ incarnation }) => (incarnation === core.incarnation ? own : this.readings.get(incarnation)))
+
     const change = { from: this.offset, to: medianClock(clocks, this.offset) }
     if (Math.abs(change.to - change.from) <= margin) return
+
     this.reportStep(change.to - change.from)
     this.offset = change.to
+
     // No retry is needed: the entry is lost only if leadership is, and the next leader compares the clocks again.
     openBlock.add('tick', encodeClockChange(change), 1, () => undefined)
   }
 
   private reportStep(millis: number): void {
     if (millis > -largeStep && millis < (this.isFirstRound ? largeFirstStep : largeStep)) return
+
     const [from, to] = [this.timeOfDay, this.timeOfDay + millis].map((time) => new Date(time).toJSON())
     const effect = millis > 0 ? 'Jobs and schedules with a date in between are due now' : 'Jobs and schedules may have run early'
     this.warn(
@@ -125,6 +132,7 @@ export function medianClock(clocks: readonly (number | undefined)[], present: nu
   const known = clocks.filter((clock) => clock !== undefined).sort((a, b) => a - b)
   const outliers = known.length - (Math.floor(clocks.length / 2) + 1)
   if (outliers < 0) return present
+
   return known
     .slice(outliers, known.length - outliers)
     .reduce((nearest, clock) => (Math.abs(clock - present) < Math.abs(nearest - present) ? clock : nearest))

@@ -20,12 +20,15 @@ export function createClock({ driver, state, options }: FeatureDependencies, may
   const clockSync = new ClockSync(context, driver, state, (message) =>
     logger[options.bootstrap === 'local' ? 'info' : 'warn'](message),
   )
+
   const problems: NonNullable<Feature['problems']> = () => {
     const wall = context.wall()
     if (!isUnsetClock(wall)) return []
+
     const effect = 'Until a majority of the clocks is set, the time of day continues from the last entry in the log'
     return [{ code: 'COPYCAT_CLOCK', message: `${describeUnsetClock(wall)}. ${effect}` }]
   }
+
   const ticks = new IdleTicks(context, driver, state, mayTick)
   return {
     clockSync,

@@ -81,6 +81,7 @@ export class IdleTicks {
   stop(): void {
     this.isStarted = false
     this.awaitsCount = false
+
     this.timer?.cancel()
     this.intervalTimer?.cancel()
     this.intervalAt = Infinity
@@ -96,8 +97,10 @@ export class IdleTicks {
       this.appliedAt = this.context.monotonic()
     }
     this.appliedIndex = index
+
     // Forget the applied tick, so that `arm` schedules another one even if the next timer has the same due time.
     if (index >= this.tickIndex) this.tickIndex = this.tickAt = Infinity
+
     this.arm()
     this.armInterval()
   }
@@ -121,6 +124,7 @@ export class IdleTicks {
     const { lastTime, nextDelayDue } = state
     const at = lastTime + Math.min(Math.max((nextDelayDue - lastTime) / 100, tickInterval.min), tickInterval.max)
     if (nextDelayDue === Infinity || at >= this.intervalAt) return
+
     this.intervalTimer?.cancel()
     this.intervalAt = at
     this.intervalTimer = context.timer(context.monotonic() + at - driver.clock.now(), () => {
@@ -135,15 +139,18 @@ export class IdleTicks {
     const due = this.state.nextDue
     const isLate = due <= this.state.lastTime
     if (due === this.tickAt || (isLate && this.isSliceComing && this.tickAt < Infinity)) return
+
     this.timer?.cancel()
     this.tickAt = due
     this.isSliceComing = isLate
     if (due === Infinity) return
+
     if (isLate) {
       const pause = Math.min(pausePart * this.state.timerMillis, maxPause)
       this.timer = this.context.timer(this.context.monotonic() + pause, () => this.tick())
       return
     }
+
     const dueAt = this.context.monotonic() + due - this.driver.clock.now()
     this.timer = this.context.timer(dueAt, () => {
       const isBusy = this.context.monotonic() - this.appliedBeforeAt < busyTime
@@ -159,14 +166,17 @@ export class IdleTicks {
       this.chainTickAt = Math.max(this.chainTickAt, now - chainBurst * chainInterval) + chainInterval
       this.tick()
     }
+
     if (now < this.chainTickAt) this.timer = this.context.timer(this.chainTickAt, tick)
     else tick()
   }
 
   private tick(): void {
     if (!this.isStarted) return
+
     this.awaitsCount = !this.mayTick()
     if (this.awaitsCount) return
+
     this.driver.openBlock.add('tick', new Uint8Array(0), 1, (index) => {
       if (index !== undefined) this.tickIndex = index
     })

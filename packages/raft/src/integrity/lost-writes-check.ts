@@ -21,6 +21,7 @@ export class LostWritesCheck {
   get problem(): LostWritesError | undefined {
     const { id, lostWrite, lastIndex, lastTerm } = this.core
     if (lostWrite === undefined) return undefined
+
     return new LostWritesError(
       `member ${id} acknowledged entry ${lostWrite.index} of term ${lostWrite.term}, but its log ends with entry `
         + `${lastIndex} of term ${lastTerm}: its directory is an old copy, or its disk has lost writes`,

@@ -32,6 +32,7 @@ export async function quarantineAndOpen(
   bootstrap?: BootstrapRecord,
 ): Promise<MemberStorage> {
   if (rejoin === 'manual' && bootstrap === undefined) throw withAdvice(reason, advice.manual)
+
   try {
     return await storage.resetAndRejoin({ memberId, context, logger }, reason, bootstrap)
   } catch (error) {
@@ -52,6 +53,7 @@ export function withRecoveryAdvice(reason: Error): Error {
 function withAdvice(reason: Error, text: string): Error {
   if (reason instanceof LostWritesError) return new LostWritesError(`${reason.message}; ${text}`)
   if (!(reason instanceof StorageCorruptionError)) return reason
+
   const { file, offset, index, problem } = reason
   return new StorageCorruptionError(file, offset, index, `${problem}; ${text}`)
 }

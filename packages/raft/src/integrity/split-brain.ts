@@ -32,6 +32,7 @@ export function resolveConflict({ own, theirs, isOnlyMember, hasWrites }: Cluste
   const isYounger = (theirs.bootstrappedAt ?? Infinity) < (own.bootstrappedAt ?? 0)
   const wasRestored = own.restoredAtIndex !== undefined
   if (own.members.length > 1 || !isOnlyMember || !isYounger || wasRestored) return 'report'
+
   return hasWrites ? 'stop' : 'return'
 }
 
@@ -61,6 +62,7 @@ export class SplitBrainWarnings {
     const initialMembers = membersText(bootstrap.members.map((member) => member.id))
     const what = `bootstrapped the new cluster ${id ?? bootstrap.clusterId} with ${initialMembers}`
     if (option === 'local' || hasStoredMembers) return logger.info(what)
+
     const advice = id === undefined ? '' : `. To prevent a second bootstrap, set COPYCAT_CLUSTER_ID=${id} (option clusterId)`
     const caution = 'If this is not the first start of this cluster, stop it now, because its data may have been lost'
     logger.warn(`${what}. ${caution}${advice}`)
@@ -77,6 +79,7 @@ export class SplitBrainWarnings {
   private riskOfBootstrap(servers: readonly Server[]): string | undefined {
     const { memberId, bootstrap } = this.options
     if (bootstrap !== 'single' || servers.every(({ id }) => id === memberId)) return undefined
+
     const remedy = 'restart it without the bootstrap option (COPYCAT_BOOTSTRAP)'
     return `if member ${memberId} loses its disk, it will start a second cluster: ${remedy}`
   }
@@ -92,6 +95,7 @@ export class SplitBrainWarnings {
     const voters = idsOf(servers.filter(({ role }) => role === 'voter'))
     const isMinority = members.length === 1 || 2 * voters.filter((id) => !others.includes(id)).length <= voters.length
     if (!this.mayBootstrap || others.length === 0 || !isMinority) return undefined
+
     const risk =
       members.length === 1
         ? `member ${memberId} loses its disk, it will start`
@@ -111,6 +115,7 @@ export class SplitBrainWarnings {
     const since = (bootstrap?.bootstrappedAt ?? Infinity) + clusterIdDelay
     const id = bootstrap === undefined || this.options.context.wall() < since ? undefined : uniqueIdOf(bootstrap)
     if (id === undefined) return []
+
     const message = `if the volumes go missing, a new cluster will be started: set COPYCAT_CLUSTER_ID=${id} (option clusterId)`
     return [{ code: 'COPYCAT_UNSAFE_BOOTSTRAP', message, since }]
   }
@@ -128,6 +133,7 @@ export class SplitBrainWarnings {
     const { context, logger } = this.options
     const known = this.problems.find((problem) => problem.message === message)
     if (known === undefined) logger.warn(message)
+
     const problem = known ?? { code, message, since: Math.round(context.wall()) }
     this.warnings.set(code, { problem, until: context.monotonic() + millis })
   }

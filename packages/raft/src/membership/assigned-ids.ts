@@ -20,8 +20,10 @@ export function assignId(
 ): { readonly id: MemberId; readonly assignedIds: readonly Member[] } {
   const used = [...servers.map(({ id }) => id), ...removedIds]
   const pending = assignedIds.filter(({ id }) => !used.includes(id))
+
   const known = [...members, ...pending].find((each) => each.host.toLowerCase() === host.toLowerCase() && each.port === port)
   if (known !== undefined) return { id: known.id, assignedIds: pending }
+
   const id = Math.max(...used, ...pending.map((each) => each.id)) + 1
   return { id, assignedIds: [...pending, { id, host, port }].slice(-maxAssignedIds) }
 }

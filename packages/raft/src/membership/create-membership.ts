@@ -19,6 +19,7 @@ export function createMembership(
   const changes = new MembershipChanges(driver, { core, state, disk, peers, upgrades }, options)
   const own = new OwnMembership(core, peers, options, configurations[0].configuration, failed)
   for (const configuration of configurations) own.configured(configuration)
+
   return {
     own,
     settings,

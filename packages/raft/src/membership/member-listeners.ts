@@ -38,10 +38,12 @@ export class MemberListeners {
   /** Reports how a committed configuration differs from the previous one. The first call only sets the starting point. */
   committed(configuration: Configuration): void {
     if (isChanging(configuration)) return
+
     const before = this.servers
     const now = finishedServers(configuration)
     this.servers = now
     if (before === undefined) return
+
     for (const server of now) {
       const type = changeOf(
         before.find(({ id }) => id === server.id),
@@ -49,14 +51,17 @@ export class MemberListeners {
       )
       if (type !== undefined) this.notify(type, server)
     }
+
     for (const server of before) if (!now.some(({ id }) => id === server.id)) this.notify('removed', server)
   }
 
   /** Called when another server becomes reachable or unreachable. */
   reached(incarnation: Incarnation, isReached: boolean): void {
     if (this.available.has(incarnation) === isReached) return
+
     if (isReached) this.available.add(incarnation)
     else this.available.delete(incarnation)
+
     const server = this.servers?.find((each) => each.incarnation === incarnation)
     if (server !== undefined) this.notify(isReached ? 'available' : 'unavailable', server)
   }
@@ -75,6 +80,7 @@ function changeOf(before: Server | undefined, now: Server): MemberChange['type']
   if (before === undefined) return 'joined'
   // An empty incarnation marks an initial member that had never connected. Its first appearance is not a replacement.
   if (before.incarnation !== now.incarnation && before.incarnation !== '') return 'replaced'
+
   if (before.role === now.role) return before.host === now.host && before.port === now.port ? undefined : 'moved'
   return now.role === 'voter' ? 'promoted' : 'demoted'
 }

@@ -92,6 +92,7 @@ export class MembershipChanges {
   stop(): void {
     this.isLeading = false
     this.timer?.cancel()
+
     const waiting = [...this.waiting]
     this.waiting.clear()
     for (const { respond } of waiting) respond(encodeFailure(new NotLeaderError(undefined, { outcome: 'unknown' })))
@@ -111,15 +112,18 @@ export class MembershipChanges {
   private check(): void {
     const { context } = this.options
     this.timer?.cancel()
+
     const now = context.monotonic()
     for (const each of [...this.waiting]) {
       const answer = this.answerTo(each.request)
       if (!CopycatError.is(answer) && !answer.isDone && now < each.until) continue
+
       // Advancing the request may have made this leader step down. Then `stop` has answered it already.
       if (!this.waiting.delete(each)) continue
       if (!CopycatError.is(answer)) each.respond(encodeOk(encodeMembershipAnswer(answer)))
       else this.refuse(answer, each.respond)
     }
+
     if (this.waiting.size > 0) this.timer = context.timer(now + checkInterval, () => this.check())
   }
 
@@ -129,6 +133,7 @@ export class MembershipChanges {
    */
   maintainMembers(): void {
     if (!this.isLeading) return
+
     const { configuration } = this.view.core
     const { peers } = this.view
     if (isChanging(configuration)) {
@@ -137,6 +142,7 @@ export class MembershipChanges {
           isCandidate(server) && !peers.isReached(server.incarnation) && peers.silenceOf(server.id) > maxCandidateSilence,
       )
       if (silent === undefined) return
+
       cover('membership-changes.promotion-deferred')
       this.options.logger.warn(
         `member ${silent.id} has not been promoted yet: it has been unreachable for ${maxCandidateSilence} ms`,
@@ -144,14 +150,17 @@ export class MembershipChanges {
       this.change(withPromotionDeferred(configuration))
       return
     }
+
     const promoted = this.withPromotions(configuration.servers)
     if (promoted !== configuration.servers) return void this.change(promoted)
+
     const moved = configuration.servers.map((server) => {
       const isKnown = server.id === this.view.core.id || peers.isReached(server.incarnation)
       const { host, port } = isKnown ? peers.addressOf(server) : server
       return host === server.host && port === server.port ? server : { ...server, host, port }
     })
     if (moved.every((server, at) => server === configuration.servers[at])) return
+
     cover('membership-changes.address-logged')
     this.change(moved)
   }
@@ -182,11 +191,13 @@ export class MembershipChanges {
     const servers = finishedServers(configuration)
     const goal = this.goalOf(servers, request)
     if (typeof goal === 'string') return { isDone: false, reason: goal }
+
     if (!areSame(goal, servers)) {
       const isPromotion = request.type === 'role' && request.role === 'voter'
       const refusal = this.change(isPromotion ? goal : withoutSecondVoter(goal, configuration.servers))
       return { isDone: false, reason: refusal === undefined ? 'the change has started' : 'another change is in progress' }
     }
+
     const applied = this.view.state.configuration?.configuration
     if (applied !== undefined && !isChanging(applied) && areSame(goal, applied.servers)) return { isDone: true }
     return { isDone: false, reason: this.unavailableReason() }
@@ -219,6 +230,7 @@ export class MembershipChanges {
     const { member, role, replaces, requester } = request
     const { id } = member
     const incarnation = requester?.incarnation ?? (id === core.id ? core.incarnation : peers.incarnationOf(id))
+
     const present = servers.find((server) => server.incarnation === incarnation)
     if (present !== undefined) {
       const others = servers.filter((server) => server.id !== replaces)
@@ -226,24 +238,29 @@ export class MembershipChanges {
       return takesVote && present.isPromotionDeferred === true ? withRole(others, { id, role: 'voter' }) : others
     }
     if (this.lists(incarnation)) return `member ${id} is being removed`
+
     const former = servers.find((server) => server.id === id)
     const isTaken = former !== undefined && peers.isReached(former.incarnation)
     const isRefused = requester !== undefined && !this.mayApply(id, requester, former !== undefined, isTaken)
     if (isRefused) throw new RemovedError(id)
     if (isTaken) return `another server with the id ${id} is already a member`
+
     if (incarnation === undefined || !peers.isReached(incarnation)) {
       peers.reach(member)
       return `member ${id} is not responding at ${member.host}:${member.port}: ${peers.reasonFor(id)}`
     }
+
     const missing = this.view.upgrades.missingRevisionOf(peers.hellos.capabilitiesOf(id, incarnation))
     if (missing !== undefined) {
       cover('membership-changes.older-release')
       return `member ${id} is running an older release: it needs one with ${missing}`
     }
+
     if (former !== undefined && peers.silenceOf(id) < this.options.electionTimeout)
       return `the former member ${id} may still be running`
     if (former !== undefined && requester !== undefined && this.options.rejoin === 'manual')
       return `member ${id} has lost its directory; call cluster.join(…) to let it rejoin`
+
     const replaced = former ?? servers.find((server) => server.id === replaces)
     const { host, port } = peers.addressOf(member)
     // A server that takes the place of another gets its role. A new voter starts as a learner whose promotion may have to wait.
@@ -254,9 +271,11 @@ export class MembershipChanges {
 
   private withPromotions(servers: readonly Server[]): readonly Server[] {
     const promoted = withPromotions(servers, ({ incarnation }) => this.view.peers.isReached(incarnation))
+
     const waiting = (some: readonly Server[]): number => some.filter((server) => server.isPromotionDeferred === true).length
     if (waiting(promoted) > 0) cover('membership-changes.learner-waits')
     if (waiting(servers) - waiting(promoted) > 1) cover('membership-changes.promoted-together')
+
     return promoted
   }
 
@@ -274,6 +293,7 @@ export class MembershipChanges {
   private isUnused(id: MemberId): boolean {
     const { servers, removedIds = [] } = this.view.core.configuration
     if (removedIds.includes(id) || servers.some((server) => server.id === id)) return false
+
     cover('membership-changes.joins-by-itself')
     return true
   }

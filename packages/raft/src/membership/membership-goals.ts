@@ -13,11 +13,13 @@ export function withRole(servers: readonly Server[], { id, role }: Omit<RoleRequ
     if (role === 'removed') return servers
     throw new ConfigurationError('id', id, `must be a member (${servers.map((server) => server.id).join(', ')})`)
   }
+
   const others = servers.filter((server) => server !== member)
   const { isPromotionDeferred: _, ...sound } = member
   const changed = role === 'removed' ? others : servers.map((server) => (server === member ? { ...sound, role } : server))
   if (!changed.some((server) => server.role === 'voter'))
     throw lastVoterError(id, others.length === 0 ? 'Add another member first' : 'Promote a learner first')
+
   return changed
 }
 
@@ -60,6 +62,7 @@ export function withoutMember(
 export function withPromotions(servers: readonly Server[], responds: (server: Server) => boolean): readonly Server[] {
   const ready = servers.filter((server) => server.isPromotionDeferred === true && responds(server))
   if (votersOf(servers).length + ready.length === 2) return servers
+
   return ready.reduce((all, { id }) => withRole(all, { id, role: 'voter' }), servers)
 }
 
@@ -72,6 +75,7 @@ export function withoutSecondVoter(goal: readonly Server[], present: readonly Se
   const voters = votersOf(goal)
   const added = voters.filter(({ id }) => id !== only?.id)
   if (other !== undefined || voters.length !== 2 || added.length !== 1) return goal
+
   return goal.map((server) => (server === added[0] ? { ...server, role: 'learner', isPromotionDeferred: true } : server))
 }
 

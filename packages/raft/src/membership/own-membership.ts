@@ -111,6 +111,7 @@ export class OwnMembership {
   configured({ index, configuration }: LoggedConfiguration): void {
     const { core } = this
     if (this.listedBy(configuration) === undefined) return
+
     // Index 0 tells the leader that the entry is known to be committed, so it need not look for it in its log.
     this.listedAt = index <= core.commitIndex ? { index: 0, term: 0 } : { index, term: core.term(index) }
   }
@@ -156,11 +157,14 @@ export class OwnMembership {
     const { core, listed, own } = this
     const { givenType, logger } = this.options
     if (this.hasComparedType || givenType === undefined || !this.hearsLeader) return
+
     // The role may still change while the member catches up, or while it is being promoted or demoted.
     const isCurrent = core.configurationIndex <= core.commitIndex && core.term(core.commitIndex) === core.currentTerm
     if (!isCurrent || listed === undefined || listed.targetRole !== undefined || listed.isPromotionDeferred === true) return
+
     this.hasComparedType = true
     if (listed.role === givenType) return
+
     const call = `cluster.${givenType === 'voter' ? 'promote' : 'demote'}(${own.id})`
     logger.warn(`this member is a ${listed.role}, so its type option ('${givenType}') has no effect; call ${call} to change it`)
   }
@@ -169,6 +173,7 @@ export class OwnMembership {
   private ask(servers: readonly Incarnation[]): void {
     if (servers.length === 0 || this.isAsking) return
     this.isAsking = true
+
     const { core, listedAt, options } = this
     const request = encodeMembershipRequest({
       type: 'join',
@@ -181,6 +186,7 @@ export class OwnMembership {
         ...(listedAt === undefined ? {} : { listedAt }),
       },
     })
+
     const asked = servers[options.context.random('standing').integer(servers.length)]!
     this.peers
       .requestOf(asked, ServerMessageType.membership, [request])
@@ -191,6 +197,7 @@ export class OwnMembership {
       .catch((error: unknown) => {
         this.reason = error instanceof Error ? error.message : String(error)
         if (!CopycatError.is(error, 'COPYCAT_REMOVED')) return
+
         cover('own-membership.removed')
         this.isRemoved = true
         this.refused(error)

@@ -33,6 +33,7 @@ export class SettingsChanges {
   /** Called when leadership is lost. Waiting changes fail with an unknown outcome: the next leader may still commit them. */
   stop(): void {
     this.isLeading = false
+
     const waiting = [...this.waiting.values()]
     this.waiting.clear()
     for (const settle of waiting)
@@ -67,12 +68,14 @@ export class SettingsChanges {
     const limits = Object.entries({ ...clients.get(client), ...changes }).filter(([, limit]) => limit !== null)
     if (limits.length === 0) clients.delete(client)
     else clients.set(client, Object.fromEntries(limits))
+
     if (clients.size > maxLimitedClients)
       throw new ConfigurationError(
         'client',
         client,
         `cannot be given limits: ${maxLimitedClients} clients already have their own, which is the maximum`,
       )
+
     return this.change({ limitedClients: [...clients] })
   }
 
@@ -89,11 +92,13 @@ export class SettingsChanges {
   private change(settings: Partial<ClusterSettings>): Promise<void> {
     return new Promise((resolve, reject) => {
       if (!this.isLeading) throw new NotLeaderError(undefined)
+
       this.driver.configure({ type: 'configure', settings }, (index) => {
         if (typeof index === 'string') {
           reject(new NotLeaderError(undefined))
           return
         }
+
         this.waiting.set(index, (error) => {
           if (error === undefined) resolve()
           else reject(error)

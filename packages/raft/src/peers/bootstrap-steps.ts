@@ -46,6 +46,7 @@ export class BootstrapSteps {
     const rule =
       `must be 'single' to start a new cluster with member ${memberId} only, at an address that other machines can reach. `
       + 'If this member already belongs to a cluster, add the other members to the members option instead'
+
     this.after(discoveryMillis, () => {
       const { refusal } = formerPeers
       if (refusal !== undefined) return this.ports.refused(refusal)
@@ -59,6 +60,7 @@ export class BootstrapSteps {
   begin(bootstrap: BootstrapRecord): void {
     if (this.isComplete || this.isStoring || this.timer !== undefined) return
     if (bootstrap.restoredAtIndex === undefined) return this.complete(bootstrap)
+
     this.after(restoreTime, () => {
       // Persist the restored cluster's start index before announcing it: after a crash, this server would compute another.
       this.isStoring = true
@@ -82,6 +84,7 @@ export class BootstrapSteps {
    */
   private complete(bootstrap: BootstrapRecord): void {
     if (this.isComplete) return
+
     this.isComplete = true
     this.ports.complete(bootstrap)
   }

@@ -53,6 +53,7 @@ export class ConnectionCounts {
       this.counts.set(server, left)
       return
     }
+
     this.counts.delete(server)
     this.ended(server)
   }

@@ -22,6 +22,7 @@ export function forwardToLeader(
     respond(encodeFailure(new NotLeaderError(undefined)))
     return
   }
+
   peers.forwarding.forward(peers.leader, type + forwardedOffset, parts).then(
     (response) => respond(answerOf(response)),
     (error: unknown) => {
@@ -30,6 +31,7 @@ export function forwardToLeader(
         respond(encodeFailure(error))
         return
       }
+
       cover('inbound.forwarded-in-vain')
       respond(encodeFailure(new NotLeaderError(undefined, { outcome: 'unknown', cause: error })))
     },

@@ -45,6 +45,7 @@ export class Forwarding {
         reject(new OverloadedError(`${this.quota.total.bytes} bytes are already on their way to the leader`))
         return
       }
+
       const forwarded: Forwarded = { to, reject }
       this.inFlight.add(forwarded)
       this.quota.add(1, length)
@@ -52,6 +53,7 @@ export class Forwarding {
         this.inFlight.delete(forwarded)
         this.quota.release(1, length)
       }
+
       this.peers.request(to, type, parts).then(
         (response) => {
           resolve(response)

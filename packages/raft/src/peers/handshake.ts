@@ -69,6 +69,7 @@ export function checkParties(hello: Hello, memberId: MemberId, expected: MemberI
         + `${serverVersions.min} to ${serverVersions.max}`,
     )
   }
+
   if (expected !== undefined && hello.memberId !== expected) {
     throw new WrongMemberError(`member ${hello.memberId} answers at the address of member ${expected}`)
   }
@@ -84,6 +85,7 @@ export function checkParties(hello: Hello, memberId: MemberId, expected: MemberI
 export function checkCluster(hello: Hello, { memberId, bootstrap: own }: Identity): void {
   const theirs = hello.bootstrap
   if (own === undefined || theirs === undefined || isOneCluster(own, theirs)) return
+
   const message =
     `member ${hello.memberId} belongs to cluster ${theirs.clusterId}, `
     + `but member ${memberId} belongs to cluster ${own.clusterId}`
@@ -170,9 +172,11 @@ export class Bootstrapper {
   /** The bootstrap record, once enough initial members have sent a hello. */
   get bootstrap(): BootstrapRecord | undefined {
     if (this.heard.size < this.needed) return undefined
+
     const members = this.members.map(({ id }) => ({ id, incarnation: this.heard.get(id) ?? '' }))
     const bootstrap = { ...bootstrapOf(members, this.backup), bootstrappedAt: Math.max(this.latestWall, this.wall) }
     if (this.backup === '') return bootstrap
+
     // In a restore, each initial member would compute a different start index. So only the member with the lowest id creates the
     // bootstrap record, and the others adopt it.
     if (bootstrap.members[0]!.id !== this.identity.memberId) return undefined
@@ -186,12 +190,14 @@ export class Bootstrapper {
   heardOf(hello: Hello): BootstrapRecord | undefined {
     this.heard.set(hello.memberId, hello.incarnation)
     this.latestWall = Math.max(this.latestWall, hello.wall)
+
     // The sender has bootstrapped the cluster already. Adopt its record, and add the incarnations that only this server knows.
     if (hello.bootstrap !== undefined)
       return bootstrapWith(
         hello.bootstrap,
         [...this.heard].map(([id, incarnation]) => ({ id, incarnation })),
       )
+
     return this.bootstrap
   }
 
@@ -210,6 +216,7 @@ export class Bootstrapper {
       throw new IdentityError(
         `member ${memberId} belongs to cluster ${theirs ?? 'without an id'}, but ${own} expects ${this.clusterId}`,
       )
+
     if (this.isJoining || bootstrap !== undefined) return
     if (initialMembers.join() !== this.initialMembers.join()) {
       const other = initialMembers.length === 0 ? 'only joins an existing cluster' : `lists ${initialMembers.join(', ')}`
@@ -218,6 +225,7 @@ export class Bootstrapper {
           + 'To bootstrap a cluster, all need the same list, and none may have the clusterId or join option',
       )
     }
+
     if (backup === this.backup) return
     throw new IdentityError(
       `member ${memberId} and member ${this.identity.memberId} cannot bootstrap a cluster: `
@@ -237,6 +245,7 @@ export class Bootstrapper {
     if (this.isJoining) return `member ${identity.memberId} is waiting to reach a member of the cluster it should join`
     if (missing.length === 0)
       return `member ${identity.memberId} has reached all initial members and is waiting for the bootstrap`
+
     const wanted = this.needed - this.heard.size
     const count = wanted < missing.length ? `${wanted} of ` : ''
     const members = missing.map((id) => `member ${id}`).join(', ')

@@ -124,6 +124,7 @@ export class HelloExchange {
   take(hello: Hello): BootstrapRecord | undefined {
     this.hellos.set(hello.memberId, hello)
     this.stops.delete(hello.memberId)
+
     return this.isBootstrapped ? undefined : this.bootstrapper.heardOf(hello)
   }
 
@@ -149,6 +150,7 @@ export class HelloExchange {
    */
   addressOf(known: Member): Member {
     if (known.id === this.own.id) return this.own
+
     const hello = this.hellos.get(known.id)
     if (hello === undefined) return known
     return { id: known.id, host: anyAddresses.has(hello.host) ? known.host : hello.host, port: hello.port }
@@ -157,6 +159,7 @@ export class HelloExchange {
   /** The capabilities that this incarnation of a member has announced, if it has sent a hello. */
   capabilitiesOf(id: MemberId, incarnation: Incarnation): Capabilities | undefined {
     if (incarnation === this.identity.incarnation) return this.capabilities
+
     const hello = this.hellos.get(id)
     return hello?.incarnation === incarnation ? hello.capabilities : undefined
   }

@@ -36,6 +36,7 @@ export class KnownAddresses {
    */
   failed(address: Address): boolean {
     this.failures.add(address)
+
     const hasAnother = this.addresses.some((known) => !this.failures.has(known))
     if (!hasAnother) this.failures.clear()
     return hasAnother
@@ -47,6 +48,7 @@ export class KnownAddresses {
    */
   learn(address: Address, isReached: boolean): void {
     if (this.addresses.some((known) => isSame(known, address))) return
+
     const [first, ...others] = this.addresses
     this.keep(isReached ? [first!, address, ...others] : [address, first!, ...others])
   }

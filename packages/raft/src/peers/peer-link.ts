@@ -101,6 +101,7 @@ export class PeerLink {
     this.wasHeard = this.dialing
     this.attempt?.abort()
     if (this.retry === undefined || this.stopped) return
+
     cover('peer-link.hurried')
     this.retry.cancel()
     this.retry = undefined
@@ -119,6 +120,7 @@ export class PeerLink {
   async probe(): Promise<boolean> {
     const { connection } = this
     if (connection === undefined) return false
+
     try {
       this.ports.helloReceived(decodeResponse(await this.sendHello(connection)))
       return true
@@ -141,6 +143,7 @@ export class PeerLink {
   /** Sends a message, or drops it if there is no connection. */
   send(type: number, parts: Parts): void {
     if (this.connection === undefined) cover('peer-link.sent-to-nobody')
+
     try {
       this.connection?.send(type, parts)
     } catch (error) {
@@ -148,6 +151,7 @@ export class PeerLink {
       // The entry was logged when the limits were larger. This member cannot receive it, but the leader must go on.
       this.options.logger.error(`a message to member ${this.member} was not sent`, error)
     }
+
     if (buggify('peer-link.closes') && buggify('peer-link.closes') && buggify('peer-link.closes')) this.connection?.close()
   }
 
@@ -155,14 +159,17 @@ export class PeerLink {
   request(type: number, parts: Parts): Promise<Uint8Array> {
     if (this.connection === undefined)
       return Promise.reject(new ClosedError(`there is no connection to member ${this.member}`, { outcome: 'not-applied' }))
+
     return this.connection.request(type, parts, { timeout: requestTimeout })
   }
 
   private dial(): void {
     if (this.dialing || this.stopped || this.connection !== undefined) return
+
     this.dialing = true
     this.wasHeard = false
     this.needsNewHello = false
+
     const address = this.addresses.next
     this.connect(address).then(
       (connection) => {
@@ -170,6 +177,7 @@ export class PeerLink {
         this.hasDialed = true
         this.failures = 0
         this.addresses.worked(address)
+
         if (this.stopped) {
           connection.close()
           return
@@ -178,6 +186,7 @@ export class PeerLink {
           this.retryLater()
           return
         }
+
         this.connection = connection
         connection.onClose(() => this.lost(connection))
         this.ports.opened()
@@ -187,12 +196,14 @@ export class PeerLink {
         this.dialing = false
         this.hasDialed = true
         if (this.stopped) return
+
         if (this.wasHeard) {
           cover('peer-link.heard-while-dialing')
           this.failures = 0
           this.dial()
           return
         }
+
         const hasAnother = this.addresses.failed(address)
         this.ports.failed(error)
         if (hasAnother) this.dial()
@@ -209,8 +220,10 @@ export class PeerLink {
     const connection = await transport.connect(address, options).finally(() => {
       this.attempt = undefined
     })
+
     this.handshaking = connection
     if (this.stopped) connection.close()
+
     try {
       const needed = maxRaftMessageBytes(this.options.maxEntrySize)
       if (connection.maxMessageBytes < needed) {
@@ -220,6 +233,7 @@ export class PeerLink {
             + `members whose maxEntrySize is ${this.options.maxEntrySize} need ${needed}`,
         )
       }
+
       this.ports.helloReceived(decodeResponse(await this.sendHello(connection)))
       return connection
     } catch (error) {
@@ -238,6 +252,7 @@ export class PeerLink {
     if (this.connection !== connection) return
     this.connection = undefined
     if (this.stopped) return
+
     cover('peer-link.lost')
     this.options.logger.debug(`the connection to member ${this.member} closed`)
     this.ports.closed()
@@ -246,9 +261,11 @@ export class PeerLink {
 
   private retryLater(): void {
     if (this.stopped) return
+
     const longest = backoffDelay(this.failures, minBackoff, maxBackoff)
     this.failures += 1
     const wait = longest * (0.5 + 0.5 * this.options.context.random('peer-link').float())
+
     this.retry = this.options.context.timer(this.options.context.monotonic() + wait, () => {
       this.retry = undefined
       this.dial()

@@ -83,6 +83,7 @@ export class Peers {
     this.options = options
     this.events = events
     this.listed = options.members.map((member) => ({ ...member, type: 'voter' }))
+
     this.formerPeers = new FormerPeers(options)
     this.bootstrapSteps = new BootstrapSteps(options, {
       store: (bootstrap, done) => events.store(bootstrap, done),
@@ -169,8 +170,10 @@ export class Peers {
   start(isOnNetwork: boolean): void {
     this.isRunning = true
     this.linkAll()
+
     const bootstrap = this.hellos.begin()
     if (bootstrap === undefined) return
+
     if (isOnNetwork) this.bootstrapSteps.beginSingleMember(bootstrap, this.formerPeers)
     else this.bootstrapSteps.begin(bootstrap)
   }
@@ -184,6 +187,7 @@ export class Peers {
   /** Called when the current configuration changes. */
   configured(configuration: Configuration, position: LogPosition): void {
     this.hellos.configured(configuration, position)
+
     // While a wiped member rejoins, its id is listed twice. Skip the old incarnation.
     const servers = configuration.servers.filter(
       (server) =>
@@ -194,6 +198,7 @@ export class Peers {
       const { host, port } = isReachable(server) ? server : (this.options.members.find((each) => each.id === server.id) ?? server)
       return { id: server.id, host, port, type: server.role }
     })
+
     this.linkAll()
   }
 
@@ -280,6 +285,7 @@ export class Peers {
   requestLeader(type: number, parts: Parts): Promise<Uint8Array> {
     const { leader } = this
     if (leader === undefined || !this.isConnected(leader)) return Promise.reject(new NotLeaderError(leader))
+
     return this.request(leader, type, parts)
   }
 
@@ -290,11 +296,13 @@ export class Peers {
       this.warnOfRejection(connection, reason.message)
       respond(encodeFailure(reason))
     }
+
     try {
       const hello = decodeHello(bytes)
       this.check(hello, undefined)
       this.checkIsAlone(hello)
       if (!this.hellos.isOtherProcess(hello) || !this.isReached(hello.incarnation)) return this.admit(connection, hello, respond)
+
       this.checkIsNoClone(hello)
         .then(() => this.admit(connection, hello, respond))
         .catch(reject)
@@ -345,6 +353,7 @@ export class Peers {
   /** Opens a stream to every wanted member, and stops dialing those that are no longer wanted. */
   private linkAll(): void {
     if (!this.isRunning) return
+
     for (const member of this.wanted) this.link(member)
     for (const [id, link] of this.links) if (!link.isOpen && !this.isWanted(id)) this.unlink(id)
   }
@@ -385,6 +394,7 @@ export class Peers {
       known.learn({ host, port })
       return
     }
+
     let incarnation: Incarnation = ''
     // Even a stored list counts here: if all members have just moved, the configuration still has their old addresses.
     const configured = this.options.members.find((member) => member.id === id) ?? { host, port }
@@ -400,6 +410,7 @@ export class Peers {
               outcome: 'not-applied',
             },
           )
+
         this.take(hello)
         this.linkTo.delete(incarnation)
         incarnation = hello.incarnation
@@ -410,6 +421,7 @@ export class Peers {
         this.refusals.delete(id)
         this.foreign.delete(id)
         this.withOtherSecret.delete(id)
+
         this.connections.opened(incarnation)
         this.events.connected(incarnation)
       },
@@ -419,6 +431,7 @@ export class Peers {
       },
       failed: (error) => this.failed(id, error),
     })
+
     link.learn({ host, port })
     this.links.set(id, link)
     link.start()
@@ -427,9 +440,11 @@ export class Peers {
   private unlink(id: MemberId): void {
     const link = this.links.get(id)
     const isOpen = this.isConnected(id)
+
     link?.stop()
     this.links.delete(id)
     this.withOtherSecret.delete(id)
+
     for (const [incarnation, other] of this.linkTo) {
       if (other !== link) continue
       this.linkTo.delete(incarnation)
@@ -463,6 +478,7 @@ export class Peers {
   private checkIsAlone({ memberId, incarnation, host, port }: Hello): void {
     const present = this.incarnationOf(memberId)
     if (present === undefined || present === incarnation || !this.isReached(present)) return
+
     if (this.hellos.isListed(incarnation)) this.unlink(memberId)
     else
       throw new WrongMemberError(
@@ -479,6 +495,7 @@ export class Peers {
   private async checkIsNoClone(hello: Hello): Promise<void> {
     const { memberId } = hello
     if (!(await this.linkTo.get(hello.incarnation)!.probe()) || !this.hellos.isOtherProcess(hello)) return
+
     cover('peers.clone-rejected')
     throw new WrongMemberError(
       `member ${memberId} is already running at ${this.whereIs(memberId)}, and a second process has a copy of its data `
@@ -500,6 +517,7 @@ export class Peers {
   private admit(connection: Connection, hello: Hello, respond: Respond): void {
     // In the last two cases, the sender is admitted when it dials again.
     if (!connection.isOpen || !this.isStored(hello) || this.mayBeClone(hello)) return connection.close()
+
     respond(encodeOk(this.hellos.hello(hello.memberId)))
     this.connections.inboundOpened(connection, hello.incarnation)
     this.take(hello, connection)
@@ -521,6 +539,7 @@ export class Peers {
     const unmetMembers = this.hellos.unknownInitialMembers(hello)
     if (unmetMembers.length === 0) return true
     if (!this.isRunning) return false
+
     this.events.met(unmetMembers).then(
       (stored) => {
         this.hellos.bootstrapped(stored)
@@ -528,12 +547,14 @@ export class Peers {
       },
       (error: unknown) => this.options.logger.warn(`member ${hello.memberId} cannot be admitted yet`, error),
     )
+
     return !unmetMembers.some(({ id }) => id === hello.memberId)
   }
 
   private take(hello: Hello, inbound?: Connection): void {
     // Only one process may speak for an incarnation.
     if (this.hellos.isOtherProcess(hello)) this.connections.closeInbound(hello.incarnation, inbound)
+
     const bootstrap = this.hellos.take(hello)
     const known = this.wanted.find(({ id }) => id === hello.memberId) ?? {
       id: hello.memberId,
@@ -542,6 +563,7 @@ export class Peers {
     }
     const member = this.addressOf(known)
     if (isReachable(member) && this.isRunning) this.link(member)
+
     if (bootstrap === undefined || !this.isRunning) return
     if (hello.bootstrap === undefined) this.bootstrapSteps.begin(bootstrap)
     else this.bootstrapSteps.adopt(bootstrap)
@@ -550,6 +572,7 @@ export class Peers {
   private complete(bootstrap: BootstrapRecord): void {
     this.hellos.bootstrapped(bootstrap)
     this.events.bootstrapped(bootstrap)
+
     // If all members are connected, each bootstraps by itself. Otherwise, and in a restore, some need this server's record.
     if (bootstrap.restoredAtIndex !== undefined || bootstrap.members.some(({ incarnation }) => incarnation === ''))
       for (const link of this.links.values()) link.resendHello()
@@ -560,9 +583,11 @@ export class Peers {
     this.noteOtherCluster(id, error)
     if (CopycatError.is(error, 'COPYCAT_TRANSPORT_AUTHENTICATION')) this.noteOtherSecret(id)
     else this.withOtherSecret.delete(id)
+
     if (CopycatError.is(error, 'COPYCAT_IDENTITY') || CopycatError.is(error, 'COPYCAT_FORBIDDEN')) this.refused(id, error)
     // The options of the transport are wrong, so no retry and no other member can help.
     if (CopycatError.is(error, 'COPYCAT_CONFIGURATION')) this.events.refused(error)
+
     if (!this.isWanted(id)) this.unlink(id)
   }
 
@@ -584,6 +609,7 @@ export class Peers {
     const member = this.wanted.find((each) => each.id === id)
     const alarm = member === undefined || !this.hellos.isBootstrapped ? undefined : otherClusterAlarm(member, error)
     if (alarm === undefined) return void this.foreign.delete(id)
+
     if (this.foreign.get(id)?.code !== alarm.code) this.options.logger.warn(alarm.message)
     this.foreign.set(id, alarm)
   }
@@ -598,6 +624,7 @@ export class Peers {
     if (!this.listed.some((member) => member.id === id)) return
     // The real initial member with this id is known. So the refusal comes from another server that uses the same id.
     if (this.hellos.isInitialMember(id)) return
+
     this.refusals.set(id, error)
     // A single member that refuses this server may itself be misconfigured. If a majority refuses, this server is at fault.
     if (2 * this.refusals.size > this.listed.length) {
@@ -615,6 +642,7 @@ export class Peers {
 function otherClusterAlarm({ id, host, port }: Member, error: unknown): Alarm | undefined {
   const key = `cluster of ${id}`
   if (!CopycatError.is(error, 'COPYCAT_IDENTITY') && !CopycatError.is(error, 'COPYCAT_SPLIT_BRAIN')) return undefined
+
   const message =
     `${host}:${port} is listed as a member, but answers for another cluster (${error.message}). `
     + 'The two share no data or locks. Correct the member list, or decide which cluster to keep and stop the other'

@@ -29,6 +29,7 @@ export interface QuotaPorts {
 
 export function createQuotas(dependencies: FeatureDependencies, { snapshotter, transferTo, counted }: QuotaPorts): QuotasFeature {
   const { core, driver, log, state, storage, peers, options } = dependencies
+
   const memory: MemoryQuota = new MemoryQuota(state, snapshotter, options, {
     smallest: () => peers.hellos.smallestMemory,
     isLeader: () => alarms.isDeciding,
@@ -37,9 +38,11 @@ export function createQuotas(dependencies: FeatureDependencies, { snapshotter, t
       counted()
     },
   })
+
   const disk = new DiskWatch({ storage, log, core, peers, snapshotter, memory, transferTo }, options)
   const { spaceQuota, reports } = disk
   const alarms: LoggedAlarms = new LoggedAlarms(state, driver.openBlock, memory, spaceQuota)
+
   return {
     disk,
     memory,

@@ -63,6 +63,7 @@ export class DiskSpaceReports {
     const spare = this.spareToReport(current)
     const isDue =
       (current.pressure !== 'none' || spare < ampleBytes) && this.context.monotonic() >= this.reportedAt + reportInterval
+
     if (current.pressure !== this.reported || Math.abs(spare - this.reportedSpare) >= reportStep || isDue) this.report(current)
   }
 
@@ -79,6 +80,7 @@ export class DiskSpaceReports {
     const report = decodeDiskReport(bytes)
     if (report === undefined || (report.pressure === 'none' && spareOf(report) === ampleBytes)) this.reports.delete(from)
     else this.reports.set(from, { ...report, at: this.context.monotonic() })
+
     if (this.core.role === 'leader') this.check()
   }
 
@@ -86,6 +88,7 @@ export class DiskSpaceReports {
   get ofMajority(): DiskPressure {
     const own = this.storage.pressure
     if (own === 'none' && this.reports.size === 0) return own
+
     const { configuration, id } = this.core
     const others = configuration.servers.filter((server) => server.role === 'voter' && server.id !== id)
     return pressureOfMajority(
@@ -98,6 +101,7 @@ export class DiskSpaceReports {
   get betterLeader(): MemberId | undefined {
     const { configuration, id, role } = this.core
     if (role !== 'leader' || this.storage.pressure === 'none') return undefined
+
     const voters = configuration.servers.filter((server) => server.role === 'voter')
     const withSpace = voters.filter(
       (server) => server.id !== id && this.peers.isConnected(server.id) && this.pressureOf(server.incarnation) === 'none',
@@ -109,6 +113,7 @@ export class DiskSpaceReports {
   get ofCluster(): DiskPressure {
     const { core } = this
     if (core.role === 'leader') return this.ofMajority
+
     const leader = core.configuration.servers.find(({ id }) => id === core.leader)
     return leader === undefined ? 'none' : (this.reportOf(leader.incarnation)?.pressure ?? 'none')
   }
@@ -133,6 +138,7 @@ export class DiskSpaceReports {
   private diskOf(follower: Incarnation): Disk | undefined {
     const report = this.reportOf(follower)
     if (report?.pressure !== 'none' || report.lastIndex >= this.log.lastIndex) return report
+
     const { freeBytes } = report
     const neededBytes = report.neededBytes + 2 * (this.log.bytesFrom(report.lastIndex + 1) + this.storage.disk.unwrittenBytes)
     return { pressure: freeBytes >= neededBytes ? 'none' : 'low-space', freeBytes, neededBytes }
@@ -141,6 +147,7 @@ export class DiskSpaceReports {
   private reportOf(incarnation: Incarnation): DiskReport | undefined {
     const report = this.reports.get(incarnation)
     if (report === undefined || this.context.monotonic() - report.at <= reportValidity) return report
+
     this.reports.delete(incarnation)
     return undefined
   }
@@ -162,6 +169,7 @@ export class DiskSpaceReports {
     this.reported = pressure
     this.reportedAt = this.context.monotonic()
     if (pressure !== 'none') cover('disk-space-reports.sent')
+
     const { id, role, leader, configuration } = this.core
     const bytes = encodeDiskReport({ ...disk, lastIndex: this.log.lastIndex })
     const listeners = role === 'leader' ? configuration.servers.map((server) => server.id) : leader === undefined ? [] : [leader]
@@ -190,6 +198,7 @@ export function pressureOfMajority(own: DiskPressure, others: readonly (DiskPres
   const isReachable = 1 + others.filter((pressure) => pressure !== undefined).length >= majority
   if (!isReachable) return own
   if (others.filter((pressure) => pressure === 'none').length >= majority) return 'none'
+
   const bestFirst = [own, ...others]
     .map((pressure) => (pressure === undefined ? -1 : pressureLevels.indexOf(pressure)))
     .sort((a, b) => b - a)

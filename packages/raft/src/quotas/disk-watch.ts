@@ -73,6 +73,7 @@ export class DiskWatch {
   start(): void {
     this.parts.storage.onMeasured(() => {
       if (this.isStopped) return
+
       this.checkDeletions()
       this.check()
       this.considerTransfer()
@@ -88,6 +89,7 @@ export class DiskWatch {
     const { storage, snapshotter } = this.parts
     const { disk } = storage
     this.reports.check(disk)
+
     if (disk.pressure === 'full') snapshotter.expedite()
     snapshotter.setSpacePressure(disk.pressure !== 'none', disk.isTight)
   }
@@ -97,6 +99,7 @@ export class DiskWatch {
     const { memory, snapshotter } = this.parts
     const bytes = memory.usedBytes
     const hasShrunk = bytes < (1 - deletedPart) * this.memoryPeak
+
     if (hasShrunk) snapshotter.expedite()
     if (hasShrunk || bytes > this.memoryPeak) this.memoryPeak = bytes
   }
@@ -109,9 +112,11 @@ export class DiskWatch {
       this.betterLeaderSince = undefined
       return
     }
+
     this.betterLeaderSince ??= now
     const interval = this.parts.storage.pressure === 'full' ? urgentTransferInterval : transferInterval
     if (now < this.betterLeaderSince + transferDelay || now < this.lastTransferAt + interval) return
+
     this.lastTransferAt = now
     logger.warn(`this leader's disk is nearly full: transferring leadership to member ${betterLeader}`)
     this.parts.transferTo(betterLeader).catch((error: unknown) => logger.info('leadership was not transferred', error))

@@ -24,8 +24,10 @@ export class LimitsWarning {
   check(limits: ClusterLimits, isCurrent: boolean): void {
     if (limits === this.compared || !isCurrent) return
     this.compared = limits
+
     const different = clusterLimitNames.filter((name) => (this.given[name] ?? limits[name]) !== limits[name])
     if (different.length === 0) return
+
     const list = different.map((name) => `${name} is ${limits[name]}, not ${this.given[name]}`).join('; ')
     this.logger.warn(
       `the cluster's limits differ from this member's options: ${list}; to change them, call cluster.setLimits on the leader`,

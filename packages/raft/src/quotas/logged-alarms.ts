@@ -43,9 +43,11 @@ export class LoggedAlarms {
   get status(): MemoryStatus | undefined {
     const { memory, current } = this
     if (!memory.isLimited) return undefined
+
     const resources = [...new Set([...this.accountsOverQuota, ...memory.sizes.large])]
       .map(({ id, path, sizeBytes }) => ({ path, sizeBytes, isOverQuota: isOverQuota(current, id) }))
       .sort((a, b) => b.sizeBytes - a.sizeBytes)
+
     const { usedBytes, quotaBytes, smallestMember } = memory
     return { usedBytes, quotaBytes, smallestMember, isOverQuota: isOverQuota(current), resources }
   }
@@ -66,14 +68,17 @@ export class LoggedAlarms {
   update(): void {
     const { decided: before, memory } = this
     if (before === undefined) return
+
     const isDiskFull = this.disks.isShort
     // A memory measurement from before this leadership may miss most of the state, as after a restart. It would wrongly clear all
     // alarms.
     const alarms = memory.sizes.isCountOfLeader ? memory.sizes.evaluate(before, memory, isDiskFull) : { ...before, isDiskFull }
     if (areEqual(alarms, before) && !this.isEntryLost) return
+
     if (alarms.resources.size > before.resources.size) cover('logged-alarms.resource-over-quota')
     this.decided = alarms
     this.isEntryLost = false
+
     this.openBlock.add('control', encodeControlRecord({ kind: 'alarms', alarms }), 1, (index) => {
       if (index === undefined && this.decided === alarms) this.isEntryLost = true
     })
@@ -86,17 +91,20 @@ export class LoggedAlarms {
     const diskShortage = this.disks.shortage
     const isReaderLimited = onlyReads && this.memory.isShort
     if (!isMemoryFull && resources.size === 0 && diskShortage === undefined && !isReaderLimited) return undefined
+
     // Creating an error costs much more than checking a command, so the commands of a frame share their errors.
     const errors = new Map<number | undefined, QuotaError>()
     const refuse = (resource: number | undefined, describe: () => string): QuotaError => {
       if (!errors.has(resource)) errors.set(resource, new QuotaError(describe()))
       return errors.get(resource)!
     }
+
     return (growth: QuotaTarget) => {
       const { memory } = this
       const { resource, mayUseReserve } = growth
       if (resource !== undefined && resources.has(resource) && !memory.sizes.hasOwnReserve({ resource, mayUseReserve }, memory))
         return refuse(resource, () => this.describeResource(this.state.memory.account(resource)!))
+
       const isRefused =
         ((isMemoryFull || diskShortage !== undefined) && !memory.sizes.hasCommonReserve(growth, memory))
         || (isReaderLimited && !memory.sizes.hasReaderReserve(growth, memory))
@@ -111,6 +119,7 @@ export class LoggedAlarms {
       .slice(0, maxReportedResources)
       .map((account) => ({ code, key: `resource ${account.id} is over quota`, message: this.describeResource(account) }))
     if (!isMemoryFull && !this.memory.isShort) return ofResources
+
     const key = isMemoryFull ? 'memory is full' : 'memory is running low'
     return [...ofResources, { code, key, message: this.describeMemory(), refusesWrites: isMemoryFull }]
   }
@@ -128,6 +137,7 @@ export class LoggedAlarms {
       const share = `rate limiters share a tenth of the quota of ${bytesText(this.memory.quotaBytes)}`
       return `'${path}' has stopped growing at ${bytesText(sizeBytes)}, because ${share}; for more keys, ${this.describeRaise()}`
     }
+
     const [subject, remedy] =
       path === '' ? ['the table of resources', 'delete resources'] : [`'${path}'`, 'delete something from it']
     return (

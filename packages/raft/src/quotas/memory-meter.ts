@@ -104,11 +104,13 @@ export class MemoryMeter {
     const { context } = this.options
     context.nextTurn(() => {
       if (this.running !== count) return
+
       const slice = new TimeSlice(context, maxSliceMillis)
       slice.begin()
       const bytes = this.countFor(count.steps, slice)
       slice.measure()
       count.millis += slice.usedMillis
+
       if (bytes === undefined) this.continueLater(count)
       else this.finish(count, bytes)
     })
@@ -139,10 +141,12 @@ export class MemoryMeter {
     this.captured = this.snapshotter.isWriting
       ? { most: Math.max(most, this.stateBytes), deleted: deleted + Math.max(0, this.stateBytes - bytes) }
       : undefined
+
     this.stateBytes = bytes
     this.countedThrough = through
     this.cooldownUntil = this.options.context.monotonic() + cooldownFactor * millis
     this.running = undefined
+
     this.snapshotter.counted(bytes)
     this.counted()
   }

@@ -80,6 +80,7 @@ export class MemoryQuota implements MemoryUsage {
    */
   allowsMore(loggedBytes: number): boolean {
     if (this.meter.uncountedBytes + loggedBytes <= this.maxUncountedBytes || !this.isLimited) return true
+
     // Queries can load passivated resources without a log entry, so `applied` may not have started a measurement.
     this.countIf(false)
     return false
@@ -120,6 +121,7 @@ export class MemoryQuota implements MemoryUsage {
   private countIf(isWanted: boolean): void {
     if (this.isStopped || this.state.isInstalling || !this.isLimited || this.meter.isCounting) return
     if (!isWanted && this.meter.uncountedBytes <= this.maxUncountedBytes / 2) return
+
     this.sizeCount = this.sizes.beginCount(this.quotaBytes, this.state.control.alarms, this.ports.isLeader())
     this.meter.count(this.isShort, this.sizeCount.visit)
   }

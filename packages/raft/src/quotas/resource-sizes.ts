@@ -97,11 +97,13 @@ export class ResourceSizes {
     const large: MemoryAccount[] = []
     const evicting: MemoryAccount[] = []
     const levels = new Map<number, number>()
+
     return {
       visit: (account, bytes) => {
         // Whether memory is low is known only when a measurement ends. So the next one updates `markBytes`, which saves a pass.
         if (!wasShort) account.markBytes = wasLeader ? account.sizeBytes : bytes
         account.sizeBytes = bytes
+
         if (bytes >= thresholds.minGrowth * quotaBytes) large.push(account)
         if (account.evictsOverQuota === true) evicting.push(account)
         if (applied.resources.has(account.id))
@@ -111,6 +113,7 @@ export class ResourceSizes {
         this.large = large
         this.evicting = evicting
         this.levels = levels
+
         this.totalLevel = applied.isMemoryFull || applied.isDiskFull ? (this.totalLevel ?? usedBytes) : undefined
         this.last = { wasShort: usedBytes >= thresholds.short * quotaBytes, wasLeader: isLeader }
       },
@@ -124,13 +127,16 @@ export class ResourceSizes {
   evaluate(before: QuotaAlarms, { usedBytes, quotaBytes }: MemoryUsage, isDiskFull: boolean): QuotaAlarms {
     const resources = this.beyondEvictingShare(before, quotaBytes)
     if (usedBytes < thresholds.short * quotaBytes) return { isMemoryFull: false, isDiskFull, resources }
+
     for (const id of before.resources) {
       const account = this.accountOf(id)
       if (account !== undefined && account.sizeBytes >= (this.levels.get(id) ?? 0) / 2) resources.add(id)
     }
+
     const maxGrowth = Math.max(thresholds.full * quotaBytes - usedBytes, thresholds.minGrowth * quotaBytes)
     for (const { id, sizeBytes, markBytes } of this.large)
       if (sizeBytes - markBytes > maxGrowth && this.accountOf(id) !== undefined) resources.add(id)
+
     const isMemoryFull = usedBytes >= (before.isMemoryFull ? thresholds.recovered : thresholds.full) * quotaBytes
     return { isMemoryFull, isDiskFull, resources }
   }
@@ -158,6 +164,7 @@ export class ResourceSizes {
   private beyondEvictingShare(before: QuotaAlarms, quotaBytes: number): Set<number> {
     const accounts = this.evicting.filter(({ id }) => this.accountOf(id) !== undefined)
     const totalBytes = accounts.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
+
     const beyond = accounts.filter(({ id, sizeBytes }) => {
       const scale = before.resources.has(id) ? evictingHysteresis * quotaBytes : quotaBytes
       const shareBytes = thresholds.evictingShare * scale
@@ -165,6 +172,7 @@ export class ResourceSizes {
         totalBytes > thresholds.maxEvictingShare * scale || (totalBytes > shareBytes && sizeBytes > shareBytes / accounts.length)
       )
     })
+
     return new Set(beyond.map(({ id }) => id))
   }
 }

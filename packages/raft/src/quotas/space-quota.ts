@@ -27,6 +27,7 @@ export class SpaceQuota {
    */
   checkReserve(): void {
     if (this.reports.ofMajority !== 'full') return
+
     cover('space-quota.reserve-runs-low')
     throw new OverloadedError(
       `${describeDisks(this.reports.lacking)}; commands will be accepted again once a snapshot has freed up log space`,
@@ -36,6 +37,7 @@ export class SpaceQuota {
   /** Why commands that can grow the state are refused, or undefined if they are accepted. */
   get shortage(): string | undefined {
     if (!this.isShort) return undefined
+
     cover('space-quota.disk-is-short')
     return `${describeDisks(this.reports.lacking)}: delete something, or add disk space`
   }
@@ -52,6 +54,7 @@ export class SpaceQuota {
   private get majorityShortage(): string | undefined {
     const { ofCluster, lacking } = this.reports
     if (ofCluster === 'none') return undefined
+
     const refused =
       ofCluster === 'low-space' ? 'commands that could grow the state are rejected' : 'all commands are rejected for now'
     return `${describeDisks(lacking)}, so ${refused}: delete something, or add disk space`
@@ -68,9 +71,11 @@ export class SpaceQuota {
 /** Describes the disks that are low on space, with the free and the needed bytes of each. */
 export function describeDisks(disks: readonly MemberDisk[]): string {
   if (disks.length === 0) return 'the disks of a majority are nearly full'
+
   const ids = disks.map(({ id }) => id)
   const last = ids.pop()
   const subject = ids.length === 0 ? `the disk of member ${last} is` : `the disks of members ${ids.join(', ')} and ${last} are`
+
   const sizes = disks.map(({ freeBytes, neededBytes }) =>
     freeBytes < neededBytes
       ? `${bytesText(freeBytes)} free, ${bytesText(neededBytes)} needed`

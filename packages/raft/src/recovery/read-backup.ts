@@ -25,10 +25,12 @@ export interface BackupContents {
 export async function readBackup(options: Pick<RecoverOptions, 'file' | 'stateMachine' | 'context'>): Promise<BackupContents> {
   checkOptions(options, { file: true, stateMachine: true, context: true }, 'readBackup(options)')
   const { file, stateMachine, context = new SystemContext() } = options
+
   const backup = await new Storage({ level: 'MEMORY' }).openBackup(file, context)
   try {
     const state = new ReplicatedState(runtimeOf(stateMachine, silentLogger), { memberId: 1, context, logger: silentLogger })
     state.install(await readChunks(backup))
+
     const { lastApplied: index, lastTime: time, clockOffset, sessions } = state
     return { index, time, timeOfDay: time + clockOffset.millis, sessions: sessions.size, size: backup.size }
   } finally {

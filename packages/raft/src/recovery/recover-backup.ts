@@ -77,24 +77,30 @@ export async function recoverBackup(options: RecoverOptions): Promise<BackupStat
   checkOptions(options, optionRules, 'recoverBackup(options)')
   const { directory, memberId, file, context = new SystemContext(), ignoreHashesBefore } = options
   if (ignoreHashesBefore !== undefined) checkDate('ignoreHashesBefore', ignoreHashesBefore)
+
   const logger = loggerOf(options.logger ?? warningLogger(), `member ${memberId}`)
   const { fileSystem, repairs } = await salvageDirectory(directory, context)
   const member = await new Storage({ directory, fileSystem }).open({ memberId, context, logger })
   for (const repair of repairs) logger.warn(repair)
+
   try {
     if (member.identity.bootstrap === undefined)
       throw new ConfigurationError('directory', directory, 'must be the directory of a member that has taken part in a cluster')
+
     const log = await member.openLog()
     if (log.lastIndex === 0)
       throw new ConfigurationError('directory', directory, 'must be the directory of a member with entries')
     warnOfMissingEntries(member.acknowledged, log, logger)
+
     const runtime = runtimeOf(options.stateMachine, logger)
     const state = new ReplicatedState(runtime, { memberId, context, logger, ignoreHashesBefore }, log.lastIndex)
     await loadNewestSnapshot(state, member.snapshots.stored, log, logger)
     await applyAll(state, log)
+
     const writer = await member.snapshots.create({ index: log.lastIndex, term: log.lastTerm })
     for (const chunk of state.snapshot()) writer.append(chunk)
     const snapshot = await writer.publish()
+
     // The member's storage is read-only and would keep the file in memory, so another storage writes the backup.
     await new Storage({ level: 'MEMORY' }).writeBackup(snapshot, file)
     return { index: snapshot.index, size: snapshot.size }
@@ -109,6 +115,7 @@ function warnOfMissingEntries(acknowledged: readonly LogPosition[], { lastIndex,
     .filter(({ term, index }) => term > lastTerm || (term === lastTerm && index > lastIndex))
     .sort((a, b) => (a.term === b.term ? b.index - a.index : b.term - a.term))
   if (newest === undefined) return
+
   logger.warn(
     `the log ends with entry ${lastIndex} of term ${lastTerm}, but a member once had entry ${newest.index} of term `
       + `${newest.term}. The backup lacks the writes in between`,
@@ -122,6 +129,7 @@ export function runtimeOf(stateMachine: StateMachine | StateMachineRuntime, logg
     const rule = 'must be a StateMachine or, for replicas, `new ResourceManager(resources)`'
     throw new ConfigurationError('stateMachine', stateMachine, rule)
   }
+
   return new StateMachineExecutor(stateMachine, {
     onTimerError: (error) => logger.error('a state machine timer failed', error),
   })

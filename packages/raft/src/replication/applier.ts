@@ -60,6 +60,7 @@ export class Applier {
   applyLater(through: LogIndex): void {
     this.target = Math.max(this.target, through)
     if (this.busy) return
+
     this.busy = true
     this.context.nextTurn(() => this.resume())
   }
@@ -84,6 +85,7 @@ export class Applier {
     state.turn.begin()
     const before = state.lastApplied
     this.busy = true
+
     // `busy` must stay true if and only if this run schedules a continuation. Otherwise two runs could overlap.
     let goesOnLater = false
     try {
@@ -98,6 +100,7 @@ export class Applier {
           }
           this.applyBlocks(blocks)
         }
+
         if (this.isTurnOver()) {
           cover('applier.turn-is-over')
           goesOnLater = true
@@ -110,6 +113,7 @@ export class Applier {
       this.fail(error)
       return
     }
+
     if (state.lastApplied > before) this.events.applied(state.lastApplied)
   }
 
@@ -138,6 +142,7 @@ export class Applier {
     const { state } = this
     const { lastApplied } = state
     const read = this.log.read(lastApplied + 1, buggify('applier.one-block') ? 1 : maxReadBytes, this.reachable)
+
     this.diskReads.watch(read).then(
       (blocks) => {
         if (this.stopped) return
@@ -146,6 +151,7 @@ export class Applier {
           this.resume()
           return
         }
+
         const before = state.lastApplied
         state.turn.begin()
         try {
@@ -154,6 +160,7 @@ export class Applier {
           this.fail(error)
           return
         }
+
         if (state.lastApplied > before) this.events.applied(state.lastApplied)
         // If this turn has used up its time, continue in the next one.
         if (this.isTurnOver()) this.context.nextTurn(() => this.resume())
@@ -169,6 +176,7 @@ export class Applier {
 
   private fail(error: unknown): void {
     if (this.stopped) return
+
     this.stopped = true
     this.events.failed(error instanceof Error ? error : new Error(String(error)))
   }
@@ -180,6 +188,7 @@ export class Applier {
         this.open = block
         return this.events.largeCommandIsNext()
       }
+
       const isWhole = this.state.apply(block) === block.firstIndex + block.count - 1
       this.open = isWhole ? undefined : block
       if (!isWhole || this.state.turn.isOver) return
@@ -191,6 +200,7 @@ function hasLargeCommand({ kind, body }: Block): boolean {
   if (kind !== 'commands') return false
   if (buggify('applier.large-command')) return true
   if (body.length < largeCommandBytes) return false
+
   const view = new DataView(body.buffer, body.byteOffset, body.length)
   for (let at = 0; at < body.length; at = recordEnd(view, at)) if (recordEnd(view, at) - at >= largeCommandBytes) return true
   return false

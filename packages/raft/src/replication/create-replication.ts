@@ -50,6 +50,7 @@ export function createReplication(
     ...(state.configuration === undefined ? [] : [state.configuration]),
     ...loggedConfigurations(log, state.lastApplied),
   ] as const
+
   const core = createCore(options, recovered, configurations)
   const metrics = new MetricsRecorder(core, context, bootstrap.clusterId)
   const driver = new Driver(core, log, peers, options, node)
@@ -59,14 +60,17 @@ export function createReplication(
     ...options,
     applyingMillis: () => state.turn.totalMillis,
   })
+
   const trimCache = (): void => {
     // The block of the last applied entry stays, so that the log still knows its time if all later ones are truncated.
     let neededFrom = state.lastApplied
     if (core.role === 'leader')
       for (const { incarnation } of core.configuration.servers)
         if (peers.isReached(incarnation)) neededFrom = Math.min(neededFrom, core.matchIndex(incarnation) + 1)
+
     log.evictBefore(neededFrom)
   }
+
   return {
     core,
     driver,

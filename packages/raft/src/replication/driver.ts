@@ -182,6 +182,7 @@ export class Driver {
   /** Called when the term and vote of the effect are durable. Sends the votes that waited, since they need no entries on disk. */
   promised({ id }: PersistEffect): void {
     this.promisedId = id
+
     const waiting = this.afterPersist.get(id) ?? []
     this.afterPersist.delete(id)
     for (const effect of waiting) this.send(effect)
@@ -195,6 +196,7 @@ export class Driver {
       if (message.term >= this.core.currentTerm) this.sendNow(to, message)
       else cover('driver.answer-of-an-older-term')
     }
+
     this.step({ type: 'persisted', id: effect.id, epoch: effect.epoch })
   }
 
@@ -209,6 +211,7 @@ export class Driver {
       answer(step, 'not-leader')
       return
     }
+
     this.steps.push(step)
     if (!this.running) this.drive()
   }
@@ -224,10 +227,12 @@ export class Driver {
       this.fail(error instanceof Error ? error : new InvariantError(String(error)))
     } finally {
       for (const step of this.stopped ? this.steps : []) answer(step, 'not-leader')
+
       // `length = 0` would free the array's backing store, and the next step would allocate it again.
       while (this.steps.length > 0) this.steps.pop()
       this.running = false
     }
+
     if (this.stopped) return
     this.armTimer()
     this.handlers.settled()
@@ -240,18 +245,22 @@ export class Driver {
       answer(step, refusal)
       return
     }
+
     const placedAt = this.core.lastIndex + 1
     const effects = this.core.step(step.input, this.context.monotonic())
     for (const effect of effects) if (effect.type === 'persist') this.persist(effect, step)
     answer(step, placedAt)
+
     for (const effect of effects) {
       if (effect.type === 'send' && !isCommitNotification(effect.message)) this.send(effect)
       else if (effect.type === 'replicate') this.replicate(effect)
     }
+
     // A leader that steps down must fail its waiting requests before anything is applied. The entries at their indexes may now
     // be those of another leader.
     for (const effect of effects) if (effect.type === 'role') this.handlers.roleChanged(effect)
     for (const effect of effects) this.settle(effect, step)
+
     // Messages are flushed at the end of the turn. Commit notifications go last, behind the responses that clients wait for.
     for (const effect of effects)
       if (!this.stopped && effect.type === 'send' && isCommitNotification(effect.message)) this.send(effect)
@@ -261,6 +270,7 @@ export class Driver {
   private refusalOf({ input, proposed, configured }: Step): ChangeRefusal | undefined {
     if (proposed === undefined && configured === undefined) return undefined
     if (this.core.role !== 'leader') return 'not-leader'
+
     return input.type === 'configure' && input.servers !== undefined ? this.core.refusalOf(input.servers) : undefined
   }
 
@@ -299,6 +309,7 @@ export class Driver {
         blocks.push(this.received(step.blocks[at]!, range.firstIndex, range.firstIndex + range.count - 1))
       }
     }
+
     if (this.channel.hasSubscribers) this.publish({ type: 'persist', member: this.core.id, effect, blocks })
     this.persister!.persist(effect, blocks)
   }
@@ -316,6 +327,7 @@ export class Driver {
     // A new leader starts its clock (logged time) with the no-op entry that opens its term.
     if (kind === 'noop') this.clock.start(this.handlers.lastTime)
     else if (kind !== 'configuration') return placeBlock(proposed!, firstIndex, term, this.configuredAt)
+
     const body = configuration === undefined ? new Uint8Array(0) : encodeConfiguration(configuration)
     const time = this.clock.now()
     this.configuredAt = time
@@ -329,6 +341,7 @@ export class Driver {
       this.sendNow(effect.to, effect.message)
       return
     }
+
     const waiting = this.afterPersist.get(effect.after)
     if (waiting === undefined) this.afterPersist.set(effect.after, [effect])
     else waiting.push(effect)
@@ -352,6 +365,7 @@ export class Driver {
       this.sendEntries(effect, blocks)
       return
     }
+
     cover('driver.entries-from-disk')
     this.diskReads
       .watch(this.log.read(effect.fromIndex, effect.maxBytes, through), effect.to)
@@ -365,6 +379,7 @@ export class Driver {
             this.fail(error)
             return
           }
+
           cover('driver.entries-unreadable')
           this.step({ type: 'sent', to: effect.to, through: effect.fromIndex - 1, bytes: 0 })
         },
@@ -374,9 +389,11 @@ export class Driver {
 
   private sendEntries(effect: ReplicateEffect, blocks: readonly Block[]): void {
     if (this.stopped) return
+
     // Leadership may have ended during the disk read. Then the entries must not be sent, but the core still expects `sent`.
     const isCurrent = this.core.currentTerm === effect.term && this.core.role === 'leader'
     if (!isCurrent) cover('driver.entries-of-an-older-term')
+
     const last = isCurrent ? blocks.at(-1) : undefined
     if (last !== undefined) {
       const message: FilledAppendEntries = {
@@ -391,6 +408,7 @@ export class Driver {
       }
       this.sendNow(effect.to, message)
     }
+
     this.step({
       type: 'sent',
       to: effect.to,
@@ -404,10 +422,12 @@ export class Driver {
     if (at === this.timerAt) return
     // Leave an earlier timer alone: firing early costs one idle tick, which is cheaper than resetting it for every message.
     if (this.timer !== undefined && this.timerAt <= at) return
+
     this.timer?.cancel()
     this.timer = undefined
     this.timerAt = at
     if (at === Infinity) return
+
     this.timer = this.context.timer(at, () => {
       this.timer = undefined
       this.timerAt = Infinity
@@ -420,6 +440,7 @@ export class Driver {
 function answer(step: Step, outcome: LogIndex | ChangeRefusal): void {
   const { proposed, configured } = step
   if (proposed === undefined && configured === undefined) return
+
   step.proposed = undefined
   step.configured = undefined
   proposed?.placed(typeof outcome === 'number' ? outcome : undefined)
@@ -429,6 +450,7 @@ function answer(step: Step, outcome: LogIndex | ChangeRefusal): void {
 /** Returns the request with its configuration entries decoded, because the core does not parse bytes. */
 function withConfigurations(request: AppendEntriesRequest, blocks: readonly Block[]): AppendEntriesRequest {
   if (!blocks.some(isConfiguration)) return request
+
   return {
     ...request,
     blocks: blocks.map((block) =>

@@ -73,12 +73,14 @@ export class OpenBlock {
       && (kind !== this.kind || kind === 'tick' || kind === 'control' || this.bytes + body.length > maxBlockBytes)
     )
       this.close()
+
     this.kind = kind
     this.waiting.push({ start: this.count, end: this.count + count, placed })
     this.pieces.push(body)
     this.bytes += body.length
     this.count += count
     if (buggify('open-block.of-one-frame')) this.close()
+
     if (this.scheduled) return
     this.scheduled = true
     this.context.nextTurn(() => {
@@ -105,10 +107,12 @@ export class OpenBlock {
     if (this.count === 0) return
     const { kind, count, waiting } = this
     const body = this.pieces.length === 1 ? retainBytes(this.pieces[0]!) : joinBytes(this.pieces)
+
     this.pieces = []
     this.waiting = []
     this.bytes = 0
     this.count = 0
+
     this.proposed = waiting
     this.driver.propose({
       kind,

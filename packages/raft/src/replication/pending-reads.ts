@@ -34,6 +34,7 @@ export class PendingReads {
   /** @param mayWait whether the read can wait for the next heartbeat, which confirms leadership without extra messages. */
   add(read: PendingRead, mayWait: boolean = false): void {
     if (!mayWait) this.isUrgent = true
+
     if (!this.scheduled) {
       this.scheduled = true
       this.lastRequest += 1
@@ -44,6 +45,7 @@ export class PendingReads {
         if (this.waiting.length > 0) this.driver.step({ type: 'readRequest', request: this.lastRequest, mayWait })
       })
     }
+
     this.waiting.push({ request: this.lastRequest, read })
   }
 
@@ -51,6 +53,7 @@ export class PendingReads {
   ready(through: number): void {
     let count = 0
     while (count < this.waiting.length && this.waiting[count]!.request <= through) count += 1
+
     const served = this.waiting.slice(0, count)
     this.waiting = this.waiting.slice(count)
     for (const { read } of served) read.ready()

@@ -65,13 +65,16 @@ export class Persister {
   persist(effect: PersistEffect, blocks: readonly Block[]): void {
     this.starts.push(this.context.monotonic())
     this.metrics.appending(blocks)
+
     const { hardState } = effect
     if (hardState !== undefined) this.log.wait(() => this.store(effect, hardState))
+
     // Update the in-memory log at once, even while the disk is busy: its readers must see the same log as the core.
     if (effect.resetTo !== undefined) this.log.reset(effect.resetTo)
     if (effect.truncateFrom !== undefined) this.log.truncate(effect.truncateFrom)
     for (const block of blocks) this.log.append(block)
     this.log.sync((error) => this.synced(effect, error))
+
     // The applier may be waiting for these blocks, if they were known to be committed before they reached the log.
     if (blocks.length > 0) this.applier.proceed()
   }
@@ -84,6 +87,7 @@ export class Persister {
           this.driver.promised(effect)
           return
         }
+
         cover('persister.term-and-vote-not-stored')
         reject(error)
       })
@@ -96,6 +100,7 @@ export class Persister {
       cover('persister.sync-failed')
       return
     }
+
     const start = this.starts.shift()!
     this.metrics.took('sync', start)
     this.measure(start, this.context.monotonic())

@@ -33,6 +33,7 @@ export function createCore(
 ): RaftCore {
   const { context, logger, memberId, electionTimeout, heartbeatInterval, leaseTimeout } = options
   const random = context.random('election')
+
   return new RaftCore({
     id: memberId,
     incarnation: storage.identity.incarnation,

@@ -59,6 +59,7 @@ export class Watchdog {
   start(): void {
     const due = this.context.monotonic() + (this.otherVoters.length === 0 ? soleVoterInterval : this.options.electionTimeout / 4)
     const applied = this.options.applyingMillis()
+
     this.timer = this.context.timer(due, () => {
       this.metrics.took('eventLoopDelay', due)
       this.check(this.context.monotonic() - due, this.options.applyingMillis() - applied)
@@ -84,32 +85,40 @@ export class Watchdog {
     const startedAt = this.persister.newestWriteAt
     if (this.sample === undefined || this.sample.index <= core.durableIndex)
       this.sample = startedAt === undefined ? undefined : { index: core.lastIndex, startedAt, followerMillis: Infinity }
+
     const { sample } = this
     if (sample === undefined) return false
+
     const millis = this.context.monotonic() - sample.startedAt
     if (this.otherVoters.some(({ incarnation }) => core.matchIndex(incarnation) >= sample.index))
       sample.followerMillis = Math.min(sample.followerMillis, millis)
+
     return millis - late >= Math.max(speedFactor * sample.followerMillis, this.options.electionTimeout)
   }
 
   private check(late: number, applying: number): void {
     const { electionTimeout, heartbeatInterval, bootstrap } = this.options
     const maxStall = bootstrap === 'local' ? Infinity : electionTimeout
+
     // A stall only deserves a warning if it has a consequence. Otherwise it is left to the metric of the event loop's delay.
     if (late > heartbeatInterval) this.logger.debug(`the event loop was blocked for ${Math.round(late)} ms`)
+
     if (!this.isLeading || this.otherVoters.length === 0) return void (this.sample = undefined)
+
     // Do not blame the disk for a stall of the event loop: its answer may be waiting to be processed.
     const pendingMillis = this.persister.pendingWriteMillis - Math.max(0, late)
     const problem = this.persister.isDiskFull ? 'has been too full to write to' : 'has not completed a write'
     const isUnfit = this.isOutpaced(Math.max(0, late)) || pendingMillis > maxPendingTimeouts * electionTimeout
     if (isUnfit)
       this.logger.warn(`the disk ${problem} for ${Math.round(pendingMillis)} ms: this server is stepping down as leader`)
+
     if (isUnfit || (buggify('watchdog.unfit') && buggify('watchdog.unfit'))) {
       this.driver.step({ type: 'unfit' })
     } else if (late - applying > maxStall) {
       // Timers run before sockets are read. Wait one turn, because a waiting message may say that another server leads.
       this.context.nextTurn(() => {
         if (!this.isLeading) return
+
         this.logger.warn(
           `the event loop was blocked for ${Math.round(late)} ms, longer than an election timeout, so this leader is `
             + "stepping down. Give the process more CPU, or isolate the member from blocking work with thread: 'worker'",

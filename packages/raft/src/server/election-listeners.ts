@@ -26,6 +26,7 @@ export class ElectionListeners {
   /** Called when the leader of `term` becomes known, or with undefined when there is none. */
   learn(leader: MemberId | undefined, term: Term): void {
     if (leader === undefined || term <= this.lastTerm) return
+
     this.lastTerm = term
     this.listeners.notify({ leader, term })
   }

@@ -24,6 +24,7 @@ export class HeldRequests {
    */
   add(request: HeldRequest, bytes: number): boolean {
     if (!this.quota.fits(1, bytes)) return false
+
     this.requests.push(request)
     this.quota.add(1, bytes)
     return true

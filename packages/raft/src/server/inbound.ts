@@ -48,10 +48,12 @@ export class Inbound {
       this.logger.warn(`a connection from ${connection.remoteAddress} was rejected: ${reason}`)
       connection.close()
     }
+
     if (identity === undefined) return refuse('its transport does not say who opened it')
     if (identity.isAssumed === true && listener === undefined) return connection.close()
     if (identity.isAssumed === true && listener?.requiresProof === true)
       return refuse('this member requires secrets or certificates, but the transport that accepted it has none. Give it secrets')
+
     const client = this.clients.accept(connection, identity)
     const { caller, address } = client
     this.connections.add(connection)
@@ -61,13 +63,16 @@ export class Inbound {
       const phase = this.phase()
       if (phase.kind !== 'recovering') phase.peers.inboundClosed(connection)
     })
+
     connection.handle(
       MessageType.cluster,
       guarded((bytes, respond) => respond(encodeOk(this.clusterView(bytes)))),
     )
+
     const admin = this.adminService.serve({ account: caller.account, address })
     connection.handle(MessageType.admin, adminHandler(caller, admin.call))
     connection.handle(MessageType.readSnapshot, adminHandler(caller, admin.read))
+
     if (identity.role === 'member') this.peers.accept(connection, caller)
     else connection.handle(ServerMessageType.hello, (_, respond) => respond?.(encodeFailure(noMember())))
   }
@@ -90,6 +95,7 @@ export class Inbound {
    */
   private clusterView(request: Uint8Array): Uint8Array {
     if (request.length > 0) throw new ProtocolError('a request for the cluster view must be empty')
+
     const phase = this.phase()
     return encodeClusterView(phase.kind === 'recovering' ? { leader: 0, members: [] } : phase.peers.clusterView)
   }

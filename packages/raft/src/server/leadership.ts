@@ -51,6 +51,7 @@ export class Leadership {
   /** Resumes serving after a failed transfer. */
   resume(): void {
     if (!this.isPaused) return
+
     this.isPaused = false
     // A leader that is not established may not have applied all committed entries, and would give stale answers.
     if (this.hasStarted) this.held.serve()
@@ -71,8 +72,10 @@ export class Leadership {
   /** Fails all waiting requests, because this server has lost leadership or is closing. */
   stop(): void {
     this.isPaused = false
+
     const hadHeld = this.held.fail()
     if (hadHeld) cover('leadership.lost-before-it-served')
+
     if (!this.hasStarted) return
     this.hasStarted = false
     for (const feature of this.features()) feature.leadershipEnded?.()
@@ -88,7 +91,9 @@ export class Leadership {
       this.receive(request, bytes, respond, caller)
       return true
     }
+
     if (buggify('leadership.refused-before-it-serves')) return false
+
     cover('inbound.held-until-it-serves')
     const kept = retainBytes(bytes)
     const serve = guarded((held, answer) => this.receive(request, held, answer, caller))

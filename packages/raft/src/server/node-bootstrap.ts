@@ -85,12 +85,15 @@ export class NodeBootstrap {
     const { storage } = this
     const { options, runtime, address, isOnNetwork } = this.setup
     const { bootstrap: wasBootstrapped, conflictingClusterId: older } = storage.identity
+
     this.checkClusterId()
     if (older !== undefined) throw this.conflictWith(older)
+
     // A stored term shows that this member has its initial state already, so it ignores the option `restore`.
     if (options.restore !== undefined && storage.hardState.currentTerm === 0) this.backup = await this.openBackup(options.restore)
     else if (options.restore !== undefined && wasBootstrapped !== undefined)
       await this.warnUnlessRestored(wasBootstrapped, options.restore)
+
     const bootstrapper = new Bootstrapper(storage.identity, options, this.backup)
     const processId = options.context.random('process-id').integer(2 ** 31)
     const hellos = new HelloExchange(bootstrapper, address, capabilitiesOf(runtime), options.maxMemoryBytes, processId)
@@ -128,8 +131,10 @@ export class NodeBootstrap {
       refused: (error) => this.failed(error),
       secretRejected: (error) => this.events.secretRejected(error),
     })
+
     if (wasBootstrapped !== undefined) await this.recover(() => this.run(wasBootstrapped, members, true))
     if (this.isStopped) return
+
     this.peers = members
     if (this.node === undefined) this.events.phaseChanged({ kind: 'bootstrapping', peers: members })
     members.start(isOnNetwork)
@@ -146,6 +151,7 @@ export class NodeBootstrap {
   async close(): Promise<void> {
     // Recovery may still be writing. It must finish before the lock is released and another process can take over.
     if (this.node === undefined) await this.recovering
+
     // After a disk failure, closing the log may fail too. The directory lock must still be released.
     await this.node?.log
       .close()
@@ -158,8 +164,10 @@ export class NodeBootstrap {
     const { identity, location } = this.storage
     const { clusterId } = this.setup.options
     if (clusterId === undefined || identity.bootstrap === undefined) return
+
     const own = uniqueIdOf(identity.bootstrap)
     if (own === clusterId) return
+
     const rule =
       own === undefined ? 'must not be set until this member has met all initial members' : `must be ${own} for ${location}`
     const message = `option clusterId ${rule}, but is ${clusterId}. If the id is right, the directory belongs to another cluster`
@@ -170,6 +178,7 @@ export class NodeBootstrap {
   private openBackup(file: string): Promise<Backup> {
     const { storage, context } = this.setup.options
     if (!isUnsetClock(context.wall())) return storage.openBackup(file, context)
+
     const message =
       `${describeUnsetClock(context.wall())}. Restoring ${file} now could repeat fencing tokens and ids, `
       + 'so set the clock and start again'
@@ -193,10 +202,12 @@ export class NodeBootstrap {
   private async run(bootstrap: BootstrapRecord, members: Peers, isRestart: boolean): Promise<void> {
     const { storage, events } = this
     const { options, runtime, clientService, isClosing } = this.setup
+
     const log = await storage.openLog({
       failed: (error) => this.failed(error),
       verified: (index) => events.verified(index),
     })
+
     const state = new ReplicatedState(runtime, options, log.lastIndex)
     if (log.lastTerm > storage.hardState.currentTerm) await recoverTerm(storage, log)
     if (storage.hardState.currentTerm === 0) await this.begin(bootstrap, state, log)
@@ -204,10 +215,12 @@ export class NodeBootstrap {
       await loadNewestSnapshot(state, storage.snapshots.stored, log, options.logger, (installation) =>
         installInSlices(installation, options.context, () => this.isStopped || isClosing()),
       )
+
     if (this.isStopped || isClosing()) {
       await log.close()
       return
     }
+
     const setup = { options, storage, log, bootstrap, isRestart, state, peers: members, clientService }
     this.node = new RaftNode(setup, {
       roleChanged: (effect) => events.roleChanged(effect),
@@ -223,8 +236,10 @@ export class NodeBootstrap {
         if (!this.isStopped) events.resetAndRejoin(reason)
       },
     })
+
     events.phaseChanged({ kind: 'running', peers: members, node: this.node })
     this.node.start()
+
     // Tell the core about the peer connections that opened while the log was being recovered.
     for (const server of members.connected) this.node.peerConnected(server)
   }
@@ -238,9 +253,11 @@ export class NodeBootstrap {
     const { memberId, bootstrap: own } = storage.identity
     // Whether clients have written is known only once the whole log is applied. Until then, wait for the next hello.
     if (this.isStopped || !listsReceiver || own === undefined || theirs === undefined || node?.isUpToDate !== true) return
+
     const isOnlyMember = node.core.configuration.servers.length === 1
     const conflict = { own, theirs, isOnlyMember, hasWrites: node.state.hasCommands }
     const clusters = { own: own.clusterId, older: theirs.clusterId }
+
     // With the option `clusterId`, the operator has declared this cluster the right one, so the conflict is only reported.
     switch (this.setup.options.clusterId === undefined ? resolveConflict(conflict) : 'report') {
       case 'report':
@@ -280,6 +297,7 @@ export class NodeBootstrap {
     const hasOtherVoters = servers.some(
       ({ role, incarnation }) => role === 'voter' && incarnation !== storage.identity.incarnation,
     )
+
     storage
       .storeHasOthers(hasOtherVoters)
       .catch((error: unknown) => this.setup.options.logger.warn('cannot record whether there are other voters', error))
@@ -296,6 +314,7 @@ export class NodeBootstrap {
     } catch {
       reason = '(and the file cannot be read)'
     }
+
     logger.warn(
       `not restoring ${restore}, because this member already belongs to a cluster ${reason}. To keep the current data, unset `
         + 'COPYCAT_RESTORE (or the restore option). To replace it, follow "Restoring a backup" in the manual',
@@ -310,11 +329,13 @@ export class NodeBootstrap {
   private async begin(bootstrap: BootstrapRecord, state: ReplicatedState, log: Log): Promise<void> {
     const { backup, storage } = this
     const { logger, restore } = this.setup.options
+
     // A server that joined after the bootstrap gets its state from the leader instead.
     if (!this.isInitialMemberOf(bootstrap)) return restore === undefined ? undefined : this.warnUnlessRestored(bootstrap, restore)
     if (!beganWith(bootstrap, backup?.id ?? ''))
       throw new IdentityError('the cluster was bootstrapped from a different backup, or without one: check the restore option')
     if (backup === undefined) return
+
     await restoreBackup(backup, bootstrap.restoredAtIndex!, state, storage, log)
     await backup.close()
     logger.info(`starting from the backup ${restore}: ${backup.size} bytes`)
@@ -333,5 +354,6 @@ async function recoverTerm(storage: MemberStorage, { lastIndex, lastTerm }: Log)
     const problem = `it says term ${hardState.currentTerm}, but the log has entries of term ${lastTerm}`
     throw new StorageCorruptionError(`${location}/meta`, 0, 0, `${problem}, so this member has lost its votes`)
   }
+
   await settled((done) => storage.storeHardState({ currentTerm: lastTerm, votedFor: undefined }, done))
 }

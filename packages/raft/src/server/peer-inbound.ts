@@ -74,8 +74,10 @@ export class PeerInbound {
     const ofMember = (frame: Uint8Array): CalledFrame => ({ caller: memberCaller, frame })
     for (const [type, request] of clientRequestTypes) this.serveRequest(connection, type + forwardedOffset, request, forwarded)
     for (const request of memberRequests) this.serveRequest(connection, ServerMessageType[request], request, ofMember)
+
     this.serveCore(connection)
     connection.onProgress?.(() => this.reportProgress(connection))
+
     connection.handle(
       ServerMessageType.membership,
       guarded((bytes, respond) => this.serveMembership(connection, caller, bytes, respond)),
@@ -96,6 +98,7 @@ export class PeerInbound {
         const { caller, frame } = read(bytes)
         const phase = this.phase()
         if (phase.kind !== 'running') throw new NotLeaderError(undefined)
+
         const { node, peers } = phase
         const isAnswered = request === 'readIndex' && answerWithoutRound(node, peers.serverOf(connection), frame, respond)
         if (!isAnswered && !node.leadership.serve(request, frame, respond, caller))
@@ -111,6 +114,7 @@ export class PeerInbound {
     if (phase.kind === 'recovering' || phase.peers.serverOf(connection) === undefined)
       throw new ProtocolError('only a server may ask for this')
     if (phase.kind === 'running' && phase.node.leadership.serve('membership', bytes, respond, caller)) return
+
     forwardToLeader(phase.peers, ServerMessageType.membership, [caller.prefix, retainBytes(bytes)], respond, (response) => [
       response,
     ])
@@ -127,6 +131,7 @@ export class PeerInbound {
   private serveCore(connection: Connection): void {
     connection.handle(ServerMessageType.hello, (bytes, respond) => {
       if (respond === undefined) return
+
       const phase = this.phase()
       if (phase.kind === 'recovering') {
         // This server is still recovering its log. It closes the connection rather than keep the member waiting for an answer,
@@ -135,13 +140,16 @@ export class PeerInbound {
         connection.close()
       } else phase.peers.acceptHandshake(connection, bytes, respond)
     })
+
     for (const type of [...raftTypes, ...notificationTypes]) {
       connection.handle(type, (bytes) => {
         const phase = this.phase()
         if (phase.kind !== 'running') return
+
         const { node, peers } = phase
         const server = peers.serverOf(connection)
         if (server === undefined) return
+
         try {
           if (notificationTypes.has(type)) node.handleNotification(server, type, bytes)
           else node.receive(server, this.decode(type, bytes, node.core.currentTerm), bytes)
@@ -172,8 +180,10 @@ export class PeerInbound {
 function answerWithoutRound(node: RaftNode, follower: Incarnation | undefined, request: Uint8Array, respond: Respond): boolean {
   const term = decodeReadIndexRequest(request)
   if (follower === undefined || term === undefined) return false
+
   const index = node.core.readIndexFor(follower, term)
   if (index === undefined) return false
+
   cover('inbound.read-index-without-round')
   respond(encodeOk(encodeReadIndex(index)))
   return true

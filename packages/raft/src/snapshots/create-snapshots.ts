@@ -24,6 +24,7 @@ export function createSnapshots(
   const { snapshotThresholdBytes } = options
   const snapshotter = new Snapshotter({ state, log, snapshots, snapshotThresholdBytes }, core, driver, options)
   const sendNothingUpTo = (through: LogIndex): void => driver.step({ type: 'compacted', through })
+
   return {
     snapshotter,
     sender: new SnapshotSender(snapshots, core, driver, snapshotter, options.logger),

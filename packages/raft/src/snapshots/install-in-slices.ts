@@ -25,15 +25,18 @@ export async function installInSlices(
 ): Promise<void> {
   const slice = new TimeSlice(context, isSlow ? 0 : maxSliceMillis)
   let pause = isSlow ? maxSimulatedPauseMillis * context.random('slow-install').float() : 0
+
   slice.begin()
   while (installation.next().done !== true) {
     slice.measure()
     if (!slice.isOver) continue
+
     await new Promise<void>((resolve) => {
       if (pause < 1) context.nextTurn(resolve)
       else context.timer(context.monotonic() + pause, resolve)
     })
     if (isStopped()) return
+
     pause /= 2
     slice.begin()
   }

@@ -21,16 +21,19 @@ export async function loadNewestSnapshot(
   let corruption: Error | undefined
   for (const snapshot of stored) {
     if (snapshot.index < log.start.index) break
+
     try {
       await run(state.installInSlices(await readChunks(snapshot)))
       return
     } catch (error) {
       if (!(error instanceof StorageCorruptionError)) throw error
+
       cover('load-snapshot.corrupt')
       logger.warn('a snapshot is corrupt, so an older one will be used', error)
       corruption ??= error
     }
   }
+
   if (log.start.index === 0) return
   const { path } = stored[0] ?? { path: 'snapshots' }
   throw (

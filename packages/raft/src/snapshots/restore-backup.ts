@@ -20,10 +20,12 @@ export async function restoreBackup(
   log: Log,
 ): Promise<void> {
   state.restore(await readChunks(backup), restoredAtIndex)
+
   const position = { index: state.lastApplied, term: termOfBackup }
   const writer = await storage.snapshots.create(position)
   for (const chunk of state.snapshot()) writer.append(chunk)
   await writer.publish()
+
   await settled((done) => storage.storeHardState({ currentTerm: termOfBackup, votedFor: undefined }, done))
   log.reset(position)
   await settled((done) => log.sync(done))

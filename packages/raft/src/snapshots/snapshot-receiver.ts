@@ -44,11 +44,13 @@ export class SnapshotReceiver {
   /** Stores one chunk. The core accepts no other chunk meanwhile, so it must get the next offset even after a failure. */
   async receive({ from, request }: ReceiveSnapshotEffect): Promise<void> {
     const answer = (offset: number): void => this.driver.step({ type: 'snapshotReceived', from, request, offset })
+
     try {
       answer(await this.take(request as FilledInstallSnapshot))
     } catch (error) {
       cover('snapshot-receiver.not-stored')
       this.logger.warn(`a chunk of the snapshot at entry ${request.lastIndex} cannot be stored`, error)
+
       const received = this.current?.file.received ?? 0
       // Open the file anew for the next chunk. The storage then decides whether it can be continued.
       this.current = undefined
@@ -65,9 +67,11 @@ export class SnapshotReceiver {
     if (offset === file.received) file.append(offset, chunk)
     else cover('snapshot-receiver.resumes-elsewhere')
     if (file.received < size) return file.received
+
     this.current = undefined
     const stored = await this.publish(file)
     if (stored === undefined) return 0
+
     try {
       await this.installer.install(stored)
     } catch (error) {
@@ -82,8 +86,10 @@ export class SnapshotReceiver {
     // Compare the size too: another leader's snapshot at the same index may be a file of a different size.
     const isSame = current?.position.index === position.index && current.position.term === position.term && current.size === size
     if (isSame) return current.file
+
     this.current = undefined
     await current?.file.discard()
+
     const file = await this.snapshots.receive(position, size)
     this.current = { position, size, file }
     return file
@@ -98,6 +104,7 @@ export class SnapshotReceiver {
       return await file.publish()
     } catch (error) {
       if (!CopycatError.is(error, 'COPYCAT_STORAGE_CORRUPTION')) throw error
+
       cover('snapshot-receiver.corrupt')
       this.logger.warn('a received snapshot is corrupt and will be fetched again', error)
       await file.discard()

@@ -36,14 +36,17 @@ export class SnapshotSender {
     const same = stored.find(({ index }) => index === asked.lastIndex)
     const snapshot = same ?? stored[0]
     if (snapshot === undefined) return this.sent(to, undefined)
+
     const { index: lastIndex, term: lastTerm, size } = snapshot
     const offset = same === undefined ? 0 : asked.offset
     if (same === undefined && asked.offset > 0) cover('snapshot-sender.newer-snapshot')
+
     try {
       const length = buggify('snapshot-sender.small-chunk') ? 25 : maxChunkBytes
       const chunk = await this.driver.diskReads.watch(snapshot.read(offset, length), to)
       // This server may have lost leadership during the disk read.
       if (this.core.currentTerm !== term || this.core.role !== 'leader') return this.sent(to, undefined)
+
       const message: FilledInstallSnapshot = {
         type: 'InstallSnapshotRequest',
         term,
@@ -63,6 +66,7 @@ export class SnapshotSender {
         // Only the file is corrupt, so a new snapshot of the state in memory can replace it.
         await this.renewal.renew()
       }
+
       this.sent(to, undefined)
     }
   }

@@ -174,6 +174,7 @@ export class Snapshotter {
     // While a follower catches up, it needs the old log and snapshot. Keep them until disk space is actually low.
     this.isSpaceTight = isTight && this.core.neededFrom === Infinity
     if (!this.wantsSpace || this.isBusy || this.isStopped) return
+
     // Remove older snapshots and log files first, because the next snapshot may not fit on the disk otherwise.
     if (this.source.snapshots.stored[0] !== this.lastLeft && this.isNewestApplied) void this.releaseSpare()
     else this.applied()
@@ -197,6 +198,7 @@ export class Snapshotter {
    */
   freeMemory(): boolean {
     if (!this.isWriting || this.mustFinish || this.isSpaceShort) return false
+
     this.mustFinish = true
     this.abandon()
     return true
@@ -217,6 +219,7 @@ export class Snapshotter {
       const [newest] = snapshots.stored
       if (newest !== undefined && newest.index >= index) return newest
       if (this.isStopped) throw new ClosedError('the server was closed', { outcome: 'not-applied' })
+
       if (this.isBusy || state.isInstalling || state.lastApplied < index) await this.pause()
       else {
         await this.take()
@@ -243,28 +246,33 @@ export class Snapshotter {
     const { state, snapshots } = this.source
     const { lastApplied } = state
     if (this.isBusy || state.isInstalling || (!isCorrupt && lastApplied <= (snapshots.stored[0]?.index ?? 0))) return
+
     this.isBusy = true
     this.mustFinish ||= isCorrupt
     this.coveredMillis = state.turn.totalMillis
     this.memory.most = this.memory.latest
     this.isExpedited = false
+
     const wereHashesIgnored = this.hasIgnoredHashes
     const start = this.context.monotonic()
     try {
       const stored = await this.write({ index: lastApplied, term: this.core.term(lastApplied) }, isCorrupt)
       if (stored === undefined) return
+
       this.lastFailure = undefined
       this.mustFinish = false
       const millis = Math.round(this.context.monotonic() - start)
       this.takenAt = this.context.monotonic()
       this.cooldownUntil = this.takenAt + Math.max(minCooldownMillis, cooldownFactor * millis)
       this.logger.info(`took a snapshot of ${stored.size} bytes at entry ${stored.index} in ${millis} ms`)
+
       // A follower that replayed the ignored hashes would stop, unless it had the option too.
       if (wereHashesIgnored && !this.isStopped) this.driver.step({ type: 'compacted', through: stored.index })
       await this.removeOld()
     } catch (error) {
       cover('snapshotter.failed')
       if (this.isStopped) return
+
       if (this.lastFailure === undefined) this.logger.warn('no snapshot can be taken, so the log keeps growing', error)
       this.retryAt = this.context.monotonic() + retryMillis
       this.lastFailure = { error, since: this.lastFailure?.since ?? this.context.monotonic() }
@@ -322,6 +330,7 @@ export class Snapshotter {
     } finally {
       this.isBusy = false
     }
+
     this.applied()
   }
 
@@ -335,27 +344,33 @@ export class Snapshotter {
     const newest = snapshots.stored[0]
     const covered: LogIndex = newest?.index ?? 0
     if (state.lastApplied <= covered) return false
+
     const now = this.context.monotonic()
     if (now < this.retryAt) return false
     if (buggify('snapshotter.early')) return true
+
     // A snapshot in the middle of the replay would delay the start, and would leave most of the log that made it due.
     if (this.isReplaying && !this.mustFinish) return false
     // The first entry of the current term follows all hashes of earlier leaders.
     if (this.hasIgnoredHashes && now >= this.cooldownUntil && this.core.term(state.lastApplied) === this.core.currentTerm)
       return true
+
     const isCooledDown = now >= (this.isExpedited ? this.takenAt + minCooldownMillis : this.cooldownUntil)
     if (this.isSpaceShort && isCooledDown) {
       cover('snapshotter.frees-space')
       return true
     }
+
     const { usual } = this
     const bytes = log.spaceFrom(covered + 1)
     if (this.isSpaceTight && bytes > tightLogBytes && (isCooledDown || bytes > (newest?.size ?? 0))) return true
+
     const maxReplayMillis = Math.max(minReplayMillis, (newest?.size ?? 0) / bytesPerReplayMilli)
     const { latest, most } = this.memory
     const slowsRestart =
       state.turn.totalMillis - this.coveredMillis > maxReplayMillis || most - latest > Math.max(latest, minShrunkBytes)
     if (bytes <= usual && !this.mustFinish && !slowsRestart) return false
+
     // Postpone the snapshot while a follower catches up, because it still needs the current snapshot and the log after it.
     return this.core.neededFrom === Infinity || bytes > this.catchUpFactor * usual
   }
@@ -379,6 +394,7 @@ export class Snapshotter {
   private get neededFrom(): LogIndex {
     const { neededFrom } = this.core
     if (neededFrom === Infinity) return neededFrom
+
     const isTooMuch = this.isSpaceShort || this.source.log.spaceFrom(neededFrom) > this.catchUpFactor * this.usual
     if (isTooMuch) cover('snapshotter.gives-up-on-a-follower')
     return isTooMuch ? Infinity : neededFrom
@@ -394,10 +410,12 @@ export class Snapshotter {
     this.capture = state.snapshot()
     this.isAbandoned = false
     const isOver = (): boolean => this.isStopped || this.isAbandoned
+
     let writer: SnapshotWriter | undefined
     try {
       writer = await snapshots.create(position)
       if (isOver()) return undefined
+
       for (let millis = maxSliceMillis; !this.writeSlice(writer, millis);) {
         const { totalMillis } = state.turn
         await this.pause()
@@ -405,6 +423,7 @@ export class Snapshotter {
         millis = Math.max(maxSliceMillis, Math.min(state.turn.totalMillis - totalMillis, maxBusySliceMillis))
       }
       this.releaseCapture()
+
       // Wait for a matching hash, so that a rollback finds correct files. When space is low or a follower needs the snapshot, do
       // not wait: the hash is a log entry, which might then never commit.
       while (!isUrgent && !this.isSpaceShort && !state.hashes.covers(position.index)) {
@@ -412,6 +431,7 @@ export class Snapshotter {
         await this.pause(confirmationMillis)
         if (isOver()) return undefined
       }
+
       const written = writer
       writer = undefined
       return await written.publish()
@@ -428,6 +448,7 @@ export class Snapshotter {
   private writeSlice(writer: SnapshotWriter, millis: number): boolean {
     const slice = new TimeSlice(this.context, buggify('snapshotter.short-slice') ? 0 : millis)
     slice.begin()
+
     do {
       const step = this.capture!.next()
       if (step.done === true) return true
@@ -444,6 +465,7 @@ export class Snapshotter {
         this.pauses.delete(end)
         resolve()
       }
+
       const timer = this.context.timer(this.context.monotonic() + millis, end)
       this.pauses.add(end)
     })
@@ -457,11 +479,14 @@ export class Snapshotter {
     const isAlone = this.core.configuration.servers.filter(({ role }) => role === 'voter').length === 1
     const isSpare =
       older !== undefined && !this.wantsSpace && (isAlone || log.spaceFrom(older.index + 1) <= spareLogs * this.minLogBytes)
+
     const { neededFrom } = this
     if (!this.isNewestApplied) return
+
     if (neededFrom === Infinity) await snapshots.retain(isSpare ? 2 : 1)
     const oldest = snapshots.stored.at(-1)!
     if (neededFrom === Infinity) this.lastLeft = oldest
+
     const before = log.start.index
     log.compact(Math.min(oldest.index, neededFrom - 1))
     if (log.start.index > before) this.driver.step({ type: 'compacted', through: log.start.index })

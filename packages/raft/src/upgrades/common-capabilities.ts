@@ -34,12 +34,14 @@ export function pendingRevisions(active: Capabilities, members: readonly MemberC
     const revisionOf = ({ code }: MemberCode): number => code?.get(type)?.revision ?? 0
     const newer = members.map(revisionOf).filter((revision) => revision > present.revision)
     if (newer.length === 0) return []
+
     const revision = Math.min(...newer)
     const waitingFor = members.flatMap((member) => {
       if (member.code !== undefined && revisionOf(member) < revision)
         return [`member ${member.id}, which is running an older release`]
       return member.code !== undefined && member.isConnected ? [] : [`member ${member.id}, which is not connected`]
     })
+
     return [{ type, revision, isAnnounced: newer.length === members.length, waitingFor: waitingFor.join(', and for ') }]
   })
 }
@@ -58,22 +60,27 @@ export function nextActive(
 ): Capabilities {
   const counted = members.filter(({ isOutdated }) => !isOutdated)
   const heard = counted.flatMap(({ code }) => (code === undefined ? [] : [code]))
+
   const changes = typesOf(counted).flatMap((type): [string, TypeCapabilities][] => {
     const present = active.get(type)
     const codes = heard.flatMap((code) => code.get(type) ?? [])
     if (present === undefined && codes.length < heard.length) return []
+
     // A new resource type has no state yet, so it starts at the newest code revision that all members have.
     const { revision } = revisionChanges.find((each) => each.type === type)
       ?? present ?? { revision: Math.min(...codes.map((code) => code.revision)) }
+
     if (present !== undefined && heard.length < counted.length) codes.push(present)
     const usable = codes.map((code) => capabilitiesAt(revision, code).operations)
     const common = [...usable[0]!].filter(([name]) => usable.every((operations) => operations.has(name)))
+
     const isSame =
       revision === present?.revision
       && common.length === present.operations.size
       && common.every(([name]) => present.operations.has(name))
     return isSame ? [] : [[type, { revision, operations: new Map(common) }]]
   })
+
   return changes.length === 0 ? active : new Map([...active, ...changes])
 }
 
@@ -81,12 +88,14 @@ export function nextActive(
 export function unavailableReasonsOf(active: Capabilities, members: readonly MemberCode[]): UnavailableReasons {
   const counted = members.filter(({ isOutdated }) => !isOutdated)
   const unavailableReasons = new Map<string, string>()
+
   for (const type of typesOf(counted)) {
     const present = active.get(type)
     const without = counted.filter(({ code }) => code?.has(type) === false)
     if (without.length > 0) unavailableReasons.set(type, `the type ${type} is not in the \`resources\` of ${namesOf(without)}`)
     else if (present === undefined) unavailableReasons.set(type, notActiveYet(type))
     if (present === undefined) continue
+
     for (const [name, since] of new Map(counted.flatMap(({ code }) => [...(code?.get(type)?.operations ?? [])]))) {
       const lacking = counted.filter(({ code = active }) => code.get(type)?.operations.has(name) === false)
       const reasons = [
@@ -97,6 +106,7 @@ export function unavailableReasonsOf(active: Capabilities, members: readonly Mem
         unavailableReasons.set(`${type} ${name}`, `operation '${name}' of ${type} ${reasons.join(', and ')}`)
     }
   }
+
   return unavailableReasons
 }
 

@@ -14,6 +14,7 @@ export interface UpgradesFeature extends Feature {
 export function createUpgrades({ core, driver, state, peers, options }: FeatureDependencies): UpgradesFeature {
   const memberCapabilities = new MemberCapabilities(core, state, peers, options)
   const upgrades = new Upgrades(driver, memberCapabilities, options.logger)
+
   return {
     memberCapabilities,
     upgrades,

@@ -57,6 +57,7 @@ export class DefinitionHandover implements Feature {
   problems(): Alarm[] {
     const since = this.lackingSince
     if (since === undefined || this.successors().length > 0) return []
+
     return this.lackedBy(this.dependencies.core.id).map(([type, version]) => ({
       code: 'COPYCAT_DEFINITION_MISSING',
       message:
@@ -73,6 +74,7 @@ export class DefinitionHandover implements Feature {
       const leaderVersion = this.versionOf(leader, type)
       return own < needed || (leaderVersion !== own && leaderVersion >= needed)
     }
+
     if (own >= needed || needed === Infinity) return false
     // The last check may not have seen the type, because it is being created or has just been restored.
     return this.successors([type]).some(({ code }) => definitionVersion(code, type) >= needed)
@@ -80,15 +82,19 @@ export class DefinitionHandover implements Feature {
 
   private check(): void {
     if (!this.isLeading || this.isTransferring) return
+
     const { core, state, options } = this.dependencies
     const { stored, wanted } = state.preparer?.neededVersions() ?? { stored: this.needed, wanted: [] }
     this.needed = stored
     this.lackingSince = this.lackedBy(core.id).length === 0 ? undefined : (this.lackingSince ?? options.context.monotonic())
+
     const successors = this.successors(wanted)
     if (successors.length === 0) return
+
     const { id } = successors[this.attempts++ % successors.length]!
     cover('definition-handover.transfers')
     options.logger.info(`transferring leadership to member ${id}, which has a definition that this member lacks`)
+
     this.isTransferring = true
     this.ports
       .transferTo(id)
@@ -104,9 +110,11 @@ export class DefinitionHandover implements Feature {
     const { core } = this.dependencies
     const lacked = new Map(this.lackedBy(core.id))
     if (lacked.size + wanted.length === 0) return []
+
     return this.ports.members.codes.filter(({ id, code, isConnected, isOutdated }) => {
       const isVoter = core.configuration.servers.some((server) => server.id === id && server.role === 'voter')
       if (id === core.id || !isVoter || !isConnected || isOutdated || this.ports.lacksSpace(id)) return false
+
       const missing = this.lackedBy(id)
       const hasMore = missing.length < lacked.size || wanted.some((type) => definitionVersion(code, type) > 0)
       return hasMore && missing.every(([type]) => lacked.has(type))

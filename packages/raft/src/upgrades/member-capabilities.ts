@@ -62,10 +62,12 @@ export class MemberCapabilities {
   get problems(): Alarm[] {
     const revisions = this.pending.map((pending) => {
       if (pending.waitingFor !== '') return waitOf(pending)
+
       const { upgradeAfter } = this.options
       const time = upgradeAfter === Infinity ? '' : `, or until all members have had it for ${upgradeAfter / 1_000} seconds`
       return `${nameOf(pending)} is waiting for \`copycat upgrade\`${time}; until then you can still roll back`
     })
+
     const types = missingTypesOf(this.codes).map((text) => `${text}; ${noRollbackNote}`)
     const since = this.changedAt
     const stopped = this.core.configuration.servers.flatMap(({ id }) => {
@@ -74,6 +76,7 @@ export class MemberCapabilities {
         ? []
         : [{ code: 'COPYCAT_MEMBER_STOPPED', message: `member ${id} has stopped: ${stop.reason}`, since }]
     })
+
     return [...stopped, ...[...revisions, ...types].map((message) => ({ code: 'COPYCAT_UPGRADE_PENDING', message, since }))]
   }
 
@@ -86,6 +89,7 @@ export class MemberCapabilities {
     return [...control.active].flatMap(([type, { revision: active }]) => {
       const logged = control.revisionChanges.filter((each) => each.type === type && each.index > logStart).map(({ from }) => from)
       const oldest = Math.min(control.oldestHeld(type) ?? active, ...logged.filter((from) => from > 0))
+
       const notes = [
         ...(active > 1
           ? [`revision ${active} of ${type} is active; the oldest one that the log or a resource still uses is ${oldest}`]
@@ -110,6 +114,7 @@ export class MemberCapabilities {
   check(): void {
     const { core, peers, state } = this
     const { active } = state.control
+
     const counted = core.configuration.servers.filter((server) => !this.isAbandoned(server))
     const codes = counted.map(({ id, incarnation }): MemberCode => {
       const code = peers.hellos.capabilitiesOf(id, incarnation)
@@ -117,12 +122,15 @@ export class MemberCapabilities {
       return { id, code, isOutdated, isConnected: incarnation === core.incarnation || peers.isReached(incarnation) }
     })
     if (active === this.active && areSame(codes, this.codes)) return
+
     this.active = active
     this.codes = codes
     this.changedAt = this.options.context.monotonic()
+
     this.pending = pendingRevisions(active, codes)
     const announced = this.pending.filter(({ isAnnounced }) => isAnnounced).map(nameOf)
     this.announcedAt = new Map(announced.map((name) => [name, this.announcedAt.get(name) ?? this.changedAt]))
+
     state.unavailableReasons = unavailableReasonsOf(active, codes)
   }
 

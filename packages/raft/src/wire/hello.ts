@@ -64,12 +64,14 @@ export function encodeHello(hello: Hello): Uint8Array {
     .writeUint32(hello.to)
   out.writeString(hello.incarnation).writeString(hello.host).writeUint16(hello.port)
   out.writeSafeInteger(hello.memoryBytes ?? 0)
+
   writeBootstrap(out, hello.bootstrap)
   writeCapabilities(out, hello.capabilities)
   out.writeString(hello.backup).writeSafeInteger(hello.wall).writeUint8(Number(hello.listsReceiver))
   out.writeUint32(hello.processId).writeUint16(hello.initialMembers.length)
   for (const id of hello.initialMembers) out.writeUint32(id)
   out.writeSafeInteger(hello.otherVotersAt?.index ?? 0).writeSafeInteger(hello.otherVotersAt?.term ?? 0)
+
   return out.flip().readBytes(out.remaining)
 }
 
@@ -89,6 +91,7 @@ export function decodeHello(bytes: Uint8Array): Hello {
       ...memoryField(input.readSafeInteger()),
       bootstrap: readBootstrap(input),
     }
+
     const capabilities = readCapabilities(input)
     const backup = input.readString()
     const wall = input.readSafeInteger()
@@ -96,6 +99,7 @@ export function decodeHello(bytes: Uint8Array): Hello {
     const processId = input.readUint32()
     const initialMembers = Array.from({ length: input.readUint16() }, () => input.readUint32())
     const otherVotersAt = { index: input.readSafeInteger(), term: input.readSafeInteger() }
+
     const hello = { ...head, capabilities, backup, wall, listsReceiver, processId, initialMembers }
     return otherVotersAt.index === 0 ? hello : { ...hello, otherVotersAt }
   } catch (error) {

@@ -105,10 +105,12 @@ export function encodeRaftMessage(message: RaftMessage, wall: number = 0): Encod
  */
 export function decodeRaftMessage(type: number, bytes: Uint8Array, checksum: (bytes: Uint8Array) => number): RaftMessage {
   if (type === ServerMessageType.appendEntriesRequest) return decodeAppendEntries(bytes, checksum)
+
   const field = (at: number): number => takeSafeInteger(bytes, 8 * at)
   const expect = (fields: number): void => {
     if (bytes.length !== 8 * fields) throw new ProtocolError(`a message of type ${type} has ${bytes.length} bytes`)
   }
+
   switch (type) {
     case ServerMessageType.preVoteRequest:
       expect(4)
@@ -180,6 +182,7 @@ function encodeAppendEntries(message: FilledAppendEntries): EncodedMessage {
   header[40] = Number(message.respond)
   header[41] = blocks.length
   header[42] = blocks.length >>> 8
+
   const parts: Uint8Array[] = [header]
   let at = appendHeaderBytes
   for (const block of blocks) {
@@ -193,6 +196,7 @@ function encodeAppendEntries(message: FilledAppendEntries): EncodedMessage {
     if (block.body.length > 0) parts.push(block.body)
     at += blockHeaderBytes
   }
+
   return { type: ServerMessageType.appendEntriesRequest, parts }
 }
 
@@ -200,6 +204,7 @@ function decodeAppendEntries(bytes: Uint8Array, checksum: (bytes: Uint8Array) =>
   const count = bytes.length >= appendHeaderBytes ? bytes[41]! + 0x100 * bytes[42]! : 0
   let bodyStart = appendHeaderBytes + count * blockHeaderBytes
   if (bytes.length < bodyStart) throw new ProtocolError('an AppendEntriesRequest is truncated')
+
   const prevLogIndex = takeSafeInteger(bytes, 8)
   let nextIndex = prevLogIndex + 1
   const blocks: Block[] = []
@@ -208,6 +213,7 @@ function decodeAppendEntries(bytes: Uint8Array, checksum: (bytes: Uint8Array) =>
     const bodyEnd = bodyStart + takeUint32(bytes, at + 29)
     const kind = kinds[bytes[at]!]
     if (kind === undefined || bodyEnd > bytes.length) throw new ProtocolError('a block of an AppendEntriesRequest is malformed')
+
     const decoded: Block = {
       kind,
       firstIndex: takeSafeInteger(bytes, at + 1),
@@ -220,11 +226,13 @@ function decodeAppendEntries(bytes: Uint8Array, checksum: (bytes: Uint8Array) =>
     if (decoded.firstIndex !== nextIndex || decoded.count === 0 || checksum(decoded.body) !== decoded.bodyCrc) {
       throw new ProtocolError('a block of an AppendEntriesRequest is corrupt')
     }
+
     blocks.push(decoded)
     nextIndex += decoded.count
     bodyStart = bodyEnd
   }
   if (bodyStart !== bytes.length) throw new ProtocolError('an AppendEntriesRequest is longer than its blocks')
+
   return {
     type: 'AppendEntriesRequest',
     term: takeSafeInteger(bytes, 0),
@@ -239,11 +247,13 @@ function decodeAppendEntries(bytes: Uint8Array, checksum: (bytes: Uint8Array) =>
 
 function decodeInstallSnapshot(bytes: Uint8Array): FilledInstallSnapshot {
   if (bytes.length <= snapshotHeaderBytes) throw new ProtocolError('an InstallSnapshotRequest has no chunk')
+
   const field = (at: number): number => takeSafeInteger(bytes, 8 * at)
   const chunk = bytes.subarray(snapshotHeaderBytes)
   const size = field(3)
   const offset = field(4)
   if (offset + chunk.length > size) throw new ProtocolError('a chunk extends past the end of its snapshot')
+
   return {
     type: 'InstallSnapshotRequest',
     term: field(0),
@@ -261,6 +271,7 @@ function decodeInstallSnapshot(bytes: Uint8Array): FilledInstallSnapshot {
 function putSafeInteger(bytes: Uint8Array, at: number, value: number): void {
   // The lazy message of `assert` would cost a closure for each field.
   if (!Number.isSafeInteger(value) || value < 0) throw new InvariantError(`${value} is not a non-negative safe integer`)
+
   putUint32(bytes, at, value)
   putUint32(bytes, at + 4, Math.floor(value / twoTo32))
 }

@@ -39,10 +39,12 @@ export function encodeConfiguration({ servers, isJoint = false, removedIds, sett
     (limits === undefined ? 0 : limitsFlag)
     | (limitedClients === undefined ? 0 : clientsFlag)
     | (assignedIds === undefined ? 0 : assignedFlag)
+
   const out = HeapBuffer.allocate(256, maxConfigurationBytes)
   out.writeUint8((leases ? leasesFlag : 0) | parts | (isJoint ? jointFlag : 0) | (removedIds === undefined ? 0 : removedFlag))
   if (limits !== undefined) for (const name of clusterLimitNames) out.writeSafeInteger(limits[name])
   if (limitedClients !== undefined) writeLimitedClients(out, limitedClients)
+
   out.writeUint16(servers.length)
   for (const server of servers) {
     const { incarnation, id, host, port, targetRole } = server
@@ -54,10 +56,13 @@ export function encodeConfiguration({ servers, isJoint = false, removedIds, sett
       .writeUint16(port)
       .writeUint8(role | (marks.indexOf(targetRole) << 4))
   }
+
   if (removedIds !== undefined) out.writeUint16(removedIds.length)
   for (const id of removedIds ?? []) out.writeUint32(id)
+
   if (assignedIds !== undefined) out.writeUint16(assignedIds.length)
   for (const { id, host, port } of assignedIds ?? []) out.writeUint32(id).writeString(host).writeUint16(port)
+
   return out.flip().readBytes(out.remaining)
 }
 
@@ -73,14 +78,17 @@ export function decodeConfiguration(bytes: Uint8Array): Configuration {
       ...((flags & limitsFlag) === 0 ? {} : { limits: readLimits(input) }),
       ...((flags & clientsFlag) === 0 ? {} : { limitedClients: readLimitedClients(input) }),
     }
+
     const servers: Server[] = []
     for (let count = input.readUint16(); count > 0; count--) servers.push(readServer(input))
+
     const removed =
       (flags & removedFlag) === 0 ? {} : { removedIds: Array.from({ length: input.readUint16() }, () => input.readUint32()) }
     const assigned =
       (flags & assignedFlag) === 0 ? {} : { assignedIds: Array.from({ length: input.readUint16() }, () => readMember(input)) }
     if (flags > (leasesFlag | limitsFlag | jointFlag | clientsFlag | removedFlag | assignedFlag) || input.remaining > 0)
       throw new RangeError('it contains fields that this version does not know')
+
     return {
       servers,
       settings: { ...settings, ...assigned },
@@ -128,6 +136,7 @@ function readServer(input: HeapBuffer): Server {
   const role = roles[bits & 15]
   const mark = bits >> 4
   if (role === undefined || mark >= marks.length) throw new RangeError(`server ${server.id} has an unknown role`)
+
   const targetRole = marks[mark]
   return { ...server, ...role, ...(targetRole === undefined ? {} : { targetRole }) }
 }

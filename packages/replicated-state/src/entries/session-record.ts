@@ -60,6 +60,7 @@ export function encodeSessionRecord(record: SessionRecord): Uint8Array {
   const view = new DataView(bytes.buffer)
   view.setUint32(0, bytes.length - 4, true)
   bytes[4] = kinds.indexOf(record.kind)
+
   switch (record.kind) {
     case 'register':
       bytes.set(record.client, 5)
@@ -82,6 +83,7 @@ export function encodeSessionRecord(record: SessionRecord): Uint8Array {
       writeSafeInteger(view, 5, record.session)
       writeSafeInteger(view, 13, record.lastRenewal)
   }
+
   return bytes
 }
 

@@ -33,6 +33,7 @@ export type DescribeCommand = (command: Uint8Array, index: LogIndex) => string
 export function* listEntries(block: Block, describe: DescribeCommand = () => ''): IterableIterator<ListedEntry> {
   const { kind, firstIndex, count, term, time, body } = block
   const view = new DataView(body.buffer, body.byteOffset, body.length)
+
   let at = 0
   for (let index = firstIndex; index < firstIndex + count; index++) {
     const entry = { index, term, time, kind }
@@ -74,6 +75,7 @@ function commandAt(
   const text = `command ${recordSequence(view, at)}`
   const payload = body.subarray(payloadStart(body, at), end)
   if (isRefused(body, at)) return { session, text: `${text}, rejected: ${decodeError(payload).message}` }
+
   const operation = describe(payload)
   return { session, text: operation === '' ? text : `${operation} (${text})` }
 }
@@ -106,6 +108,7 @@ function controlText(body: Uint8Array): string {
   if (record === undefined) return 'an entry of a newer release'
   if (record.kind === 'alarms') return hasAlarms(record.alarms) ? 'the quota alarms change' : 'all quota alarms end'
   if (record.kind === 'stateHash') return "a hash of the leader's state"
+
   const raised = [...record.active].filter(([, { revision }]) => revision > 1)
   return ['active operations', ...raised.map(([type, { revision }]) => `revision ${revision} of ${type}`)].join(', ')
 }

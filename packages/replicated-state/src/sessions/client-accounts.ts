@@ -99,6 +99,7 @@ export class ClientAccounts {
     const { maxSessions, maxUnacknowledgedBytes } = this.limitsOf(account.name)
     const others = total[kept] - account[kept]
     if (kept === 'sessions') return maxSessions ?? Math.max(minSessions, fairShare(limits.maxSessions, others, accounts.size))
+
     return maxUnacknowledgedBytes === undefined
       ? fairShare(limits.maxUnacknowledgedBytes / 2, others, accounts.size)
       : Math.ceil(maxUnacknowledgedBytes / 2)
@@ -108,6 +109,7 @@ export class ClientAccounts {
   sessionRefusal(name: string): QuotaError | undefined {
     const { sessions } = this.total
     if (sessions >= this.limits.maxSessions) return new QuotaError(`the cluster has ${sessions} sessions, which is the limit`)
+
     const account = this.of(name)
     if (account.sessions < this.fairShare(account, 'sessions')) return undefined
     return new QuotaError(`client '${name}' has ${account.sessions} sessions, its whole share of maxSessions`)

@@ -37,6 +37,7 @@ const keptQuotaError = new KeptError(latin1FromBytes(encodeError(resultQuotaErro
 
 export function keep(result: OperationResult): KeptResult {
   if (!CopycatError.is(result)) return result
+
   const text = latin1FromBytes(encodeError(result))
   return text === keptQuotaError.text ? keptQuotaError : new KeptError(text)
 }

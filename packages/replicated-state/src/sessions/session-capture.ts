@@ -38,6 +38,7 @@ export class SessionCapture {
   take(): Session | undefined {
     const session = this.sessions[this.next]
     if (session === undefined) return undefined
+
     this.next += 1
     const copy = this.copies.get(session.id)
     this.copies.delete(session.id)

@@ -44,15 +44,18 @@ export class SessionEvents {
     if (last?.index !== index) {
       // Earlier events of this entry were dropped. A batch is delivered whole or not at all, so this one is dropped too.
       if (this.lostThrough === index) return
+
       last = { index, previousIndex: this.lastIndex, events: [], bytes: 0 }
       this.batches.push(last)
       this.lastIndex = index
     }
+
     const bytes = event.length + eventOverhead
     last.events.push(event)
     last.bytes += bytes
     this.count += 1
     this.bytes += bytes
+
     while (this.count > maxEventsPerSession || this.bytes > maxEventBytes) this.lose()
   }
 
@@ -65,6 +68,7 @@ export class SessionEvents {
   acknowledge(index: LogIndex): void {
     const reached = Math.min(index, this.lastIndex)
     if (reached <= this.acknowledged) return
+
     this.acknowledged = reached
     while (this.first < this.batches.length && this.batches[this.first]!.index <= reached) this.shift()
   }
@@ -73,6 +77,7 @@ export class SessionEvents {
   copy(): SessionEvents {
     const copy = new SessionEvents()
     for (const batch of this.batchesAfter(this.acknowledged, Infinity)) copy.restore(batch)
+
     copy.lastIndex = this.lastIndex
     copy.acknowledged = this.acknowledged
     copy.lostThrough = this.lostThrough
@@ -97,6 +102,7 @@ export class SessionEvents {
       if (end > start && bytes > maxBytes) break
       end += 1
     }
+
     return this.batches.slice(start, end) as KeptBatch[]
   }
 
@@ -111,6 +117,7 @@ export class SessionEvents {
     this.count -= gone.events.length
     this.bytes -= gone.bytes
     this.batches[this.first++] = undefined
+
     if (this.first < this.batches.length && this.first < maxGone) return
     this.batches = this.batches.slice(this.first)
     this.first = 0

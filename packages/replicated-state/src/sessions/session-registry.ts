@@ -118,6 +118,7 @@ export class SessionRegistry {
       session.hashed = this.sessions.get(session.id) === session ? session.hash() : 0
       this.sum += session.hashed
     }
+
     this.changed.clear()
     this.sum >>>= 0
     return this.sum
@@ -155,6 +156,7 @@ export class SessionRegistry {
       // Hash now. Otherwise the next state hash would process all sessions at once, and block the event loop.
       this.hash()
     })
+
     for (const [id, reason] of reasons) this.reasons.set(id, reason)
   }
 
@@ -163,6 +165,7 @@ export class SessionRegistry {
       case 'keepAlive': {
         const session = this.forChange(record.session)
         if (session === undefined) return { session: 0 }
+
         session.lastRenewal = position.index
         session.acknowledge(record.acknowledgedSequence)
         session.acknowledgeEvents(record.eventIndex)
@@ -183,6 +186,7 @@ export class SessionRegistry {
           cover('session-registry.expiry-is-void')
           return { session: session.id }
         }
+
         cover('session-registry.expired')
         return this.end(record.session, 'expired', 'expired: no keep-alive arrived within its timeout', position)
       }
@@ -192,6 +196,7 @@ export class SessionRegistry {
   private setConnected(id: SessionId, isConnected: boolean, position: Position): SessionRecordResult {
     const session = this.forChange(id)
     if (session === undefined) return { session: 0 }
+
     if (session.isConnected !== isConnected) {
       session.isConnected = isConnected
       this.runtime.connectionChanged?.(id, isConnected, position)
@@ -208,14 +213,17 @@ export class SessionRegistry {
       this.forChange(known.id)!.lastRenewal = position.index
       return { session: known.id }
     }
+
     if (record.replaces !== 0) this.end(record.replaces, 'closed', 'was replaced by its client', position)
     const error = this.accounts.sessionRefusal(record.origin.account)
     if (error !== undefined) return { session: 0, error }
+
     const session = new Session(position.index, client, record.timeout, { ...record.origin, startedAt })
     session.countIn(this.accounts.open(record.origin.account))
     this.sessions.set(session.id, session)
     this.changed.add(session)
     this.byClient.set(client, session)
+
     this.changes.push({ type: 'registered', session })
     this.runtime.sessionRegistered(session.id, position)
     return { session: session.id }
@@ -228,11 +236,13 @@ export class SessionRegistry {
   end(id: SessionId, end: SessionEnd, reason: string, position: Position): SessionRecordResult {
     const session = this.sessions.get(id)
     if (session === undefined) return { session: 0 }
+
     this.sessions.delete(id)
     this.changed.add(session)
     this.byClient.delete(session.client)
     session.countIn(new Account(session.account.name))
     this.accounts.closeIfUnused(session.account.name)
+
     const error = new SessionExpiredError(`session ${id} ${reason}`)
     this.keepReason(id, error)
     this.changes.push({ type: 'ended', session, error: end === 'expired' ? error : undefined })

@@ -9,6 +9,7 @@ export const diskCases: readonly FileSystemCase[] = [
     run: async (setup) => {
       const file = await makeFile(setup, 'file', pattern(5_000))
       file.write(pattern(5_000, 2), 5_000)
+
       const after = await contentOf(await setup.powerCut!(), `${setup.directory}/file`)
       assert.deepEqual([...after.subarray(0, 5_000)], [...pattern(5_000)])
     },
@@ -23,6 +24,7 @@ export const diskCases: readonly FileSystemCase[] = [
       file.write(pattern(100, 3), 8_050)
       await file.truncate(8_120)
       await file.sync()
+
       const after = await contentOf(await setup.powerCut!(), `${setup.directory}/file`)
       const expected = [...pattern(10), ...new Uint8Array(7_990), ...pattern(50, 2), ...pattern(70, 3)]
       assert.deepEqual([...after], expected)
@@ -34,9 +36,11 @@ export const diskCases: readonly FileSystemCase[] = [
     run: async (setup) => {
       const { fileSystem, directory } = setup
       for (const name of ['removed', 'replaced', 'from']) await (await makeFile(setup, name, pattern(10, name.length))).close()
+
       await fileSystem.unlink(`${directory}/removed`)
       await fileSystem.rename(`${directory}/from`, `${directory}/replaced`)
       await fileSystem.syncDirectory(directory)
+
       const after = await setup.powerCut!()
       assert.deepEqual(await after.list(directory), ['replaced'])
       assert.deepEqual([...(await contentOf(after, `${directory}/replaced`))], [...pattern(10, 4)])
@@ -50,6 +54,7 @@ export const diskCases: readonly FileSystemCase[] = [
       await (await makeFile(setup, 'file', pattern(10, 1))).close()
       await (await makeFile(setup, 'next', pattern(10, 2))).close()
       await fileSystem.rename(`${directory}/next`, `${directory}/file`)
+
       const found = [...(await contentOf(await setup.powerCut!(), `${directory}/file`))].join()
       assert.ok([1, 2].some((seed) => found === [...pattern(10, seed)].join()))
     },
@@ -70,10 +75,12 @@ export const diskCases: readonly FileSystemCase[] = [
       const file = await makeFile(setup, 'file', pattern(100_000))
       await (await makeFile(setup, 'other', pattern(100_000))).close()
       await setup.limit!(0)
+
       assert.throws(() => file.write(pattern(50_000, 2), 100_000), isOutOfSpace)
       await assert.rejects(file.allocate(1_000_000), isOutOfSpace)
       assert.ok((await setup.fileSystem.freeBytes(setup.directory)) < 100_000)
       assert.deepEqual([...(await file.read(0, 100_000))], [...pattern(100_000)])
+
       // Removing another file frees space.
       await setup.fileSystem.unlink(`${setup.directory}/other`)
       await setup.fileSystem.syncDirectory(setup.directory)
@@ -89,8 +96,10 @@ export const diskCases: readonly FileSystemCase[] = [
       await file.allocate(100_000)
       await file.sync()
       await setup.limit!(0)
+
       file.write(pattern(100_000), 0)
       await file.sync()
+
       assert.deepEqual([...(await file.read(0, 100_000))], [...pattern(100_000)])
       await file.close()
     },

@@ -6,6 +6,7 @@ export const durabilityCases: readonly LogCase[] = [
   withLog('work that must be durable first ends before later entries count as synced, and readers do not wait', async (log) => {
     append(log, 1, [1])
     await synced(log)
+
     let finish = (): void => {}
     const work = new Promise<void>((resolve) => {
       finish = resolve
@@ -13,6 +14,7 @@ export const durabilityCases: readonly LogCase[] = [
     log.wait(() => work)
     append(log, 2, [1])
     const later = synced(log)
+
     try {
       await checkEntries(log, 1, 2)
       assert.equal(log.syncedIndex, 1)
@@ -20,14 +22,17 @@ export const durabilityCases: readonly LogCase[] = [
       // Unblock the pending work. Otherwise closing the log would wait for ever.
       finish()
     }
+
     await later
     assert.equal(log.syncedIndex, 2)
   }),
   withLog('after work that has failed, nothing becomes durable, and every sync says so', async (log) => {
     append(log, 1, [1])
     await synced(log)
+
     log.wait(() => Promise.reject(new Error('the vote could not be stored')))
     append(log, 2, [1])
+
     await assert.rejects(synced(log))
     await assert.rejects(synced(log))
     assert.equal(log.syncedIndex, 1)
@@ -37,15 +42,19 @@ export const durabilityCases: readonly LogCase[] = [
     async (log, setup) => {
       for (let term = 1; term <= 100; term++) append(log, term, [1], 1_000)
       await synced(log)
+
       await setup.snapshot({ index: 60, term: 60 })
       log.compact(60)
+
       const { start } = log
       assert.ok(start.index <= 60)
       assert.equal(start.term, start.index)
       assert.equal(log.term(start.index), start.term)
       await checkEntries(log, start.index + 1, 100, 1_000)
+
       append(log, 101, [1], 1_000)
       await log.close()
+
       const again = await setup.open()
       assert.ok(again.start.index <= 60)
       assert.equal(again.lastIndex, 101)
@@ -55,15 +64,18 @@ export const durabilityCases: readonly LogCase[] = [
   withLog('a reset removes all entries, and the log goes on behind the snapshot', async (log, setup) => {
     append(log, 1, [5, 5])
     await synced(log)
+
     const position = { index: 50, term: 7 }
     await setup.snapshot(position)
     log.reset(position)
     assert.deepEqual([log.start, log.lastIndex, log.lastTerm, log.term(50)], [position, 50, 7, 7])
     assert.deepEqual(log.termRuns(), [])
+
     append(log, 8, [3])
     await synced(log)
     assert.equal(log.syncedIndex, 53)
     await log.close()
+
     const again = await setup.open()
     assert.deepEqual([again.start, again.lastIndex, again.term(50)], [position, 53, 7])
     await checkEntries(again, 51, 53)
@@ -76,6 +88,7 @@ export const durabilityCases: readonly LogCase[] = [
       1_000,
     )
     await synced(log)
+
     const sizes = [1, 10, 20, 30].map((index) => log.bytesFrom(index))
     assert.ok(sizes[0]! >= 30_000)
     assert.ok(sizes[3]! >= 1_000)
@@ -93,13 +106,16 @@ export const durabilityCases: readonly LogCase[] = [
       await synced(log)
       append(log, 2, [5, 5])
       await setup.powerCut!()
+
       const again = await setup.open()
       assert.ok(again.lastIndex >= 10)
       await checkEntries(again, 1, again.lastIndex)
+
       append(again, 3, [2])
       await synced(again)
       const { lastIndex } = again
       await setup.powerCut!()
+
       const last = await setup.open()
       assert.equal(last.lastIndex, lastIndex)
       await checkEntries(last, 1, lastIndex)
@@ -111,10 +127,12 @@ export const durabilityCases: readonly LogCase[] = [
     async (log, setup) => {
       append(log, 1, [10, 10])
       await synced(log)
+
       log.truncate(5)
       append(log, 2, [1])
       await synced(log)
       await setup.powerCut!()
+
       const again = await setup.open()
       assert.deepEqual([again.lastIndex, again.term(4), again.term(5)], [5, 1, 2])
       await checkEntries(again, 1, 5)

@@ -6,9 +6,11 @@ import { type FileSystemCase, type FileSystemSetup, makeFile, pattern } from './
 export const fileCases: readonly FileSystemCase[] = [
   withFile('a write shows at once, also in another open file, and changes nothing around it', async (file, setup) => {
     file.write(pattern(100, 2), 50)
+
     const expected = pattern(1_000)
     expected.set(pattern(100, 2), 50)
     assert.deepEqual(bytesOf(await file.read(0, 1_000)), bytesOf(expected))
+
     const other = await setup.fileSystem.open(`${setup.directory}/file`)
     assert.deepEqual(bytesOf(await other.read(0, 1_000)), bytesOf(expected))
     await other.close()
@@ -38,6 +40,7 @@ export const fileCases: readonly FileSystemCase[] = [
     const bytes = await file.read(0, 1_000)
     file.write(new Uint8Array(1_000), 0)
     assert.deepEqual(bytesOf(bytes), bytesOf(pattern(1_000)))
+
     bytes.fill(9)
     assert.deepEqual(bytesOf(await file.read(0, 1_000)), bytesOf(new Uint8Array(1_000)))
   }),
@@ -46,6 +49,7 @@ export const fileCases: readonly FileSystemCase[] = [
     assert.equal(await file.size(), 3_000_000)
     assert.deepEqual(bytesOf(await file.read(0, 2_000)), bytesOf([...pattern(1_000), ...new Uint8Array(1_000)]))
     assert.ok((await file.read(1_000, 3_000_000)).every((byte) => byte === 0))
+
     await file.allocate(10)
     assert.equal(await file.size(), 3_000_000)
   }),
@@ -56,6 +60,7 @@ export const fileCases: readonly FileSystemCase[] = [
   withFile('truncate removes bytes for good: they are zeros when the file grows again', async (file) => {
     await file.truncate(100)
     assert.equal(await file.size(), 100)
+
     await file.truncate(1_000)
     assert.deepEqual(bytesOf(await file.read(0, 2_000)), bytesOf([...pattern(100), ...new Uint8Array(900)]))
   }),
@@ -66,6 +71,7 @@ export const fileCases: readonly FileSystemCase[] = [
       syncs.push(file.sync())
     }
     await Promise.all(syncs)
+
     for (let at = 0; at < 20; at++) assert.deepEqual(bytesOf(await file.read(at * 500, 500)), bytesOf(pattern(500, at)))
   }),
 ]

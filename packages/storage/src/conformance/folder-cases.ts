@@ -8,6 +8,7 @@ export const folderCases: readonly FileSystemCase[] = [
     run: async ({ fileSystem, directory }) => {
       await assert.rejects(fileSystem.open(`${directory}/file`))
       assert.deepEqual(await fileSystem.list(directory), [])
+
       const file = await fileSystem.open(`${directory}/file`, { create: true })
       assert.equal(await file.size(), 0)
       await file.close()
@@ -19,6 +20,7 @@ export const folderCases: readonly FileSystemCase[] = [
       const { fileSystem, directory } = setup
       await (await makeFile(setup, 'file', pattern(100))).close()
       assert.equal((await contentOf(fileSystem, `${directory}/file`)).length, 100)
+
       await (await fileSystem.open(`${directory}/file`, { create: true })).close()
       assert.equal((await contentOf(fileSystem, `${directory}/file`)).length, 0)
     },
@@ -30,6 +32,7 @@ export const folderCases: readonly FileSystemCase[] = [
       await fileSystem.makeDirectory(`${directory}/a/b`)
       await fileSystem.makeDirectory(`${directory}/a/b`)
       for (const name of ['one', 'a/two', 'a/b/three', 'a/b/four']) await (await makeFile(setup, name, pattern(1))).close()
+
       assert.deepEqual([...(await fileSystem.list(`${directory}/a/b`))].sort(), ['four', 'three'])
       assert.deepEqual(await fileSystem.list(`${directory}/missing`), [])
     },
@@ -40,13 +43,16 @@ export const folderCases: readonly FileSystemCase[] = [
       const { fileSystem, directory } = setup
       await (await makeFile(setup, 'old', pattern(10, 1))).close()
       const file = await makeFile(setup, 'new', pattern(10, 2))
+
       await fileSystem.rename(`${directory}/new`, `${directory}/old`)
       file.write(pattern(10, 3), 10)
       await file.sync()
       await file.close()
+
       assert.deepEqual(await fileSystem.list(directory), ['old'])
       const expected = [...pattern(10, 2), ...pattern(10, 3)]
       assert.deepEqual([...(await contentOf(fileSystem, `${directory}/old`))], expected)
+
       await assert.rejects(fileSystem.rename(`${directory}/new`, `${directory}/old`))
       assert.deepEqual([...(await contentOf(fileSystem, `${directory}/old`))], expected)
     },
@@ -58,6 +64,7 @@ export const folderCases: readonly FileSystemCase[] = [
       const file = await makeFile(setup, 'file', pattern(1_000))
       await fileSystem.unlink(`${directory}/file`)
       await fileSystem.unlink(`${directory}/file`)
+
       assert.deepEqual(await fileSystem.list(directory), [])
       assert.deepEqual([...(await file.read(0, 1_000))], [...pattern(1_000)])
       await file.close()
@@ -76,8 +83,10 @@ export const folderCases: readonly FileSystemCase[] = [
       const path = `${directory}/lock`
       const lock = await fileSystem.lock(path)
       await assert.rejects(fileSystem.lock(path), { code: 'COPYCAT_STORAGE_LOCKED' })
+
       const other = await fileSystem.lock(`${directory}/other`)
       await other.release()
+
       await lock.release()
       await (await fileSystem.lock(path)).release()
     },

@@ -43,6 +43,7 @@ export function register<Setup extends { dispose(): Promise<void> }, Capability 
       test.it.skip?.(`${name} (does not apply: ${missing.reason})`, async () => {})
       continue
     }
+
     test.it(name, async () => {
       const setup = await create()
       try {

@@ -53,6 +53,7 @@ export function encodeBlockHeader(
   view.setUint32(at + 48, block.bodyBytes, true)
   view.setUint32(at + 52, block.bodyCrc, true)
   view.setUint32(at + 56, 0, true)
+
   view.setUint32(at + 60, checksum(bytes.subarray(at, at + 60), seed), true)
 }
 
@@ -62,10 +63,13 @@ export function encodeBlockHeader(
  */
 export function decodeBlockHeader(bytes: Uint8Array, at: number, seed: number, checksum: Checksum): StoredBlock | undefined {
   if (at + blockHeaderBytes > bytes.length || !isMagicAt(bytes, at)) return undefined
+
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   if (view.getUint32(at + 60, true) !== checksum(bytes.subarray(at, at + 60), seed)) return undefined
+
   const kind = kinds[view.getUint8(at + 4)]
   if (kind === undefined) return undefined
+
   return {
     kind,
     firstIndex: readSafeInteger(view, at + 8),

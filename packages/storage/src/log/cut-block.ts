@@ -18,14 +18,18 @@ export function cutBlock(
   const through = Math.min(throughIndex, last)
   assert(from <= through, 'a block is cut to some of its entries')
   if (from === block.firstIndex && through === last) return block
+
   const count = through - from + 1
   if (checksum(block.body) !== block.bodyCrc)
     throw new StorageError('COPYCAT_STORAGE_CORRUPTION', `the block at ${block.firstIndex} is corrupt in memory`)
+
   const view = new DataView(block.body.buffer, block.body.byteOffset, block.body.length)
   let at = 0
   for (let index = block.firstIndex; index < from; index++) at += 4 + view.getUint32(at, true)
+
   const start = at
   for (let index = from; index <= through; index++) at += 4 + view.getUint32(at, true)
+
   const body = block.body.subarray(start, at)
   return { ...block, firstIndex: from, count, body, bodyCrc: checksum(body) }
 }

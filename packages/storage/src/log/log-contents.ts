@@ -98,8 +98,10 @@ export class LogContents {
     this.lastIndex = fromIndex - 1
     this.syncedIndex = Math.min(this.syncedIndex, this.lastIndex)
     this.filesAgreeThrough = Math.min(this.filesAgreeThrough, this.lastIndex)
+
     this.truncationsAhead += 1
     this.truncations += 1
+
     // The new last entry may be older than the removed ones. If it is no longer cached, its timestamp is unknown, so keep the
     // later one. That is safe, because a new leader only uses `lastTime` as the start of its clock.
     this.lastTime = this.recentBlocks.lastTime ?? this.lastTime
@@ -158,6 +160,7 @@ export class LogContents {
     this.start = start
     this.lastIndex = start.index
     this.lastTime = 0
+
     // The entries up to `start` count as durable, because a snapshot covers them.
     this.syncedIndex = start.index
   }

@@ -35,12 +35,15 @@ export class LogReader {
     const { contents } = this
     const result: Block[] = []
     let bytes = 0
+
     for (let index = fromIndex; index > contents.start.index && index <= Math.min(throughIndex, contents.lastIndex);) {
       const recent = contents.recent(index, maxBytes - bytes, throughIndex)
       if (recent !== undefined)
         return [...result, ...recent.filter((block) => result.length === 0 || bytes + storedBytes(block) <= maxBytes)]
+
       const blocks = await this.readSegment(index, maxBytes - bytes, throughIndex)
       if (blocks === undefined) return []
+
       for (const block of blocks) {
         if (result.length > 0 && bytes + storedBytes(block) > maxBytes) return result
         result.push(cutBlock(block, fromIndex, throughIndex, this.checksum))
@@ -48,6 +51,7 @@ export class LogReader {
         index = block.firstIndex + block.count
       }
     }
+
     return result
   }
 
@@ -63,6 +67,7 @@ export class LogReader {
     const through = Math.min(throughIndex, syncedIndex)
     const segment = this.files.holding(index)
     assert(segment !== undefined, () => `entry ${index} is not in the log`)
+
     try {
       const blocks = await segment.read(index, maxBytes, through, checksum)
       return blocks.map((block) => cutBlock(block, block.firstIndex, through, checksum))

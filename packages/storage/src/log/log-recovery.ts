@@ -78,11 +78,13 @@ async function recover(
 ): Promise<RecoveredLog> {
   const { fileSystem, checksum } = directory
   checkStart(opened[0], snapshots)
+
   let progress = progressFrom(opened[0], visitor)
   let torn: TornWrite | undefined
   for (let at = 0; at < opened.length; at++) {
     const segment = opened[at]!
     segment.end = await scanSegment(segment, progress, checksum, visitor)
+
     const next = opened[at + 1]
     if (next === undefined) torn = await evaluateTail(segment, progress, checksum)
     else if (next.firstIndex === progress.nextIndex && next.previousTerm === progress.lastTerm) continue
@@ -106,9 +108,11 @@ async function recover(
     }
   }
   visitor.end()
+
   // The previous process may have crashed before a new segment's name was durable. Sync the folder before deleting the old files.
   if (leftovers.length > 0) await fileSystem.syncDirectory(directory.path)
   for (const leftover of leftovers) await fileSystem.unlink(leftover)
+
   if (torn !== undefined) await cutTail(opened.at(-1)!.file, torn)
   await makeDurable(directory, opened.at(-1), progress)
   return { segments: opened, torn }
@@ -149,10 +153,12 @@ async function openSegments(directory: StoredLog, opened: Segment[]): Promise<st
   const { fileSystem, path: folder, owner, checksum } = directory
   const names = [...(await fileSystem.list(folder))].sort()
   const leftovers = names.filter((name) => name.endsWith('.tmp')).map((name) => `${folder}/${name}`)
+
   const newest = new Map<LogIndex, { readonly path: string; readonly generation: number }>()
   for (const name of names) {
     const parsed = parseSegmentFileName(name)
     if (parsed === undefined) continue
+
     const known = newest.get(parsed.firstIndex)
     const path = `${folder}/${name}`
     if (known !== undefined) cover('log-recovery.older-generation')
@@ -160,19 +166,23 @@ async function openSegments(directory: StoredLog, opened: Segment[]): Promise<st
       leftovers.push(path)
       continue
     }
+
     if (known !== undefined) leftovers.push(known.path)
     newest.set(parsed.firstIndex, { path, generation: parsed.generation })
   }
+
   for (const [firstIndex, { path, generation }] of [...newest].sort(([a], [b]) => a - b)) {
     const file = await fileSystem.open(path)
     const { head, capacity } = await closedOnFailure(file, async () => ({
       head: await file.read(0, segmentHeaderBytes),
       capacity: await file.size(),
     }))
+
     const header = decodeSegmentHeader(head, owner, checksum)
     const previousTerm = header !== undefined && 'firstIndex' in header ? header.previousTerm : 0
     const seed = segmentSeed(owner, { firstIndex, generation }, checksum)
     opened.push(new Segment({ path, file, capacity }, { firstIndex, generation, previousTerm }, seed))
+
     if (header !== undefined && 'newer' in header)
       throw new StorageMismatchError(`${path} was written by a newer version (format ${header.newer})`)
     if (header === undefined || header.firstIndex !== firstIndex || header.generation !== generation)
@@ -185,6 +195,7 @@ async function openSegments(directory: StoredLog, opened: Segment[]): Promise<st
         `the file has ${capacity} bytes, but was created with ${header.size}`,
       )
   }
+
   return leftovers
 }
 
@@ -201,12 +212,14 @@ async function scanSegment(segment: Segment, progress: Progress, checksum: Check
     if (stored === undefined || offset + blockHeaderBytes + stored.bodyBytes > segment.capacity) return offset
     if (stored.firstIndex !== progress.nextIndex || stored.term < progress.lastTerm || stored.time < progress.lastTime)
       return offset
+
     const body =
       reader.view(offset + blockHeaderBytes, stored.bodyBytes) ?? (await reader.read(offset + blockHeaderBytes, stored.bodyBytes))
     if (body === undefined || checksum(body) !== stored.bodyCrc) {
       cover('log-recovery.body-is-not-whole')
       return offset
     }
+
     progress.mark = Math.max(progress.mark, stored.syncedIndex)
     if (stored.kind !== 'mark') {
       segment.add(stored.firstIndex, offset)
@@ -215,6 +228,7 @@ async function scanSegment(segment: Segment, progress: Progress, checksum: Check
       progress.lastTime = stored.time
       visitor.block(blockOf(stored, body))
     }
+
     offset += blockHeaderBytes + stored.bodyBytes
   }
 }
@@ -238,9 +252,11 @@ async function evaluateTail(segment: Segment, progress: Progress, checksum: Chec
     const piece = await segment.file.read(offset, readBytes + blockHeaderBytes)
     // Usually everything after the last block is zero. This comparison takes a tenth of the time of a loop.
     if (Buffer.compare(piece, zeros.subarray(0, piece.length)) === 0) continue
+
     lastUsed = offset + piece.findLastIndex((byte) => byte !== 0) + 1
     for (const stored of headersIn(piece, segment.seed, checksum)) progress.mark = Math.max(progress.mark, stored.syncedIndex)
   }
+
   if (progress.mark >= progress.nextIndex) {
     cover('log-recovery.corruption')
     throw new StorageCorruptionError(
@@ -250,6 +266,7 @@ async function evaluateTail(segment: Segment, progress: Progress, checksum: Chec
       `entries up to ${progress.mark} were synced and may have been acknowledged`,
     )
   }
+
   if (lastUsed <= end) return undefined
   return { file: segment.path, offset: end, bytes: lastUsed - end, index: progress.nextIndex }
 }
@@ -268,9 +285,11 @@ async function cutTail(file: File, { offset, bytes }: TornWrite): Promise<void> 
  */
 async function makeDurable({ fileSystem, path }: StoredLog, segment: Segment | undefined, progress: Progress): Promise<void> {
   if (segment === undefined) return
+
   for (let offset = unmarkedFrom(segment, progress); offset < segment.end; offset += readBytes) {
     segment.file.write(await segment.file.read(offset, Math.min(readBytes, segment.end - offset)), offset)
   }
+
   await segment.file.sync()
   await fileSystem.syncDirectory(path)
 }

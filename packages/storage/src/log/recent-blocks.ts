@@ -45,9 +45,11 @@ export class RecentBlocks {
       const lastIndex = block.firstIndex + block.count - 1
       const isWanted = lastIndex >= neededFrom && this.bytes <= this.maxBytes && !buggify('recent-blocks.evicted-early')
       if (isWanted || lastIndex > syncedIndex) break
+
       this.bytes -= costOf(block)
       this.blocks[this.first++] = undefined
     }
+
     if (this.first < 256 || this.first * 2 < this.blocks.length) return
     this.blocks = this.blocks.slice(this.first)
     this.first = 0
@@ -58,6 +60,7 @@ export class RecentBlocks {
     while (this.blocks.length > this.first) {
       const block = this.blocks.at(-1)!
       if (block.firstIndex + block.count <= fromIndex) return
+
       this.blocks.pop()
       this.bytes -= costOf(block)
       if (block.firstIndex < fromIndex) this.add(cutBlock(block, block.firstIndex, fromIndex - 1, this.checksum))
@@ -68,6 +71,7 @@ export class RecentBlocks {
   get(fromIndex: LogIndex, maxBytes: number, throughIndex: LogIndex): readonly Block[] | undefined {
     let at = this.placeOf(fromIndex)
     if (at === undefined) return undefined
+
     const result: Block[] = []
     let bytes = 0
     for (; at < this.blocks.length; at++) {
@@ -83,6 +87,7 @@ export class RecentBlocks {
     let low = this.first
     let high = this.blocks.length - 1
     if (high < low || this.blocks[low]!.firstIndex > index) return undefined
+
     while (low < high) {
       const middle = (low + high + 1) >>> 1
       if (this.blocks[middle]!.firstIndex <= index) low = middle

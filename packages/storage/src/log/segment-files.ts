@@ -144,6 +144,7 @@ export class SegmentFiles {
     this.highestGeneration += 1
     const header = { firstIndex, generation: this.highestGeneration, previousTerm }
     const fresh = await this.create(header, { bytes, isReplacement: true }, write)
+
     // Look up the position only now, because a compaction may have removed segments from the front meanwhile.
     this.segments[this.segments.length - 1] = fresh!
   }
@@ -174,6 +175,7 @@ export class SegmentFiles {
       leaving.add(segment)
       this.compaction = this.compaction.then(() => this.spares.recycle(segment).finally(() => leaving.delete(segment)))
     }
+
     return compaction === this.compaction ? undefined : this.compaction
   }
 
@@ -185,8 +187,10 @@ export class SegmentFiles {
    */
   async reset(start: LogPosition): Promise<void> {
     await this.compaction
+
     this.highestGeneration += 1
     const header = { firstIndex: start.index + 1, generation: this.highestGeneration, previousTerm: start.term }
+
     while (this.count > 1) await this.remove(this.dropLast())
     const old = this.first
     this.segments[0] = (await this.create(header, { bytes: 0, isReplacement: true }))!
@@ -200,6 +204,7 @@ export class SegmentFiles {
     const before = [...this.segments]
     const names = new Set(await fileSystem.list(path))
     const lastBytes = await last.file.size()
+
     // Segments may be added or removed during the listing. Only those that existed before and after it are checked.
     const isCorrupt = (segment: Segment): boolean =>
       !names.has(segment.path.slice(path.length + 1)) || (segment === last && lastBytes < last.capacity)
@@ -230,13 +235,16 @@ export class SegmentFiles {
     const path = `${folder}/${segmentFileName(header.firstIndex, header.generation)}`
     const least = segmentHeaderBytes + bytes
     const wanted = Math.max(least, Math.min(space.segmentSize, request.isReplacement ? least + replacementBytes : Infinity))
+
     const spare = await this.spares.obtain({ least, wanted, ...request })
     if (spare === undefined) return undefined
+
     const { file, capacity } = spare
     return closedOnFailure(file, async () => {
       file.write(encodeSegmentHeader({ ...header, size: capacity }, owner, checksum), 0)
       const segment = new Segment({ path, file, capacity }, header, segmentSeed(owner, header, checksum))
       write(segment)
+
       await file.sync()
       await renameDurably(fileSystem, spare.path, path)
       return segment

@@ -43,6 +43,7 @@ export function segmentSeed(
 export function encodeSegmentHeader(header: StoredSegmentHeader, owner: LogOwner, checksum: Checksum): Uint8Array {
   const bytes = new Uint8Array(segmentHeaderBytes)
   const view = new DataView(bytes.buffer)
+
   view.setUint32(0, segmentMagic, true)
   view.setUint32(4, formatVersion, true)
   writeSafeInteger(view, 8, header.generation)
@@ -52,6 +53,7 @@ export function encodeSegmentHeader(header: StoredSegmentHeader, owner: LogOwner
   bytes.set(textBytes(owner.clusterId), 40)
   bytes.set(textBytes(owner.incarnation), 72)
   writeSafeInteger(view, 88, header.size)
+
   view.setUint32(segmentHeaderBytes - 4, checksum(bytes.subarray(0, segmentHeaderBytes - 4)), true)
   return bytes
 }
@@ -66,17 +68,21 @@ export function decodeSegmentHeader(
   checksum: Checksum,
 ): StoredSegmentHeader | { readonly newer: number } | undefined {
   if (bytes.length < segmentHeaderBytes) return undefined
+
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   if (view.getUint32(0, true) !== segmentMagic) return undefined
   if (view.getUint32(segmentHeaderBytes - 4, true) !== checksum(bytes.subarray(0, segmentHeaderBytes - 4))) return undefined
+
   const version = view.getUint32(4, true)
   if (version > formatVersion) return { newer: version }
+
   const header = {
     generation: readSafeInteger(view, 8),
     firstIndex: readSafeInteger(view, 16),
     previousTerm: readSafeInteger(view, 24),
     size: readSafeInteger(view, 88),
   }
+
   const expected = encodeSegmentHeader(header, owner, checksum)
   return expected.every((byte, at) => byte === bytes[at]) ? header : undefined
 }
@@ -84,6 +90,7 @@ export function decodeSegmentHeader(
 /** The member that a segment's header names, or undefined if the header is corrupt. */
 export function decodeSegmentOwner(bytes: Uint8Array, checksum: Checksum): LogOwner | undefined {
   if (bytes.length < segmentHeaderBytes) return undefined
+
   const textAt = (start: number, end: number): string => String.fromCharCode(...bytes.subarray(start, end).filter(Boolean))
   const memberId = new DataView(bytes.buffer, bytes.byteOffset).getUint32(32, true)
   const owner = { memberId, clusterId: textAt(40, 72), incarnation: textAt(72, 88) }

@@ -74,6 +74,7 @@ export class SegmentWriter {
   mark(): boolean {
     const { last } = this.files
     if (last.end + blockHeaderBytes > last.capacity) return false
+
     cover('segment-writer.marked')
     const { lastIndex, lastTerm, lastTime, markableIndex: syncedIndex } = this.contents
     this.markedIndex = syncedIndex
@@ -91,6 +92,7 @@ export class SegmentWriter {
       },
       noBody,
     )
+
     this.isDirty = true
     this.flush()
     return true
@@ -104,10 +106,12 @@ export class SegmentWriter {
     cover('segment-writer.rolled')
     const { files } = this
     const bytes = storedBytes(block) + blockHeaderBytes
+
     if (files.last.blockCount > 0) {
       await files.add({ firstIndex: block.firstIndex, generation: files.generation, previousTerm }, bytes, isSuperfluous)
       return
     }
+
     // The last segment is empty, but too small for the block. A further segment would have the same first index, so replace it.
     const empty = files.last
     await files.replaceLast(bytes)
@@ -125,6 +129,7 @@ export class SegmentWriter {
       const later = files.dropLast()
       await files.remove(later)
     }
+
     cover('segment-writer.cut')
     const old = files.last
     const kept = await old.readBefore(fromIndex, this.checksum)
@@ -135,6 +140,7 @@ export class SegmentWriter {
       for (const block of kept) this.encode(fresh, block)
       this.buffer.write(fresh)
     })
+
     this.isDirty = false
     this.contents.filesTruncated()
     await files.remove(old)
@@ -144,6 +150,7 @@ export class SegmentWriter {
   async reset(start: LogPosition): Promise<void> {
     cover('segment-writer.reset')
     await this.files.reset(start)
+
     this.writtenIndex = start.index
     this.markedIndex = 0
     this.contents.filesReset()
@@ -152,6 +159,7 @@ export class SegmentWriter {
   private encode(segment: Segment, block: Block): void {
     const { kind, firstIndex, count, term, time, body, bodyCrc } = block
     const { markableIndex: syncedIndex } = this.contents
+
     segment.add(firstIndex, segment.end)
     this.buffer.put(segment, { kind, firstIndex, count, term, time, bodyCrc, bodyBytes: body.length, syncedIndex }, body)
     this.writtenIndex = firstIndex + count - 1

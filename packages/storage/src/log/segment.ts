@@ -60,6 +60,7 @@ export class Segment {
       this.firstIndexes = grown(this.firstIndexes)
       this.offsets = grown(this.offsets)
     }
+
     this.firstIndexes[this.blocks] = firstIndex
     this.offsets[this.blocks] = offset
     this.blocks += 1
@@ -100,6 +101,7 @@ export class Segment {
     const { starts, end } = this.span(index, Math.min(maxBytes, maxReadBytes), throughIndex)
     const from = starts[0]!
     const piece = await onDisk(this.path, 'cannot be read', () => this.readers.during(() => this.file.read(from, end - from)))
+
     const blocks: Block[] = []
     let next = index
     for (const start of starts) {
@@ -107,14 +109,17 @@ export class Segment {
       if (stored === undefined || stored.firstIndex > next || stored.firstIndex + stored.count <= next) {
         throw new StorageCorruptionError(this.path, start, next, 'the block cannot be read back')
       }
+
       const bodyStart = start - from + blockHeaderBytes
       const body = piece.subarray(bodyStart, bodyStart + stored.bodyBytes)
       if (body.length !== stored.bodyBytes || checksum(body) !== stored.bodyCrc) {
         throw new StorageCorruptionError(this.path, start, next, 'the body of the block does not match its checksum')
       }
+
       blocks.push(blockOf(stored, body))
       next = stored.firstIndex + stored.count
     }
+
     return blocks
   }
 
@@ -127,12 +132,14 @@ export class Segment {
     let block = this.blockAt(index)
     const first = this.offsets[block]!
     const starts = [first]
+
     for (
       block += 1;
       block < this.blocks && this.firstIndexes[block]! <= throughIndex && this.startOf(block + 1) - first <= maxBytes;
       block++
     )
       starts.push(this.offsets[block]!)
+
     return { starts, end: this.startOf(block) }
   }
 

@@ -55,6 +55,7 @@ export class SegmentedLog implements Log {
   static async open(directory: LogDirectory, options: SegmentedLogOptions, snapshots: SnapshotsOfLog): Promise<SegmentedLog> {
     const { logger, cacheBytes } = options
     await makeDirectoryDurably(directory.fileSystem, directory.path)
+
     const contents = new LogContents(new RecentBlocks(cacheBytes, directory.checksum))
     const configurations: Block[] = []
     const { newest, corrupt } = snapshots
@@ -62,6 +63,7 @@ export class SegmentedLog implements Log {
       contents.recoverFrom(start)
       configurations.length = 0
     }
+
     const { segments, torn } = await recoverLog(directory, snapshots, {
       start: restart,
       block: (block) => {
@@ -76,6 +78,7 @@ export class SegmentedLog implements Log {
         if (corrupt !== undefined && !contents.holds(corrupt)) throw corrupt.error
       },
     })
+
     if (torn !== undefined) {
       const { file, offset, index } = torn
       // This is normal after a crash, and nothing that was acknowledged is lost.
@@ -83,6 +86,7 @@ export class SegmentedLog implements Log {
         `${file} ended with an unfinished write, which was removed: ${torn.bytes} bytes at offset ${offset}, entry ${index}`,
       )
     }
+
     const files = new SegmentFiles(directory, segments)
     try {
       if (files.count === 0)
@@ -96,6 +100,7 @@ export class SegmentedLog implements Log {
       await files.close()
       throw error
     }
+
     const entries = contents.lastIndex - contents.start.index
     const found = { configurations, entries }
     return new SegmentedLog(directory, options, contents, files, torn === undefined ? found : { ...found, torn })
@@ -185,6 +190,7 @@ export class SegmentedLog implements Log {
   truncate(fromIndex: LogIndex): void {
     assert(fromIndex > this.start.index, 'only entries of the log are truncated')
     if (fromIndex > this.lastIndex) return
+
     this.contents.truncate(fromIndex)
     this.queue.add({ type: 'truncate', fromIndex })
   }
@@ -194,9 +200,11 @@ export class SegmentedLog implements Log {
     assert(throughIndex <= this.lastIndex, 'a snapshot covers only entries of the log')
     // While a reset is pending, skip compaction: the files still belong to the old log, and the reset removes them anyway.
     if (contents.isResetAhead) return
+
     // Stop before entries that a pending truncation will replace: their segments cannot serve as the new start of the log.
     const removal = files.compact(Math.min(throughIndex, contents.filesAgreeThrough))
     if (removal === undefined) return
+
     contents.compact({ index: files.first.firstIndex - 1, term: files.first.previousTerm })
     this.queue.watch(removal)
   }

@@ -64,6 +64,7 @@ export class SpareFiles {
   prepare(): void {
     if (this.next !== undefined) return
     if (buggify('spare-files.no-spare') || (this.used === undefined && !this.space.isAmple)) return
+
     this.nextBytes = this.used?.capacity ?? this.space.segmentSize
     this.next = (this.used === undefined ? this.make(this.nextBytes) : this.reuse(this.used)).catch(() => (this.next = undefined))
   }
@@ -84,10 +85,12 @@ export class SpareFiles {
       } catch (error) {
         if (!isOutOfSpace(error)) throw error
       }
+
       cover('spare-files.no-space')
       this.waiting = true
       await this.space.retry()
       if (request.isSuperfluous?.() !== true) continue
+
       cover('spare-files.waited-in-vain')
       this.waiting = false
       return undefined
@@ -98,8 +101,10 @@ export class SpareFiles {
   private async find({ least, wanted, isReplacement }: FileRequest): Promise<SegmentFile | undefined> {
     const next = await this.take()
     if (next !== undefined) return next.capacity >= least ? next : this.fill({ ...next, capacity: least }, undefined)
+
     if (isReplacement) return this.replacement(least, wanted)
     if (this.used !== undefined && this.used.capacity >= least) return this.reuse(this.used)
+
     const bytes = await this.space.segmentBytes(least, wanted)
     return bytes === undefined ? undefined : this.make(bytes)
   }
@@ -111,6 +116,7 @@ export class SpareFiles {
     } catch (error) {
       if (!isOutOfSpace(error)) throw error
       if (this.used !== undefined && this.used.capacity >= least) return this.reuse(this.used)
+
       cover('spare-files.reserve-used')
       await this.space.lendReserve()
       const free = await this.fileSystem.freeBytes(this.folder)
@@ -121,6 +127,7 @@ export class SpareFiles {
   /** Takes the preallocated file, if there is one. */
   private async take(): Promise<SegmentFile | undefined> {
     if (this.next === undefined) return undefined
+
     cover('spare-files.taken')
     const next = await this.next
     this.next = undefined
@@ -153,8 +160,10 @@ export class SpareFiles {
       this.space.changed()
       return
     }
+
     const newPath = this.newPath()
     await closedOnFailure(file, () => renameDurably(this.fileSystem, path, newPath))
+
     // The file may be zeroed only now that the rename is durable. Otherwise a crash could leave a zeroed segment in the log.
     this.used = { path: newPath, file, capacity }
     this.space.changed()

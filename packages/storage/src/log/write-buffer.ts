@@ -23,6 +23,7 @@ export class WriteBuffer {
   put(segment: Segment, stored: StoredBlock, body: Uint8Array): void {
     // Writing twice is cheaper than growing the buffer, whose fresh pages the system would have to map first.
     if (this.buffered > 0 && this.buffered + blockHeaderBytes + body.length > maxWriteBytes) this.write(segment)
+
     const needed = this.buffered + blockHeaderBytes + body.length
     if (needed > this.buffer.length) {
       const larger = new Uint8Array(Math.max(2 * this.buffer.length, needed))
@@ -30,6 +31,7 @@ export class WriteBuffer {
       this.buffer = larger
       this.view = new DataView(larger.buffer)
     }
+
     encodeBlockHeader(this.buffer, this.view, this.buffered, stored, segment.seed, this.checksum)
     this.buffer.set(body, this.buffered + blockHeaderBytes)
     this.buffered = needed
@@ -44,8 +46,10 @@ export class WriteBuffer {
   write(segment: Segment): boolean {
     const { buffered } = this
     if (buffered === 0) return false
+
     this.buffered = 0
     segment.file.write(this.buffer.subarray(0, buffered), segment.end - buffered)
+
     // Shrink the buffer again if a single large block has enlarged it.
     if (this.buffer.length > 2 * maxWriteBytes) {
       this.buffer = new Uint8Array(maxWriteBytes)

@@ -60,9 +60,11 @@ export class WriteQueue {
 
   add(operation: WriteOperation): void {
     assert(!this.isClosed, 'a closed log is not used')
+
     this.operations.push(operation)
     this.unwrittenBytes += bytesOf(operation)
     if (this.isRolling) this.startAhead()
+
     // Defer the write, so that the operations of one turn share it. Defer it twice, so that the connections send first: the
     // disks of the other members can then work while this write blocks the event loop.
     if (this.operations.length === 1 && this.blocker === undefined)
@@ -82,6 +84,7 @@ export class WriteQueue {
   async close(): Promise<void> {
     await this.sync()
     if (this.isIdle && this.mark()) await this.sync()
+
     this.isClosed = true
     this.markTimer?.cancel()
     await this.blocker
@@ -95,6 +98,7 @@ export class WriteQueue {
 
   private run(): void {
     if (this.blocker !== undefined) return
+
     let finished = 0
     try {
       while (this.failure === undefined && this.blocker === undefined && finished < this.operations.length) {
@@ -106,6 +110,7 @@ export class WriteQueue {
       cover('write-queue.write-failed')
       this.fail(error)
     }
+
     for (const operation of this.operations.splice(0, finished)) this.unwrittenBytes -= bytesOf(operation)
     if (this.failure !== undefined) this.failAll()
     else this.startSync()
@@ -115,6 +120,7 @@ export class WriteQueue {
   private start(operation: WriteOperation): boolean {
     if (this.skipsUntil === operation) this.skipsUntil = undefined
     if (this.skipsUntil !== undefined && operation.type === 'append') return true
+
     switch (operation.type) {
       case 'sync':
         this.callbacks.push(operation.done)
@@ -153,6 +159,7 @@ export class WriteQueue {
       this.skipsUntil = this.removalOf(block)
       return this.skipsUntil !== undefined
     })
+
     this.block(rolled.finally(() => (this.isRolling = false)))
     this.startAhead()
   }
@@ -197,14 +204,17 @@ export class WriteQueue {
   private startSync(): void {
     const { writer, callbacks } = this
     if (this.isSyncing || this.blocker !== undefined) return
+
     const isNeeded = callbacks.length > 0 || (this.operations.length > 0 && writer.isDirty)
     if (!isNeeded) return
+
     this.callbacks = []
     const through = writer.writtenIndex
     if (!writer.isDirty) {
       this.context.execute(() => this.synced(callbacks, through))
       return
     }
+
     writer.isDirty = false
     this.isSyncing = true
     writer.sync().then(
@@ -219,6 +229,7 @@ export class WriteQueue {
   private synced(callbacks: readonly SyncCallback[], through: LogIndex): void {
     if (this.failure === undefined) this.contents.filesSynced(through)
     for (const done of callbacks) done(this.failure)
+
     this.run()
     if (this.needsMark) this.scheduleMark()
   }
@@ -226,6 +237,7 @@ export class WriteQueue {
   private syncFailed(error: unknown, callbacks: readonly SyncCallback[]): void {
     this.isSyncing = false
     this.callbacks.unshift(...callbacks)
+
     cover('write-queue.sync-failed')
     this.fail(error)
     this.failAll()
@@ -247,6 +259,7 @@ export class WriteQueue {
     this.markTimer ??= this.context.timer(this.context.monotonic() + delay, () => {
       this.markTimer = undefined
       if (!this.needsMark) return
+
       if (!this.isIdle) this.scheduleMark()
       else if (this.mark()) void this.sync()
     })
@@ -258,6 +271,7 @@ export class WriteQueue {
    */
   private mark(): boolean {
     if (!this.needsMark) return false
+
     try {
       return this.writer.mark()
     } catch (error) {
@@ -269,10 +283,12 @@ export class WriteQueue {
   /** Fails the log permanently: nothing becomes durable from now on. */
   private fail(error: unknown): void {
     if (this.failure !== undefined) return
+
     const failure =
       error instanceof StorageFailedError
         ? error
         : new StorageFailedError(`the log could not be written: ${messageOf(error)}`, { cause: error })
+
     this.failure = failure
     this.context.execute(() => this.failed(failure))
   }
@@ -283,6 +299,7 @@ export class WriteQueue {
     for (const operation of this.operations) if (operation.type === 'sync') callbacks.push(operation.done)
     this.operations.length = 0
     this.unwrittenBytes = 0
+
     this.context.execute(() => {
       for (const done of callbacks) done(this.failure)
     })

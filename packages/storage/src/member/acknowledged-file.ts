@@ -43,6 +43,7 @@ export class AcknowledgedFile {
   store(entries: readonly AcknowledgedEntry[]): void {
     const bytes = encode(entries, this.context)
     if (bytes.length === this.written.length && bytes.every((byte, at) => byte === this.written[at])) return
+
     this.written = bytes
     try {
       this.file?.write(bytes, 0)
@@ -64,6 +65,7 @@ function encode(entries: readonly AcknowledgedEntry[], context: Pick<Context, 'c
   const out = HeapBuffer.allocate(512, maxFileBytes)
   out.writeUint32(magic).writeUint32(formatVersion).writeUint32(0).writeUint16(entries.length)
   for (const { server, term, index } of entries) out.writeString(server).writeSafeInteger(term).writeSafeInteger(index)
+
   const end = out.position
   out.writeUint32(end - headerBytes, 8)
   out.writeUint32(context.checksum(out.bytes.subarray(0, end)))
@@ -74,8 +76,10 @@ function encode(entries: readonly AcknowledgedEntry[], context: Pick<Context, 'c
 function decode(bytes: Uint8Array, context: Pick<Context, 'checksum'>): AcknowledgedEntry[] {
   const input = HeapBuffer.wrap(bytes)
   if (bytes.length < headerBytes || input.readUint32() !== magic || input.readUint32() > formatVersion) return []
+
   const end = headerBytes + input.readUint32()
   if (end + 4 > bytes.length || input.readUint32(end) !== context.checksum(bytes.subarray(0, end))) return []
+
   const entries: AcknowledgedEntry[] = []
   for (let left = input.readUint16(); left > 0; left--)
     entries.push({ server: input.readString(), term: input.readSafeInteger(), index: input.readSafeInteger() })

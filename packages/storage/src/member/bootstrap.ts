@@ -9,6 +9,7 @@ import type { BootstrapRecord, InitialMember } from './member-storage.ts'
 export function bootstrapWith(bootstrap: BootstrapRecord, met: readonly InitialMember[]): BootstrapRecord {
   const incarnationOf = (id: number): string => met.find((member) => member.id === id)?.incarnation ?? ''
   if (!bootstrap.members.some(({ id, incarnation }) => incarnation === '' && incarnationOf(id) !== '')) return bootstrap
+
   return {
     ...bootstrap,
     members: bootstrap.members.map((member) =>
@@ -38,6 +39,7 @@ export function readBootstrap(input: HeapBuffer): BootstrapRecord | undefined {
   const bootstrappedAt = input.readSafeInteger()
   const restoredAtIndex = input.readSafeInteger()
   if (clusterId === '') return undefined
+
   return {
     clusterId,
     members,

@@ -39,6 +39,7 @@ export async function withFormerReserve<T>(fileSystem: FileSystem, directory: st
     return await work()
   } catch (error) {
     if (!isOutOfSpace(error) || left.length === 0) throw error
+
     for (const name of left) await fileSystem.unlink(`${directory}/${name}`)
     return work()
   }
@@ -90,6 +91,7 @@ export class DiskReserve {
       const path = `${this.directory}/${name}`
       const bytes = await this.sizeOf(path)
       const part = Number(name.at(-1))
+
       if (part < parts && !this.held.has(part) && bytes <= this.sizeOfPart(part)) {
         // eslint-disable-next-line no-restricted-syntax -- After a power cut, the next process adopts the file under either name.
         await this.fileSystem.rename(path, this.pathOf(part))
@@ -108,13 +110,16 @@ export class DiskReserve {
     for (let part = 0; part < parts; part++) {
       if (part === lockParts) left -= lentBytes
       if (left < leastBytes) break
+
       const held = this.held.get(part) ?? 0
       const bytes = Math.min(this.sizeOfPart(part), held + left)
       if (bytes === held) continue
+
       if (!(await this.fillPart(part, bytes))) break
       left -= bytes - held
       hasGrown = true
     }
+
     if (hasGrown) await this.fileSystem.syncDirectory(this.directory)
   }
 

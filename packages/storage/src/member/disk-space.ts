@@ -84,6 +84,7 @@ export class DiskSpace implements LogSpace {
     const use = this.use()
     const free = this.free(use)
     const needed = neededBytes(this.options, use) + this.reserve.missingBytes
+
     return {
       pressure: this.pressureWith(use, free >= needed),
       freeBytes: free,
@@ -106,6 +107,7 @@ export class DiskSpace implements LogSpace {
     this.checking ??= this.measure().finally(() => {
       this.checking = undefined
       this.schedule()
+
       for (const { resolve } of this.retries.splice(0)) resolve()
       if (this.onMeasured !== undefined) this.options.context.execute(this.onMeasured)
     })
@@ -118,6 +120,7 @@ export class DiskSpace implements LogSpace {
 
   async segmentBytes(least: number, wanted: number): Promise<number | undefined> {
     await this.check()
+
     const forLog = this.forLog(this.use())
     if (forLog >= wanted) return wanted
     return forLog >= Math.max(least, Math.min(wanted, this.smallestSegment)) ? Math.floor(forLog) : undefined
@@ -142,6 +145,7 @@ export class DiskSpace implements LogSpace {
       return await work()
     } catch (error) {
       if (!isOutOfSpace(error)) throw error
+
       await this.lendReserve()
       return work()
     }
@@ -176,6 +180,7 @@ export class DiskSpace implements LogSpace {
     // says.
     if (use.isLogWaiting) return 'full'
     if (isNeedMet && this.reserve.isWhole) return 'none'
+
     return Math.max(0, this.forLog(use)) + (use.logFreeBytes ?? 0) >= this.smallestSegment ? 'low-space' : 'full'
   }
 
@@ -198,6 +203,7 @@ export class DiskSpace implements LogSpace {
     const { context } = this.options
     this.timer?.cancel()
     if (this.isClosed) return
+
     const interval = this.use().isLogWaiting ? urgentInterval : checkInterval
     this.timer = context.timer(context.monotonic() + interval, () => void this.check())
   }
@@ -211,6 +217,7 @@ export class DiskSpace implements LogSpace {
         await this.reserve.fill(free, isLent ? nextSnapshotBytes(this.options, this.use()) : 0)
         free = await fileSystem.freeBytes(directory)
       }
+
       this.freeWithSnapshots = free + this.use().snapshotFilesBytes
       await this.onChecked()
     } catch {

@@ -13,6 +13,7 @@ export function fenced(inner: FileSystem, lease: FileLease): FileSystem {
     lease.check()
     return change()
   }
+
   const fencedFile = (file: File): File => ({
     write: (bytes, position) => {
       lease.check()
@@ -33,6 +34,7 @@ export function fenced(inner: FileSystem, lease: FileLease): FileSystem {
     read: (position, length) => file.read(position, length),
     close: () => file.close(),
   })
+
   return {
     open: (path, options) => checked(() => inner.open(path, options)).then(fencedFile),
     // eslint-disable-next-line no-restricted-syntax -- The caller syncs the folder.

@@ -28,6 +28,7 @@ export async function readIdentity(
   context: Pick<Context, 'checksum'>,
 ): Promise<StoredIdentity | undefined> {
   if (!(await fileSystem.list(directory)).includes('identity')) return undefined
+
   const path = `${directory}/identity`
   const file = await fileSystem.open(path)
   try {
@@ -35,11 +36,13 @@ export async function readIdentity(
     const input = HeapBuffer.wrap(bytes)
     if (bytes.length < 16 || input.readUint32() !== magic)
       throw new StorageCorruptionError(path, 0, 0, 'this is not an identity file')
+
     const version = input.readUint32()
     const end = 12 + input.readUint32()
     if (end + 4 > bytes.length || input.readUint32(end) !== context.checksum(bytes.subarray(0, end))) {
       throw new StorageCorruptionError(path, 0, 0, 'the checksum does not match')
     }
+
     // The version is checked after the checksum, so that corruption is not mistaken for a newer format. Every format version
     // keeps the magic, version, length and checksum in these places.
     checkFormatVersion(path, version)
@@ -77,6 +80,7 @@ function encode(identity: StoredIdentity, context: Context): Uint8Array {
   out.writeUint32(identity.memberId).writeString(identity.incarnation)
   writeBootstrap(out, identity.bootstrap)
   out.writeUint8(identity.hasOtherVoters ? 1 : 0).writeString(identity.conflictingClusterId ?? '')
+
   const end = out.position
   out.writeUint32(end - 12, 8)
   const bytes = out.bytes.subarray(0, end)

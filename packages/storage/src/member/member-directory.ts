@@ -98,17 +98,21 @@ export class MemberDirectory implements MemberStorage {
     const { directory } = given
     await makeDirectoryDurably(given.fileSystem, directory)
     const lock = await lockDirectory(given.fileSystem, directory, given.onLockWait)
+
     const locked = lock.lease === undefined ? given.fileSystem : fenced(given.fileSystem, lock.lease)
     // The retries wrap the fence, so that each attempt checks the lock again.
     const fileSystem = new RetryingFileSystem(locked, given.context, given.logger)
     const options = { ...given, fileSystem }
+
     try {
       if (cause === undefined) await finishQuarantine(options)
       else await quarantine(options, cause)
+
       const hasLog = (await fileSystem.list(`${directory}/log`)).some((name) => parseSegmentFileName(name) !== undefined)
       const hasState =
         hasLog || (await fileSystem.list(`${directory}/snapshots`)).some((name) => parseSnapshotFileName(name) !== undefined)
       const identity = await openIdentity(options, hasState)
+
       // `meta` (term and vote) is created before the bootstrap record is stored. If it is missing later, it was lost: do not
       // recreate it.
       const meta = await MetaFile.open(options, !hasState && identity.bootstrap === undefined)
@@ -122,6 +126,7 @@ export class MemberDirectory implements MemberStorage {
           'the log is missing, but this member has voted or has snapshots, so it has lost its entries',
         )
       }
+
       const member = new MemberDirectory(options, lock, meta, identity)
       await member.space.open()
       fileSystem.mayWait = () => member.log?.isClosing !== true
@@ -175,6 +180,7 @@ export class MemberDirectory implements MemberStorage {
       assert(known.clusterId === bootstrap.clusterId, 'a member bootstraps one cluster only')
       return
     }
+
     await this.storeIdentity({
       ...this.current,
       bootstrap,
@@ -186,6 +192,7 @@ export class MemberDirectory implements MemberStorage {
     return this.inTurn(async () => {
       const { bootstrap } = this.current
       assert(bootstrap !== undefined, 'members are met after the bootstrap')
+
       const known = bootstrapWith(bootstrap, members)
       if (known !== bootstrap) await this.storeIdentity({ ...this.current, bootstrap: known })
       return known
@@ -213,10 +220,12 @@ export class MemberDirectory implements MemberStorage {
   async openLog(events: LogEvents = {}): Promise<Log> {
     const { bootstrap, memberId, incarnation } = this.current
     assert(bootstrap !== undefined && this.log === undefined, 'the log is opened once, after the bootstrap')
+
     const { fileSystem, directory, context } = this.options
     const owner = { clusterId: bootstrap.clusterId, memberId, incarnation }
     const checksum: Checksum = (bytes, seed) => context.checksum(bytes, seed)
     const { clusterId } = bootstrap
+
     const snapshots = await onDisk(directory, 'has snapshots that cannot be opened', () =>
       SnapshotFolder.open({
         fileSystem,
@@ -228,6 +237,7 @@ export class MemberDirectory implements MemberStorage {
     )
     this.snapshotFolder = snapshots
     this.acknowledgedFile = await AcknowledgedFile.open(fileSystem, directory, context)
+
     const open = (): Promise<SegmentedLog> =>
       SegmentedLog.open(
         { fileSystem, path: `${directory}/log`, owner, checksum, space: this.space },
@@ -240,8 +250,10 @@ export class MemberDirectory implements MemberStorage {
         return open()
       }),
     )
+
     // An idle member must stop too, or it would keep answering queries from a state that the next owner has moved on from.
     void this.lock.lease?.lost.then((error) => this.log?.fail(error))
+
     // Measure the disk space again, now that the sizes of the log and the snapshots are known.
     await this.space.check()
     return this.log
@@ -254,6 +266,7 @@ export class MemberDirectory implements MemberStorage {
   private get use(): DiskUse {
     const { log, snapshotFolder } = this
     if (log === undefined || snapshotFolder === undefined) return unopened
+
     const { size, index } = snapshotFolder.stored[0] ?? { size: 0, index: 0 }
     return {
       snapshotBytes: size,
@@ -274,6 +287,7 @@ export class MemberDirectory implements MemberStorage {
     // After the lock is released, the directory may belong to another process, so nothing may be written any more.
     await this.storing
     await this.space.close()
+
     try {
       await this.log?.close()
       await this.snapshotFolder?.close()
@@ -325,11 +339,13 @@ async function openIdentity(options: MemberDirectoryOptions, hasLog: boolean): P
   const known = await readIdentity(fileSystem, directory, context)
   if (known === undefined) {
     if (hasLog) throw new StorageCorruptionError(`${directory}/identity`, 0, 0, 'the file is missing, but there is a log')
+
     // Store the new incarnation (the random id of this data directory) before any other member can learn it.
     const identity = { memberId, incarnation: newIncarnation(context), bootstrap: undefined, hasOtherVoters: false }
     await writeIdentity(fileSystem, directory, identity, context)
     return identity
   }
+
   if (known.memberId !== memberId)
     throw new StorageMismatchError(`${directory} belongs to member ${known.memberId}, not to member ${memberId}`)
   return known

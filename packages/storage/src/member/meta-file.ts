@@ -49,9 +49,11 @@ export class MetaFile {
     const exists = (await fileSystem.list(directory)).includes('meta')
     if (!exists && !mayBeNew)
       throw new StorageCorruptionError(path, 0, 0, 'the file is missing, but there is a log, so this member has lost its votes')
+
     const meta = new MetaFile(await fileSystem.open(path, { create: !exists }), path, options)
     try {
       if (exists) await meta.load(mayBeNew)
+
       // Always write the state again. It may have been read from the system's cache, and not be on the disk yet.
       await meta.file.allocate(slotDistance + slotBytes)
       await meta.write(meta.current)
@@ -60,6 +62,7 @@ export class MetaFile {
       await meta.close()
       throw error
     }
+
     return meta
   }
 
@@ -73,6 +76,7 @@ export class MetaFile {
       this.options.context.execute(() => done(error))
       return
     }
+
     this.storing = true
     this.write(hardState).then(
       () => this.finish(hardState, undefined, done),
@@ -94,6 +98,7 @@ export class MetaFile {
       const message = `the term and vote could not be stored: ${messageOf(error)}`
       this.failure = new StorageFailedError(message, { cause: error })
     }
+
     this.options.context.execute(() => done(this.failure))
   }
 
@@ -120,15 +125,19 @@ export class MetaFile {
       // The process may have crashed while creating the file. In that case at least one slot is still blank, and no vote was
       // lost.
       if (mayBeNew && contents.some(isBlank)) return
+
       const reason = `the term and vote are corrupt in both copies (the other one is at offset ${slotDistance})`
       throw new StorageCorruptionError(this.path, 0, 0, `${reason}, so this member has lost its votes`)
     }
     if (newest.memberId !== this.options.memberId)
       throw new StorageMismatchError(`${this.path} belongs to member ${newest.memberId}`)
+
     this.generation = newest.generation
     this.current = newest.hardState
+
     const corrupt = slots.indexOf(undefined)
     if (corrupt !== -1) this.report(corrupt)
+
     // Before the next change overwrites one slot, the other must be durable. If only one slot has the newest change, that write
     // may still be only in the page cache.
     if (slots.some((slot) => slot?.generation !== newest.generation))

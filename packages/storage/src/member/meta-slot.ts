@@ -35,9 +35,11 @@ export function encodeMetaSlot({ generation, memberId, hardState }: MetaSlot, ch
   writeSafeInteger(view, 8, generation)
   writeSafeInteger(view, 16, memberId)
   writeSafeInteger(view, 24, hardState.currentTerm)
+
   const vote = hardState.votedFor ?? ''
   const { written } = new TextEncoder().encodeInto(vote, bytes.subarray(32, 32 + voteBytes))
   assert(written === vote.length, 'an incarnation has at most 16 digits')
+
   view.setUint32(checkedBytes, checksum(bytes.subarray(0, checkedBytes)), true)
   return bytes
 }
@@ -49,11 +51,14 @@ export function encodeMetaSlot({ generation, memberId, hardState }: MetaSlot, ch
  */
 export function decodeMetaSlot(path: string, bytes: Uint8Array, checksum: Checksum): MetaSlot | undefined {
   if (bytes.length < slotBytes) return undefined
+
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   if (view.getUint32(0, true) !== magic || view.getUint32(checkedBytes, true) !== checksum(bytes.subarray(0, checkedBytes)))
     return undefined
+
   const version = view.getUint32(4, true)
   checkFormatVersion(path, version)
+
   const vote = String.fromCharCode(...bytes.subarray(32, 32 + voteBytes).filter((byte) => byte !== 0))
   return {
     generation: readSafeInteger(view, 8),

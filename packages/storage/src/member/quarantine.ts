@@ -44,15 +44,18 @@ export function newIncarnation(context: Pick<Context, 'random'>): string {
  */
 export async function quarantine(options: MetaFileOptions, { reason, bootstrap }: QuarantineCause): Promise<void> {
   const { fileSystem, directory, memberId, context, logger } = options
+
   // If an earlier process crashed while quarantining the files, its new identity is used and its work is finished.
   if (!(await isInFlight(fileSystem, directory))) {
     const former =
       bootstrap === undefined ? await readIdentity(fileSystem, directory, context) : { memberId, bootstrap, hasOtherVoters: true }
     if (former?.memberId !== memberId || !former.hasOtherVoters) throw reason
+
     await removeQuarantine(fileSystem, directory)
     const next = { ...former, incarnation: newIncarnation(context) }
     await withFormerReserve(fileSystem, directory, () => writeIdentity(fileSystem, directory, next, context, nextIdentity))
   }
+
   await finishQuarantine(options)
   logger.warn(`${reason.message}; the member moved its files to ${quarantineFolder(directory)} and is rejoining without them`)
 }
@@ -71,22 +74,26 @@ async function isInFlight(fileSystem: FileSystem, directory: string): Promise<bo
 export async function finishQuarantine(options: MetaFileOptions): Promise<void> {
   const { fileSystem, directory } = options
   if (!(await isInFlight(fileSystem, directory))) return
+
   // The file names record how far the move has come, and the last process may have ended before they were durable.
   // This must come first: making the folder syncs `directory`, which would make a move durable only at its source.
   const target = quarantineFolder(directory)
   if ((await fileSystem.list(target)).length > 0) await syncRenames(fileSystem, directory, target)
   await makeDirectoryDurably(fileSystem, target)
+
   if ((await fileSystem.list(directory)).includes('identity')) {
     cover('setting-aside.moves')
     for (const [folder, parse] of folders) await moveFolder(fileSystem, directory, folder, parse)
     await move(fileSystem, directory, 'meta')
     await move(fileSystem, directory, 'identity')
   }
+
   // Create `meta` before the new identity takes effect, because a bootstrapped member without that file counts as corrupt.
   await makeMeta(options).catch(async (error: unknown) => {
     if (!isOutOfSpace(error) || !(await removeQuarantine(fileSystem, directory))) throw error
     await makeMeta(options)
   })
+
   await renameDurably(fileSystem, `${directory}/${nextIdentity}`, `${directory}/identity`)
 }
 
@@ -103,11 +110,13 @@ export async function removeQuarantine(fileSystem: FileSystem, directory: string
   const path = quarantineFolder(directory)
   // `identity` is deleted last, so its presence shows that quarantined files remain, also after an interrupted removal.
   if (!(await fileSystem.list(path)).includes('identity')) return false
+
   for (const [folder] of folders) {
     const names = await fileSystem.list(`${path}/${folder}`)
     for (const name of names) await fileSystem.unlink(`${path}/${folder}/${name}`)
     if (names.length > 0) await fileSystem.syncDirectory(`${path}/${folder}`)
   }
+
   for (const name of ['meta', 'identity']) await fileSystem.unlink(`${path}/${name}`)
   return true
 }
@@ -121,11 +130,13 @@ async function moveFolder(
   const from = `${directory}/${folder}`
   const to = `${quarantineFolder(directory)}/${folder}`
   await makeDirectoryDurably(fileSystem, to)
+
   for (const name of await fileSystem.list(from)) {
     if (parse(name) === undefined) await fileSystem.unlink(`${from}/${name}`)
     // eslint-disable-next-line no-restricted-syntax -- One sync below serves all files.
     else await fileSystem.rename(`${from}/${name}`, `${to}/${name}`)
   }
+
   // Sync even if there was nothing to move: an earlier attempt may have moved all files and failed before its sync.
   await syncRenames(fileSystem, from, to)
 }

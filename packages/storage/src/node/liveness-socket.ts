@@ -27,6 +27,7 @@ export class LivenessSocket {
     const place = placeOf(path, name)
     const server = createServer((connection) => connection.destroy())
     server.unref()
+
     const problem = await new Promise<Error | undefined>((resolve) => {
       // Keep this error listener attached, so that a later error, such as a lack of file descriptors, does not crash the process.
       server.on('error', resolve)
@@ -34,6 +35,7 @@ export class LivenessSocket {
       server.listen({ path: place.address, exclusive: true }, () => resolve(undefined))
     })
     if (problem === undefined) return new LivenessSocket(name, server, place)
+
     place.leave()
     if (isOutOfSpace(problem)) throw problem
     return new LivenessSocket(name, undefined, place)
@@ -46,6 +48,7 @@ export class LivenessSocket {
 
   async close(): Promise<void> {
     if (!this.isListening) return
+
     await new Promise((resolve) => this.server!.close(resolve))
     this.place.leave()
   }
@@ -65,6 +68,7 @@ export async function knock(path: string, name: string): Promise<SocketAnswer> {
       })
       connection.once('error', (error: NodeJS.ErrnoException) => resolve(error.code))
     })
+
     if (code === undefined) return 'connected'
     return code === 'ECONNREFUSED' ? 'refused' : code === 'ENOENT' ? 'missing' : 'unclear'
   } finally {
@@ -88,6 +92,7 @@ function placeOf(path: string, name: string): Place {
   const nothing = (): void => {}
   if (process.platform === 'win32') return { address: `\\\\.\\pipe\\copycat-${name}`, leave: nothing }
   if (process.platform !== 'linux') return { address: `${path}.${name}`, leave: nothing }
+
   const descriptor = openSync(dirname(path), 'r')
   return { address: `/proc/self/fd/${descriptor}/${basename(path)}.${name}`, leave: () => closeSync(descriptor) }
 }

@@ -51,6 +51,7 @@ export async function lockFile(
   const contest = new LockContest(path, system, onWait)
   // Check for a running owner before creating anything, so that a full disk does not hide that the directory is locked.
   await contest.refuseLiveOwner(path)
+
   const socket = await LivenessSocket.listen(path)
   let own: string
   let lease: LockLease
@@ -62,6 +63,7 @@ export async function lockFile(
     await socket.close()
     throw error
   }
+
   if (contest.hasReplacedSilentOwner) await system.sleep(fencingDelay)
   return {
     lease,
@@ -88,6 +90,7 @@ export async function lockOwner(path: string, { wait = true }: { readonly wait?:
   for (;;) {
     const seen = look(path)
     if (seen?.owner === undefined) return undefined
+
     const verdict = await (wait ? contest.watch(path, seen) : contest.judge(seen))
     if (verdict !== 'replaced') return verdict === 'alive' ? contest.describe(seen.owner) : undefined
   }
@@ -117,6 +120,7 @@ class LockContest {
     while (!tryCreate(path, own)) {
       const dead = await this.refuseLiveOwner(path)
       if (dead === undefined) continue
+
       const takeover = `${path}.takeover`
       await this.take(takeover, own)
       try {
@@ -143,11 +147,13 @@ class LockContest {
       if (seen === undefined) return undefined
       const { owner } = seen
       if (owner === undefined) return { seen, isSilent: false }
+
       const verdict = await this.watch(path, seen)
       if (verdict === 'replaced') continue
       if (verdict === 'alive') {
         throw new StorageLockedError(path, owner.pid, this.describe(owner).sharesLoopback ? undefined : owner.host)
       }
+
       if (verdict === 'gone') removeSocket(this.path, owner.id)
       return { seen, isSilent: verdict === 'silent' }
     }
@@ -162,10 +168,13 @@ class LockContest {
     for (let looks = 0; ; looks++) {
       const verdict = await this.judge(seen)
       if (verdict !== 'unknown') return verdict
+
       if (looks === missedTouches * looksPerTouch) this.silent = seen
       if (isSame(this.silent, seen)) return 'silent'
+
       if (looks === 0) this.onWait?.()
       await this.system.sleep(touchInterval / looksPerTouch)
+
       const now = readLock(path)
       if (now?.text !== seen.text) return 'replaced'
       if (now.modified !== seen.modified) return 'alive'
@@ -199,6 +208,7 @@ function tryCreate(path: string, text: string): boolean {
   } finally {
     rmSync(whole, { force: true })
   }
+
   return tryCreateEmpty(path, text)
 }
 

@@ -40,10 +40,12 @@ export class LockLease implements FileLease {
 
   check(): void {
     if (this.failure !== undefined) throw this.failure
+
     const monotonic = this.system.monotonic()
     const wall = this.system.wall()
     // The monotonic clock stands still while a machine is suspended, and the wall clock can be set back, so both must agree.
     if (monotonic - this.monotonicAt < leaseDuration && Math.abs(wall - this.wallAt) < leaseDuration) return
+
     if (!this.isStillOurs()) throw this.lose()
     this.monotonicAt = monotonic
     this.wallAt = wall
@@ -70,6 +72,7 @@ export class LockLease implements FileLease {
     for (;;) {
       await this.system.sleep(touchInterval, { ref: false })
       if (this.isStopped || this.failure !== undefined) return
+
       // Other errors may be temporary. Until a touch succeeds again, `check` reads the file itself.
       await this.touch().catch((error: unknown) => isMissing(error) && this.lose())
     }
@@ -79,10 +82,12 @@ export class LockLease implements FileLease {
   private async touch(): Promise<void> {
     const monotonic = this.system.monotonic()
     const wall = this.system.wall()
+
     const file = await open(this.path, 'r+')
     try {
       const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(Buffer.byteLength(this.text) + 1), position: 0 })
       if (buffer.toString('utf8', 0, bytesRead) !== this.text) return void this.lose()
+
       this.monotonicAt = monotonic
       this.wallAt = wall
       await file.write(buffer, 0, 1, 0)

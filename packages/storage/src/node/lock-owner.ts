@@ -59,8 +59,10 @@ export function encodeOwner(owner: OwnerRecord): string {
  */
 export function decodeOwner(path: string, text: string): OwnerRecord | undefined {
   if (/^\0*$/.test(text)) return undefined
+
   const json = text.slice(0, -9)
   if (json.startsWith('{') && text === withChecksum(json)) return JSON.parse(json) as OwnerRecord
+
   const advice = 'If no other process uses this directory, remove the file'
   throw new StorageCorruptionError(path, 0, 0, `it does not name the owner of the lock. ${advice}`)
 }
@@ -78,10 +80,12 @@ export async function judgeOwner(
   const isSameMount = owner.kernel === here.kernel && owner.device === here.device
   // The lock file was copied along with its directory. Its owner may be alive, but it owns the original.
   if (isSameMount && owner.inode !== here.inode) return 'gone'
+
   const answer = owner.hasSocket ? await knock() : undefined
   if (!isSameMount) return 'unknown'
   if (answer === 'connected' || answer === 'unclear') return 'alive'
   if (owner.pidNamespace !== here.pidNamespace) return owner.hasSocket ? 'gone' : 'unknown'
+
   // macOS also refuses connections when the queue of a paused owner is full, so the process must be gone too.
   const state = threadState(owner)
   return state === 'unknown' && answer === 'missing' ? 'gone' : state
@@ -94,9 +98,11 @@ function threadState({ pid, thread, start }: OwnerRecord): 'alive' | 'gone' | 'u
   } catch (error) {
     if (codeOf(error) === 'ESRCH') return 'gone'
   }
+
   if (start === '') return 'unknown'
   const now = startOf(thread)
   if (now !== undefined) return now === start ? 'alive' : 'gone'
+
   // If the process is visible but the thread is not, the thread has exited.
   return startOf(String(pid)) === undefined ? 'unknown' : 'gone'
 }

@@ -32,6 +32,7 @@ const fileMode = 0o600
 export class NodeFileSystem implements FileSystem {
   async open(path: string, { create = false }: { readonly create?: boolean } = {}): Promise<File> {
     if (!create) return new NodeFile(await openAsync(path, 'r+'))
+
     // The file must be new. An existing one would keep its mode and its readers, or be a link that somebody else has prepared.
     await this.unlink(path)
     return new NodeFile(await openAsync(path, 'wx+', fileMode))
@@ -61,6 +62,7 @@ export class NodeFileSystem implements FileSystem {
   async syncDirectory(path: string): Promise<void> {
     // Windows has no sync for folders.
     if (process.platform === 'win32') return
+
     const descriptor = await openAsync(path, 'r')
     try {
       await fdatasyncAsync(descriptor)
@@ -120,6 +122,7 @@ class NodeFile implements File {
   async read(position: number, length: number): Promise<Uint8Array> {
     const available = Math.max(0, Math.min(length, (await this.size()) - position))
     const bytes = new Uint8Array(available)
+
     let done = 0
     while (done < available) {
       const { bytesRead } = await readAsync(this.descriptor, bytes, done, available - done, position + done)

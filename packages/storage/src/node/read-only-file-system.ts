@@ -48,6 +48,7 @@ export class ReadOnlyFileSystem implements FileSystem {
       if (error.code === 'ENOENT') return []
       throw error
     })
+
     const prefix = `${directory}/`
     const changed = [...this.contents].filter(([path]) => path.startsWith(prefix) && !path.includes('/', prefix.length))
     const names = new Set(stored)
@@ -55,6 +56,7 @@ export class ReadOnlyFileSystem implements FileSystem {
       if (content === undefined) names.delete(path.slice(prefix.length))
       else names.add(path.slice(prefix.length))
     }
+
     return [...names]
   }
 
@@ -83,13 +85,16 @@ export class ReadOnlyFileSystem implements FileSystem {
   /** Takes the lock in memory only, so other processes do not see it. Still fails if another process holds the real lock. */
   async lock(path: string): Promise<FileLock> {
     if (this.locks.has(path)) throw new StorageLockedError(path, process.pid)
+
     this.locks.add(path)
     const release = (): Promise<void> => {
       this.locks.delete(path)
       return Promise.resolve()
     }
+
     const pid = (await lockOwner(path))?.pid
     if (pid === undefined) return { release }
+
     await release()
     throw new StorageLockedError(path, pid)
   }
@@ -107,6 +112,7 @@ export class ReadOnlyFileSystem implements FileSystem {
         const position = Math.max(0, end - frozenBytes)
         content.changes.push({ position, bytes: await readAll(file, position, end - position) })
       }
+
       this.contents.set(path, content)
     } finally {
       await file.close()
@@ -117,6 +123,7 @@ export class ReadOnlyFileSystem implements FileSystem {
     const content = this.contents.get(path)
     if (content !== undefined) return content
     if (this.contents.has(path)) throw Object.assign(new Error(`ENOENT: no such file, '${path}'`), { code: 'ENOENT' })
+
     return new Content(path, (await stat(path)).size)
   }
 }
@@ -147,6 +154,7 @@ class ReadOnlyFile implements File {
     const { content } = this
     const changes = content.changes.splice(0).filter(({ position }) => position < size)
     content.changes.push(...changes.map(({ position, bytes }) => ({ position, bytes: bytes.subarray(0, size - position) })))
+
     content.baseBytes = Math.min(content.baseBytes, size)
     content.size = size
     return Promise.resolve()
@@ -164,13 +172,16 @@ class ReadOnlyFile implements File {
     const { base, content } = this
     const end = Math.min(position + length, content.size)
     const bytes = new Uint8Array(Math.max(0, end - position))
+
     const baseEnd = Math.min(end, content.baseBytes)
     if (base !== undefined && position < baseEnd) bytes.set(await readAll(base, position, baseEnd - position))
+
     for (const change of content.changes) {
       const from = Math.max(position, change.position)
       const to = Math.min(end, change.position + change.bytes.length)
       if (from < to) bytes.set(change.bytes.subarray(from - change.position, to - change.position), from - position)
     }
+
     return bytes
   }
 

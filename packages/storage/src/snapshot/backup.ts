@@ -56,9 +56,11 @@ export async function openBackup(path: string, fileSystem: FileSystem, checksum:
       if (subject === undefined)
         throw new StorageCorruptionError(path, 0, 0, 'the header is corrupt, or the file is not a backup')
       checkFormatVersion(path, subject.version)
+
       const endOffset = Math.max(0, size - snapshotEndBytes)
       const end = decodeSnapshotEnd(await file.read(endOffset, snapshotEndBytes), snapshotSeed(subject, checksum), checksum)
       if (end?.size !== size || subject.size !== size) throw new StorageCorruptionError(path, endOffset, 0, 'the end is missing')
+
       const { clusterId, index, term } = subject
       const snapshot = new SnapshotFile({ path, subject, size }, file, checksum)
       return {

@@ -47,6 +47,7 @@ export class ReceivedSnapshot implements SnapshotReceiver {
       // A crash has torn the end of the file. The verified part before it is kept.
       if (!(error instanceof StorageCorruptionError)) throw error
     }
+
     this.check.rewind()
     this.next = this.check.whole
     if (this.next > 0) cover('received-snapshot.resumed')
@@ -54,14 +55,17 @@ export class ReceivedSnapshot implements SnapshotReceiver {
 
   append(offset: number, bytes: Uint8Array): void {
     if (offset > this.next) return
+
     const fresh = bytes.subarray(this.next - offset, this.size - offset)
     if (fresh.length === 0) return
+
     this.target.write(fresh, this.next)
     try {
       this.check.add(fresh)
       this.next += fresh.length
     } catch (error) {
       if (!(error instanceof StorageCorruptionError)) throw error
+
       // The bytes are corrupt, or come from another leader's different file for the same state. Start from the beginning.
       cover('received-snapshot.starts-again')
       this.next = 0

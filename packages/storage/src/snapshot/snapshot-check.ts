@@ -84,10 +84,12 @@ export class SnapshotCheck {
     const { size } = this.file
     const isEnd = this.whole === size - snapshotEndBytes
     const headSize = this.whole === 0 ? snapshotHeaderBytes : isEnd ? snapshotEndBytes : chunkHeaderBytes
+
     const taken = Math.min(headSize - this.headBytes, bytes.length)
     this.head.set(bytes.subarray(0, taken), this.headBytes)
     this.headBytes += taken
     if (this.headBytes < headSize) return taken
+
     this.headBytes = 0
     if (this.whole === 0) this.checkHeader()
     else if (isEnd) this.checkEnd()
@@ -107,6 +109,7 @@ export class SnapshotCheck {
       || header.size !== size
     )
       throw this.corruption('the header is corrupt, or belongs to another snapshot')
+
     this.whole = snapshotHeaderBytes
   }
 
@@ -114,6 +117,7 @@ export class SnapshotCheck {
     const chunk = decodeChunkHeader(this.head, this.chain, this.checksum)
     if (chunk === undefined || chunk.length > this.file.size - snapshotEndBytes - this.whole - chunkHeaderBytes)
       throw this.corruption('the header of a chunk is corrupt, or the chunk belongs elsewhere')
+
     this.chunk = chunk
     this.dataBytes = 0
     this.dataChecksum = 0
@@ -124,6 +128,7 @@ export class SnapshotCheck {
     const end = decodeSnapshotEnd(this.head, this.seed, this.checksum)
     if (end === undefined || end.chunks !== this.chunks || end.size !== this.file.size || end.chain !== this.chain)
       throw this.corruption('the end is corrupt, or belongs to another snapshot')
+
     this.whole = this.file.size
   }
 
@@ -135,12 +140,14 @@ export class SnapshotCheck {
     const data = bytes.subarray(0, chunk.length - this.dataBytes)
     this.dataChecksum = this.checksum(data, this.dataChecksum)
     this.dataBytes += data.length
+
     if (this.dataBytes === chunk.length) this.endChunk(chunk)
     return data.length
   }
 
   private endChunk(chunk: ChunkHeader): void {
     if (this.dataChecksum !== chunk.dataChecksum) throw this.corruption('the data of a chunk does not match its checksum')
+
     this.chunk = undefined
     this.chunks += 1
     this.chain = chunk.chain

@@ -38,10 +38,12 @@ export class SnapshotFile implements StoredSnapshot {
 
   async read(offset: number, length: number): Promise<Uint8Array> {
     if (this.end !== undefined) throw this.ended(this.end)
+
     // A second read from offset 0 may mean that the receiver found this file corrupt. Verify it, or the transfer could repeat for
     // ever.
     if (offset === 0 && this.wasSent) await this.verify()
     this.wasSent ||= offset === 0
+
     return this.readFile(offset, length)
   }
 
@@ -56,10 +58,12 @@ export class SnapshotFile implements StoredSnapshot {
 
   async *chunks(): AsyncIterable<Uint8Array> {
     if (this.end !== undefined) throw this.ended(this.end)
+
     this.runs.begin()
     try {
       const check = new SnapshotCheck(this.checked, this.checksum)
       await this.readNext(check, 0, snapshotHeaderBytes + chunkHeaderBytes)
+
       let offset = snapshotHeaderBytes + chunkHeaderBytes
       while (check.whole < this.size - snapshotEndBytes) {
         const length = check.chunkBytes
@@ -68,6 +72,7 @@ export class SnapshotFile implements StoredSnapshot {
         offset += bytes.length
         yield bytes.subarray(0, length)
       }
+
       await this.readNext(check, offset, this.size - offset)
     } catch (error) {
       if (error instanceof StorageCorruptionError) this.onCorrupt?.(error)
@@ -87,6 +92,7 @@ export class SnapshotFile implements StoredSnapshot {
   /** Closes the file. An iteration of {@link chunks} that is in progress fails. */
   async close(): Promise<void> {
     if (this.end === 'closed') return
+
     this.end = 'closed'
     await this.reads.gone()
     await this.file.close()
@@ -94,6 +100,7 @@ export class SnapshotFile implements StoredSnapshot {
 
   private async readNext(check: SnapshotCheck, offset: number, length: number): Promise<Uint8Array> {
     if (this.end === 'closed') throw this.ended(this.end)
+
     const bytes = await this.readFile(offset, length)
     check.add(bytes)
     if (bytes.length < length) throw check.corruption('the file is too short')

@@ -46,6 +46,7 @@ export class SnapshotFolder implements SnapshotStore {
     // The previous process may have crashed before its snapshot's name was durable. Sync it now: the log will be compacted up to
     // it.
     await directory.fileSystem.syncDirectory(directory.path)
+
     const { whole, corrupt } = await findSnapshots(directory)
     return new SnapshotFolder(directory, whole, corrupt)
   }
@@ -85,6 +86,7 @@ export class SnapshotFolder implements SnapshotStore {
     const { fileSystem, path: folder, clusterId, checksum } = this.directory
     this.lastNumber += 1
     const path = `${folder}/${snapshotFileName({ index, term })}-${this.lastNumber}.tmp`
+
     return onDisk(path, 'cannot be created', async () => {
       await this.directory.freeSpace()
       const target = new UnfinishedSnapshot(path, await fileSystem.open(path, { create: true }))
@@ -98,19 +100,23 @@ export class SnapshotFolder implements SnapshotStore {
     const current = this.receiving
     const isSame = current?.subject.index === index && current.subject.term === term && current.size === size
     if (isSame && !current.target.isLost) return current
+
     await current?.discard()
     const name = `${snapshotFileName({ index, term })}-${size}.part`
     const path = `${folder}/${name}`
+
     return onDisk(path, 'cannot be received', async () => {
       await this.directory.freeSpace()
       const names = await fileSystem.list(folder)
       for (const other of names) if (other.endsWith('.part') && other !== name) await fileSystem.unlink(`${folder}/${other}`)
+
       const target = new UnfinishedSnapshot(path, await fileSystem.open(path, { create: !names.includes(name) }))
       const received = new ReceivedSnapshot(this, { subject: { clusterId, index, term }, size }, target, checksum)
       await closedOnFailure(target.file, async () => {
         target.size = await target.file.size()
         await received.resume()
       })
+
       this.unfinished.add(target)
       this.receiving = received
       return received
@@ -122,10 +128,13 @@ export class SnapshotFolder implements SnapshotStore {
     const removed = this.snapshots.slice(count)
     // Keep corrupt snapshots while there is no complete one, so that recovery can still report what was lost.
     if (this.snapshots.length === 0) return
+
     const corrupt = this.corruptOnes
     if (removed.length === 0 && corrupt.length === 0) return
+
     this.snapshots = this.snapshots.slice(0, count)
     this.corruptOnes = []
+
     await onDisk(path, 'cannot be cleaned', async () => {
       for (const snapshot of [...removed, ...corrupt]) await fileSystem.unlink(snapshot.path)
       await fileSystem.syncDirectory(path)
@@ -150,10 +159,12 @@ export class SnapshotFolder implements SnapshotStore {
     try {
       finish()
       await target.sync()
+
       const { file, size } = target
       // Read the file back before it gets its name. The log will be compacted, so a badly written snapshot would lose data.
       const draft = new SnapshotFile({ path: target.path, subject, size }, file, checksum)
       await draft.verify()
+
       const snapshot = new SnapshotFile({ path, subject, size }, file, checksum)
       await onDisk(folder, 'cannot take a snapshot', () => renameDurably(fileSystem, target.path, path))
       this.forget(target)
@@ -168,6 +179,7 @@ export class SnapshotFolder implements SnapshotStore {
 
   async discard(target: UnfinishedSnapshot): Promise<void> {
     if (!this.unfinished.has(target)) return
+
     this.forget(target)
     await target.settled()
     await target.file.close()
@@ -178,12 +190,14 @@ export class SnapshotFolder implements SnapshotStore {
   async close(): Promise<void> {
     // Nothing may be renamed after the directory is unlocked.
     await Promise.all(this.publishing)
+
     const files: File[] = []
     for (const target of this.unfinished) {
       await target.settled()
       files.push(target.file)
     }
     this.unfinished.clear()
+
     for (const snapshot of [...this.snapshots, ...this.leaving]) await snapshot.close()
     for (const file of files) await file.close()
   }
@@ -192,8 +206,10 @@ export class SnapshotFolder implements SnapshotStore {
     const replaced = this.snapshots.find(({ path }) => path === snapshot.path)
     const others = this.snapshots.filter((other) => other !== replaced)
     this.snapshots = [...others, snapshot].sort(newestFirst)
+
     // The new file has overwritten a corrupt one of the same name, which `retain` would otherwise delete.
     this.corruptOnes = this.corruptOnes.filter(({ path }) => path !== snapshot.path)
+
     if (replaced !== undefined) this.leave(replaced)
     this.watch(snapshot)
   }
@@ -202,6 +218,7 @@ export class SnapshotFolder implements SnapshotStore {
   private watch(snapshot: SnapshotFile): void {
     snapshot.onCorrupt = (error) => {
       if (!this.snapshots.includes(snapshot)) return
+
       cover('snapshot-folder.corrupt')
       const { path, index, term, size } = snapshot
       this.snapshots = this.snapshots.filter((other) => other !== snapshot)

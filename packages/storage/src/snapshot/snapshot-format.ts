@@ -37,12 +37,14 @@ export function snapshotSeed({ clusterId, index, term }: SnapshotSubject, checks
 export function encodeSnapshotHeader(subject: SnapshotSubject, size: number, checksum: Checksum): Uint8Array {
   const bytes = new Uint8Array(snapshotHeaderBytes)
   const view = new DataView(bytes.buffer)
+
   view.setUint32(0, headerMagic, true)
   view.setUint32(4, formatVersion, true)
   writeSafeInteger(view, 8, subject.index)
   writeSafeInteger(view, 16, subject.term)
   writeSafeInteger(view, 24, size)
   bytes.set(textBytes(subject.clusterId), 32)
+
   view.setUint32(68, checksum(bytes.subarray(0, 68)), true)
   return bytes
 }
@@ -56,8 +58,10 @@ export interface SnapshotHeader extends SnapshotSubject {
 /** @returns undefined when the header is corrupt. */
 export function decodeSnapshotHeader(bytes: Uint8Array, checksum: Checksum): SnapshotHeader | undefined {
   if (bytes.length < snapshotHeaderBytes) return undefined
+
   const view = new DataView(bytes.buffer, bytes.byteOffset, snapshotHeaderBytes)
   if (view.getUint32(0, true) !== headerMagic || view.getUint32(68, true) !== checksum(bytes.subarray(0, 68))) return undefined
+
   return {
     version: view.getUint32(4, true),
     index: readSafeInteger(view, 8),
@@ -84,6 +88,7 @@ export function encodeChunk(data: Uint8Array, chain: number, checksum: Checksum)
   view.setUint32(0, chunkMagic, true)
   view.setUint32(4, data.length, true)
   view.setUint32(8, checksum(data), true)
+
   const next = checksum(bytes.subarray(0, 12), chain)
   view.setUint32(12, next, true)
   bytes.set(data, chunkHeaderBytes)
@@ -109,10 +114,12 @@ export interface SnapshotEnd {
 export function encodeSnapshotEnd({ chunks, size, chain }: SnapshotEnd, seed: number, checksum: Checksum): Uint8Array {
   const bytes = new Uint8Array(snapshotEndBytes)
   const view = new DataView(bytes.buffer)
+
   view.setUint32(0, endMagic, true)
   writeSafeInteger(view, 8, chunks)
   writeSafeInteger(view, 16, size)
   view.setUint32(24, chain, true)
+
   view.setUint32(28, checksum(bytes.subarray(0, 28), seed), true)
   return bytes
 }
@@ -123,8 +130,10 @@ export function encodeSnapshotEnd({ chunks, size, chain }: SnapshotEnd, seed: nu
  */
 export function decodeSnapshotEnd(bytes: Uint8Array, seed: number, checksum: Checksum): SnapshotEnd | undefined {
   if (bytes.length < snapshotEndBytes) return undefined
+
   const view = new DataView(bytes.buffer, bytes.byteOffset, snapshotEndBytes)
   if (view.getUint32(0, true) !== endMagic || view.getUint32(28, true) !== checksum(bytes.subarray(0, 28), seed)) return undefined
+
   return { chunks: readSafeInteger(view, 8), size: readSafeInteger(view, 16), chain: view.getUint32(24, true) }
 }
 

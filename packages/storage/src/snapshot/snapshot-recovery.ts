@@ -44,11 +44,13 @@ export async function findSnapshots(directory: Omit<SnapshotDirectory, 'freeSpac
   const { fileSystem, path: folder } = directory
   const whole: SnapshotFile[] = []
   const corrupt: CorruptSnapshot[] = []
+
   const names = await fileSystem.list(folder)
   try {
     for (const name of names) {
       const position = parseSnapshotFileName(name)
       if (position === undefined) continue
+
       const path = `${folder}/${name}`
       const file = await fileSystem.open(path)
       const found = await inspect(directory, { path, file, ...position }).catch(async (error: unknown) => {
@@ -59,16 +61,19 @@ export async function findSnapshots(directory: Omit<SnapshotDirectory, 'freeSpac
         whole.push(found)
         continue
       }
+
       cover('snapshot-recovery.corrupt')
       corrupt.push(found)
       await file.close()
     }
+
     const newest = Math.max(0, ...whole.map(({ index }) => index))
     for (const name of names) if (isLeftover(name, newest)) await fileSystem.unlink(`${folder}/${name}`)
   } catch (error) {
     for (const snapshot of whole) await snapshot.close()
     throw error
   }
+
   return { whole: whole.sort(newestFirst), corrupt: corrupt.sort(newestFirst) }
 }
 
@@ -85,6 +90,7 @@ async function inspect(
     size,
     error: new StorageCorruptionError(path, offset, 0, problem),
   })
+
   const header = decodeSnapshotHeader(await file.read(0, snapshotHeaderBytes), checksum)
   if (header === undefined) return corruption(0, 'the header is corrupt')
   checkFormatVersion(path, header.version)
@@ -92,10 +98,12 @@ async function inspect(
   if (header.index !== index || header.term !== term) return corruption(0, 'the snapshot does not match its file name')
   if (header.size !== size)
     return corruption(Math.min(size, header.size), `the file has ${size} bytes, but the snapshot has ${header.size}`)
+
   const subject = { clusterId, index, term }
   const endOffset = size - snapshotEndBytes
   const end = decodeSnapshotEnd(await file.read(endOffset, snapshotEndBytes), snapshotSeed(subject, checksum), checksum)
   if (end?.size !== size) return corruption(endOffset, 'the end is corrupt')
+
   return new SnapshotFile({ path, subject, size }, file, checksum)
 }
 

@@ -35,11 +35,13 @@ export class UnfinishedSnapshot {
   /** @throws {StorageFailedError} when the disk is full or fails. The same bytes can be written again later. */
   write(bytes: Uint8Array, position: number): void {
     if (this.failure !== undefined) throw this.failure
+
     try {
       this.file.write(bytes, position)
     } catch (error) {
       throw this.errorOf(error)
     }
+
     this.size = Math.max(this.size, position + bytes.length)
     this.unsynced += bytes.length
     if (this.unsynced >= maxUnsyncedBytes && this.syncing === undefined) this.beginSync()
