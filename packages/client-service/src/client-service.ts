@@ -111,9 +111,10 @@ export class ClientService {
     for (const [type, request] of clientRequestTypes) {
       const serve = guarded((bytes, respond) => this.serve(client, type, request, bytes, respond))
       const serveLimited = guarded((bytes, respond) => traffic.serve(request, bytes, respond, serve))
-      connection.handle(type, (bytes, respond) =>
-        serveLimited(bytes, respond && (this.attached?.member.observe(respond) ?? respond)),
-      )
+      connection.handle(type, (bytes, respond) => {
+        const observed = respond && this.attached?.member.observe(respond)
+        serveLimited(bytes, observed ?? respond)
+      })
     }
 
     const closed = (): void => {

@@ -23,11 +23,11 @@ export class LeaderCalls {
   /** Fetches sessions page by page, so that a long list does not block the leader. */
   async sessions({ after, limit }: SessionListRequest): Promise<SessionStatus[]> {
     const found: SessionStatus[] = []
-    for (let isMore = true; isMore && found.length < limit;) {
+    while (found.length < limit) {
       const request = { after: found.at(-1)?.id ?? after, limit: Math.min(limit - found.length, maxSessionPage) }
       const page = decodeSessionList(await this.ask('sessionList', encodeSessionListRequest(request)))
       for (const status of page) found.push(status)
-      isMore = page.length === request.limit
+      if (page.length !== request.limit) break
     }
     return found
   }

@@ -34,10 +34,15 @@ export class ElectionTimer {
 
   /** Draws a wait from [electionTimeout, 2 × electionTimeout) and starts it. */
   start(now: number): void {
-    this.#wait =
-      this.#electionTimeout
-      * (buggify('election-timer.hasty') ? 0.1 : buggify('election-timer.shortest') ? 1 : 1 + this.#random())
+    this.#wait = this.#electionTimeout * this.#drawFactor()
     this.restart(now)
+  }
+
+  /** Draws the length of the next wait, in election timeouts. */
+  #drawFactor(): number {
+    if (buggify('election-timer.hasty')) return 0.1
+    if (buggify('election-timer.shortest')) return 1
+    return 1 + this.#random()
   }
 
   /** Starts the wait for the outcome of an election. It is longer after each one that produced no leader. */
@@ -52,8 +57,10 @@ export class ElectionTimer {
    * the same kind of disk needs for its term and its vote.
    */
   stored(now: number, millis: number): void {
-    if (this.isRunning)
-      this.#deadline = Math.min(this.#deadline + 3 * millis, now + this.#electionTimeout * (2 ** maxDoublings + 1))
+    if (!this.isRunning) return
+
+    const latest = now + this.#electionTimeout * (2 ** maxDoublings + 1)
+    this.#deadline = Math.min(this.#deadline + 3 * millis, latest)
   }
 
   leaderElected(): void {

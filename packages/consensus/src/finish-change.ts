@@ -28,7 +28,7 @@ export function finishChange(state: RaftState): void {
 
   const { index, configuration } = state.configurations.newest
   // The previous step must be committed, and so must an entry of this term. Before that, a server with a competing
-  // configuration from an earlier leader could still be elected (FAULTS M1).
+  // configuration from an earlier leader could still be elected.
   if (state.commitIndex < state.noopIndex || state.commitIndex < index) return
 
   if (configuration.isJoint === true) {
@@ -47,7 +47,7 @@ export function finishChange(state: RaftState): void {
 function enterJoint(state: RaftState, joint: Configuration): void {
   configure(state, joint)
 
-  // The leader now also needs a majority of the future voters, which may have been silent for longer (FAULTS E11).
+  // The leader now also needs a majority of the future voters, which may have been silent for longer.
   if (!state.isAlone) state.quorumDue = Math.min(state.quorumDue, quorumContactAt(state) + state.options.electionTimeout)
 }
 
@@ -81,7 +81,7 @@ function keepsUp(state: RaftState, joining: Progress): boolean {
 }
 
 /**
- * Whether majorities of the present and of the future voters were heard within an election timeout (FAULTS M10, M15).
+ * Whether majorities of the present and of the future voters were heard within an election timeout.
  *
  * A joint configuration takes effect as soon as it is logged, and cannot be aborted. If either majority were missing, the cluster
  * could commit nothing more, not even a change that undoes it.

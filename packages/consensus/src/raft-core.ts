@@ -51,7 +51,7 @@ export class RaftCore {
     const { now } = options
 
     if (state.isAlone) {
-      // The only voter need not wait for another leader or its lease, so it elects itself at the first tick (FAULTS E14).
+      // The only voter need not wait for another leader or its lease, so it elects itself at the first tick.
       state.timer.hasten(now)
     } else if (options.isRestart) {
       const voters = state.followers.filter(({ isVoter }) => isVoter).map(({ incarnation }) => incarnation)

@@ -121,7 +121,7 @@ export class RaftState {
   transfer: Transfer | undefined
   /**
    * This leader has asked a successor to campaign in this term. The request may take effect at any later time, so the leader uses
-   * no lease in this term any more (FAULTS L8).
+   * no lease in this term any more.
    */
   hasOffered = false
   heartbeatDue: number = Infinity
@@ -152,7 +152,9 @@ export class RaftState {
       snapshotIndex >= this.log.startIndex && snapshotIndex <= this.log.lastIndex,
       'the state at the start lies within the log',
     )
-    this.commitIndex = this.lastApplied = this.applyAsked = snapshotIndex
+    this.commitIndex = snapshotIndex
+    this.lastApplied = snapshotIndex
+    this.applyAsked = snapshotIndex
 
     this.timer = new ElectionTimer(options.electionTimeout, options.random)
     this.acknowledged = new AcknowledgedEntries(options.acknowledged)
@@ -166,7 +168,7 @@ export class RaftState {
     this.#configure()
     this.#reportedTerm = this.currentTerm
 
-    // A term below that of an entry would let an old log win against a newer one (FAULTS E3).
+    // A term below that of an entry would let an old log win against a newer one.
     const { currentTerm } = this
     assert(Number.isSafeInteger(currentTerm) && currentTerm >= this.log.lastTerm, 'no entry has a term above the durable one')
   }
@@ -349,7 +351,7 @@ export class RaftState {
 
   /**
    * Emits the effect that writes a change of the log to disk. A changed term or vote goes into the same effect, so that no
-   * entry becomes durable before its term (FAULTS R7).
+   * entry becomes durable before its term.
    */
   persist(blocks: readonly BlockRange[] = noBlocks, cut?: LogCut): PersistId {
     const effect = this.#persistEffect(blocks, cut)

@@ -35,7 +35,8 @@ export class RestartVoteGuard {
    */
   constructor(term: Term, voters: readonly Incarnation[], until: number) {
     this.uncertainTerm = term
-    this.until = this.#leaseUntil = until
+    this.#leaseUntil = until
+    this.until = until
     this.intactVoters = new Set(voters)
     this.#pendingReports = new Map(voters.map((voter) => [voter, until]))
   }

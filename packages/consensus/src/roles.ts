@@ -76,7 +76,7 @@ export function campaignWithout(state: RaftState, lostVoter: MemberId): void {
 
 /**
  * Asks the voters whether this server could win, without raising its term or writing to disk (§9.6). It also forgets the
- * leader. Otherwise the servers could go on refusing each other's pre-votes for the sake of a dead leader (FAULTS E9).
+ * leader. Otherwise the servers could go on refusing each other's pre-votes for the sake of a dead leader.
  */
 function becomePreCandidate(state: RaftState): void {
   leaveRole(state)
@@ -90,7 +90,9 @@ function becomePreCandidate(state: RaftState): void {
   state.preVoteRound++
   state.granted.add(state.incarnation)
   state.trace?.(`${state.id}: pre-vote ${state.preVoteRound} for term ${state.votedThrough + 1}`)
-  for (const { isVoter, incarnation } of state.followers) if (isVoter) askForPreVote(state, incarnation)
+  for (const { isVoter, incarnation } of state.followers) {
+    if (isVoter) askForPreVote(state, incarnation)
+  }
 }
 
 export function askForPreVote(state: RaftState, voter: Incarnation): void {
@@ -123,7 +125,9 @@ function becomeCandidate(state: RaftState, isTransferCampaign = false): void {
   state.timer.voted(state.now)
 
   state.trace?.(`${state.id}: campaigns in term ${state.currentTerm}`)
-  for (const { isVoter, incarnation } of state.followers) if (isVoter) askForVote(state, incarnation)
+  for (const { isVoter, incarnation } of state.followers) {
+    if (isVoter) askForVote(state, incarnation)
+  }
 }
 
 export function askForVote(state: RaftState, voter: Incarnation): void {

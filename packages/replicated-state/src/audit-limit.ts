@@ -27,7 +27,8 @@ export class AuditLimit {
     let limit = this.limits.get(client)
     if (limit === undefined) {
       if (this.limits.size >= maxClients) this.limits.clear()
-      this.limits.set(client, (limit = new LogLimit(rate)))
+      limit = new LogLimit(rate)
+      this.limits.set(client, limit)
     }
 
     return limit.admit(this.context.monotonic())

@@ -50,7 +50,8 @@ export class AuditLog {
     if (omitted === undefined) return
 
     const what = path === '' ? `${action}(${details})` : `${action} ${JSON.stringify(path)} (${details})`
-    const who = `${session === 0 ? '' : `session ${session} of `}${originText(origin)}`
-    logger.info?.(`audit: ${what} by ${who}${omitted === 0 ? '' : `; ${omitted} lines from this client were omitted`}`)
+    const who = session === 0 ? originText(origin) : `session ${session} of ${originText(origin)}`
+    const note = omitted === 0 ? '' : `; ${omitted} lines from this client were omitted`
+    logger.info?.(`audit: ${what} by ${who}${note}`)
   }
 }

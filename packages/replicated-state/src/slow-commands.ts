@@ -104,7 +104,9 @@ export class SlowCommands {
     if (millis < repeatedlySlow) return false
 
     const now = this.options.context.monotonic()
-    for (const [other, at] of this.slowAt) if (now - at > repeatWindow) this.slowAt.delete(other)
+    for (const [other, at] of this.slowAt) {
+      if (now - at > repeatWindow) this.slowAt.delete(other)
+    }
 
     const isRepeated = this.slowAt.has(operation)
     this.slowAt.set(operation, now)

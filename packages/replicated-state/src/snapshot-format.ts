@@ -85,7 +85,8 @@ function* chunksOf(
       if (out.isFull) yield out.take()
 
       for (let sequence = session.acknowledgedSequence + 1; sequence <= session.lastSequence; sequence++) {
-        writeResult(out.buffer.writeUint8(kinds.result), session.resultOf(sequence))
+        out.buffer.writeUint8(kinds.result)
+        writeResult(out.buffer, session.resultOf(sequence))
         if (out.isFull) yield out.take()
       }
 
@@ -224,13 +225,17 @@ function writeSession(out: HeapBuffer, session: Session): void {
   const name = new Uint8Array(client.length)
   writeLatin1(name, 0, client)
 
-  writeBytes(out.writeUint8(kinds.session).writeSafeInteger(id), name)
-  writeOrigin(out.writeUint32(timeout), origin)
-    .writeDouble(origin.startedAt)
-    .writeSafeInteger(acknowledgedSequence)
-    .writeSafeInteger(lastRenewal)
+  out.writeUint8(kinds.session).writeSafeInteger(id)
+  writeBytes(out, name)
+  out.writeUint32(timeout)
+  writeOrigin(out, origin)
+  out.writeDouble(origin.startedAt).writeSafeInteger(acknowledgedSequence).writeSafeInteger(lastRenewal)
 
-  out.writeUint8((events === undefined ? 0 : sessionFlags.hasEvents) | (session.isConnected ? 0 : sessionFlags.isDisconnected))
+  let flags = 0
+  if (events !== undefined) flags |= sessionFlags.hasEvents
+  if (!session.isConnected) flags |= sessionFlags.isDisconnected
+  out.writeUint8(flags)
+
   if (events === undefined) return
   out.writeSafeInteger(events.lastIndex).writeSafeInteger(events.acknowledged).writeSafeInteger(events.lostThrough)
 }
@@ -238,10 +243,10 @@ function writeSession(out: HeapBuffer, session: Session): void {
 function readSession(input: HeapBuffer): Session {
   const id = input.readSafeInteger()
   const name = readBytes(input)
-  const session = new Session(id, latin1FromBytes(name, 0, name.length), input.readUint32(), {
-    ...readOrigin(input),
-    startedAt: input.readDouble(),
-  })
+  const client = latin1FromBytes(name, 0, name.length)
+  const timeout = input.readUint32()
+  const origin = { ...readOrigin(input), startedAt: input.readDouble() }
+  const session = new Session(id, client, timeout, origin)
 
   const acknowledgedSequence = input.readSafeInteger()
   const lastRenewal = input.readSafeInteger()
@@ -260,13 +265,19 @@ function readSession(input: HeapBuffer): Session {
 }
 
 function writeResult(out: HeapBuffer, result: OperationResult): void {
-  if (result === undefined) out.writeUint8(results.none)
-  else if (CopycatError.is(result)) writeBytes(out.writeUint8(results.error), encodeError(result))
-  else if (typeof result !== 'string') writeBytes(out.writeUint8(results.bytes), result)
-  else {
+  if (result === undefined) {
+    out.writeUint8(results.none)
+  } else if (CopycatError.is(result)) {
+    out.writeUint8(results.error)
+    writeBytes(out, encodeError(result))
+  } else if (typeof result !== 'string') {
+    out.writeUint8(results.bytes)
+    writeBytes(out, result)
+  } else {
     const bytes = new Uint8Array(result.length)
     writeLatin1(bytes, 0, result)
-    writeBytes(out.writeUint8(results.bytes), bytes)
+    out.writeUint8(results.bytes)
+    writeBytes(out, bytes)
   }
 }
 

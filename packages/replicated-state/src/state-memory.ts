@@ -28,7 +28,8 @@ export class StateMemory {
   /** Measures, in steps, the bytes of memory of the state machine and the sessions. Results and events have their own quota. */
   *count(isShort: boolean, visit?: AccountVisitor): MemoryCount {
     const machine = this.runtime.countMemory?.(isShort, visit)
-    return (machine === undefined ? 0 : yield* machine) + this.sessions.size * sessionBytes
+    const machineBytes = machine === undefined ? 0 : yield* machine
+    return machineBytes + this.sessions.size * sessionBytes
   }
 
   /** The memory account of a resource, or undefined if there is none with this id. */

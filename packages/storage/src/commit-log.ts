@@ -150,7 +150,8 @@ export class CommitLog implements AsyncDisposable {
     if (index > this.snapshotIndex) {
       // Only if necessary: on a full disk, later entries may be waiting for the space that this call frees.
       if (index > this.log.syncedIndex) await this.sync()
-      await (await snapshots.create({ index, term })).publish()
+      const writer = await snapshots.create({ index, term })
+      await writer.publish()
     }
 
     this.log.compact(index)

@@ -152,9 +152,10 @@ class Inspection {
       const contents = [await file.read(0, slotBytes), await file.read(slotDistance, slotBytes)]
       const slots = contents.map((bytes) => decodeMetaSlot(path, bytes, checksum))
 
-      for (const [at, slot] of slots.entries())
+      for (const [at, slot] of slots.entries()) {
         if (slot === undefined)
           this.corruption.push(new StorageCorruptionError(path, offsets[at]!, 0, 'this copy of the term and vote is corrupt'))
+      }
       return newestOf(slots)?.hardState
     } finally {
       await file.close()
@@ -175,7 +176,8 @@ class Inspection {
       const { path, index, term, size } = snapshot
       const isWhole = await this.collect(false, async () => {
         await snapshot.verify()
-        for await (const chunk of snapshot === whole[0] ? snapshot.chunks() : []) {
+        const chunksOfNewest = snapshot === whole[0] ? snapshot.chunks() : []
+        for await (const chunk of chunksOfNewest) {
           this.options.onSnapshot?.(chunk)
           break
         }

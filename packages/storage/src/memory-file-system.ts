@@ -103,7 +103,9 @@ export class MemoryFileSystem implements FileSystem {
       content.dirty.clear()
     }
 
-    for (const change of this.unsyncedNames) if (keep?.integer(2) === 1) rename(this.durableNames, change)
+    for (const change of this.unsyncedNames) {
+      if (keep?.integer(2) === 1) rename(this.durableNames, change)
+    }
     this.unsyncedNames = []
     for (const [folder, isDurable] of this.folders) {
       if (isDurable || keep?.integer(2) === 1) this.folders.set(folder, true)
@@ -189,8 +191,9 @@ export class MemoryFileSystem implements FileSystem {
   }
 
   makeDirectory(path: string): Promise<void> {
-    for (let folder = path; posix.dirname(folder) !== folder; folder = posix.dirname(folder))
+    for (let folder = path; posix.dirname(folder) !== folder; folder = posix.dirname(folder)) {
       if (!this.folders.has(folder)) this.folders.set(folder, false)
+    }
     return Promise.resolve()
   }
 
@@ -199,11 +202,17 @@ export class MemoryFileSystem implements FileSystem {
       if (this.faults.syncIsNoOp === true) return
 
       const inside = (name: string): boolean => posix.dirname(name) === path
-      for (const folder of this.folders.keys()) if (inside(folder)) this.folders.set(folder, true)
-      for (const name of this.durableNames.keys()) if (inside(name) && !this.names.has(name)) this.durableNames.delete(name)
-      for (const [name, content] of this.names) if (inside(name)) this.durableNames.set(name, content)
+      for (const folder of this.folders.keys()) {
+        if (inside(folder)) this.folders.set(folder, true)
+      }
+      for (const name of this.durableNames.keys()) {
+        if (inside(name) && !this.names.has(name)) this.durableNames.delete(name)
+      }
+      for (const [name, content] of this.names) {
+        if (inside(name)) this.durableNames.set(name, content)
+      }
 
-      this.unsyncedNames = this.unsyncedNames.filter(([{ path: name } = { path: '' }]) => !inside(name))
+      this.unsyncedNames = this.unsyncedNames.filter(([first]) => !inside(first?.path ?? ''))
     })
   }
 
@@ -237,8 +246,11 @@ export class MemoryFileSystem implements FileSystem {
 
   private loseFolder(folder: string): void {
     this.folders.delete(folder)
-    for (const paths of [this.folders, this.durableNames])
-      for (const path of paths.keys()) if (path.startsWith(`${folder}/`)) paths.delete(path)
+    for (const paths of [this.folders, this.durableNames]) {
+      for (const path of paths.keys()) {
+        if (path.startsWith(`${folder}/`)) paths.delete(path)
+      }
+    }
   }
 
   private change(changes: readonly NameChange[]): void {
@@ -372,7 +384,9 @@ class MemoryFile implements File {
 function keepSectors(content: Content, after: Uint8Array, keep: Random): void {
   for (const sector of content.dirty) {
     const start = sector * sectorBytes
-    const written = [0, sectorBytes, keep.integer(sectorBytes)][keep.integer(3)]!
+    // The sector is lost, complete or torn.
+    const outcomes = [0, sectorBytes, keep.integer(sectorBytes)]
+    const written = outcomes[keep.integer(3)]!
     if (start < after.length) after.set(content.volatile.subarray(start, Math.min(start + written, after.length)), start)
   }
 }

@@ -9,7 +9,9 @@ export class Readers {
 
   end(): void {
     this.count -= 1
-    if (this.count === 0) for (const resolve of this.waiting.splice(0)) resolve()
+    if (this.count === 0) {
+      for (const resolve of this.waiting.splice(0)) resolve()
+    }
   }
 
   /** Calls `work` at once, and counts it as a reader until it has ended. */

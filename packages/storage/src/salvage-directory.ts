@@ -54,12 +54,20 @@ class Salvage implements SalvagedDirectory {
     if (owner === undefined) return this
 
     await fileSystem.unlink(`${directory}/meta`)
-    await (await MetaFile.open({ fileSystem, directory, context, memberId: owner.memberId, logger: silentLogger }, true)).close()
+    const meta = await MetaFile.open({ fileSystem, directory, context, memberId: owner.memberId, logger: silentLogger }, true)
+    await meta.close()
 
     const snapshot = await this.dropCorruptSnapshots(owner)
     await this.restoreSizes(owner)
-    for (let error; (error = await this.findBadBlock(owner, snapshot)) !== undefined;) await this.cutLog(error, snapshot)
-    if ((await this.segments()).length === 0) await this.startLog(owner, snapshot)
+
+    for (;;) {
+      const error = await this.findBadBlock(owner, snapshot)
+      if (error === undefined) break
+      await this.cutLog(error, snapshot)
+    }
+
+    const remaining = await this.segments()
+    if (remaining.length === 0) await this.startLog(owner, snapshot)
 
     return this
   }
@@ -72,7 +80,8 @@ class Salvage implements SalvagedDirectory {
       return identity.bootstrap && { ...identity, clusterId: identity.bootstrap.clusterId }
 
     for (const { path } of await this.segments()) {
-      const owner = decodeSegmentOwner(await this.withFile(path, (file) => file.read(0, segmentHeaderBytes)), this.checksum)
+      const header = await this.withFile(path, (file) => file.read(0, segmentHeaderBytes))
+      const owner = decodeSegmentOwner(header, this.checksum)
       if (owner === undefined) continue
 
       const bootstrap = { clusterId: owner.clusterId, members: [{ id: owner.memberId, incarnation: owner.incarnation }] }
@@ -142,14 +151,17 @@ class Salvage implements SalvagedDirectory {
 
     const later = segments.filter(({ firstIndex }) => firstIndex > bad.firstIndex)
     if (later.some(({ firstIndex }) => firstIndex <= snapshot.index + 1)) {
-      for (const segment of segments) if (!later.includes(segment)) await this.fileSystem.unlink(segment.path)
+      for (const segment of segments) {
+        if (!later.includes(segment)) await this.fileSystem.unlink(segment.path)
+      }
       this.repairs.push(`${error.message}. A snapshot has these entries too.`)
       return
     }
 
     // Older generations of the bad segment go too, because their entries were replaced.
-    for (const { path, firstIndex } of segments)
+    for (const { path, firstIndex } of segments) {
       if (firstIndex >= bad.firstIndex && (path !== bad.path || error.offset === 0)) await this.fileSystem.unlink(path)
+    }
     if (error.offset > 0) await this.withFile(bad.path, async (file) => file.allocate(await file.size(), error.offset))
     this.repairs.push(repair)
   }
@@ -163,7 +175,8 @@ class Salvage implements SalvagedDirectory {
 
   private async segments(): Promise<{ readonly path: string; readonly firstIndex: number }[]> {
     const folder = `${this.directory}/log`
-    return (await this.fileSystem.list(folder)).flatMap((name) => {
+    const names = await this.fileSystem.list(folder)
+    return names.flatMap((name) => {
       const parsed = parseSegmentFileName(name)
       return parsed === undefined ? [] : [{ ...parsed, path: `${folder}/${name}` }]
     })

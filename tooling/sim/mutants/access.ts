@@ -50,8 +50,8 @@ export const access: readonly Mutant[] = [
     edits: [
       {
         file: 'client-service/src/commands/command-checks.ts',
-        replace: 'caller.refusalOf(this.state, bytes, start, end, recordSession(view, at)) ??',
-        by: '',
+        replace: 'caller.refusalOf(this.state, bytes, start, end, session)',
+        by: 'undefined',
       },
     ],
   },
@@ -64,8 +64,8 @@ export const access: readonly Mutant[] = [
     edits: [
       {
         file: 'client-service/src/auth/permissions.ts',
-        replace: 'this.caller(name, input.readString())',
-        by: 'this.caller(undefined, input.readString())',
+        replace: 'this.caller(name, account)',
+        by: 'this.caller(undefined, account)',
       },
     ],
   },

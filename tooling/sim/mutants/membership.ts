@@ -60,8 +60,8 @@ export const membership: readonly Mutant[] = [
     edits: [
       {
         file: 'consensus/src/configuration/voters.ts',
-        replace: 'this.#values.push(voter === self ? own :',
-        by: 'this.#values.push(voter === self || (voter === followers[0] && !followers.includes(self)) ? own :',
+        replace: 'if (voter === self)',
+        by: 'if (voter === self || (voter === followers[0] && !followers.includes(self)))',
       },
     ],
   },

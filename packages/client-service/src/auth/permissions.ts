@@ -67,9 +67,10 @@ export function checkPermissions(permissions: unknown): void {
   for (const permission of permissions as readonly unknown[]) {
     if (typeof permission !== 'object' || permission === null)
       throw new ConfigurationError('permissions[]', permission, "must be { client?, path?, access: ['read', ...] }")
-    for (const key of Object.keys(permission))
+    for (const key of Object.keys(permission)) {
       if (key !== 'client' && key !== 'path' && key !== 'access')
         throw new ConfigurationError(`permissions[].${key}`, permission, 'is unknown; the valid keys are client, path and access')
+    }
 
     const { client, path, access } = permission as Partial<Permission>
     if (client !== undefined && (typeof client !== 'string' || client === ''))
@@ -133,7 +134,8 @@ export class Permissions {
     if (tag !== memberTag && tag !== clientTag) throw new RangeError('a forwarded request does not say who sent it')
 
     const name = tag === memberTag ? undefined : input.readString()
-    return { caller: this.caller(name, input.readString()), frame: bytes.subarray(bytes.length - input.remaining) }
+    const account = input.readString()
+    return { caller: this.caller(name, account), frame: bytes.subarray(bytes.length - input.remaining) }
   }
 
   /**
@@ -146,7 +148,8 @@ export class Permissions {
     if (caller !== undefined) return caller
 
     if (this.callers.size >= maxCallers) this.callers.clear()
-    this.callers.set(key, (caller = name === undefined ? member(account) : this.client(name, account)))
+    caller = name === undefined ? member(account) : this.client(name, account)
+    this.callers.set(key, caller)
     return caller
   }
 
@@ -157,7 +160,9 @@ export class Permissions {
   }
 
   private audit(denied: Omit<DeniedEvent, 'member'>): void {
-    const omitted = this.channel.hasSubscribers ? this.auditLimit.admit(denied.client) : undefined
+    if (!this.channel.hasSubscribers) return
+
+    const omitted = this.auditLimit.admit(denied.client)
     if (omitted === undefined) return
 
     const event: DeniedEvent = { ...denied, member: this.options.memberId, path: denied.path.slice(0, maxAuditedPathLength) }
@@ -238,8 +243,14 @@ export class Caller {
   ): CopycatError | undefined {
     try {
       const needed = runtime.accessOf(bytes, start, end)
-      if (!Array.isArray(needed)) return needed === undefined ? undefined : this.check(needed, session)
-      return needed.reduce<CopycatError | undefined>((refusal, part) => refusal ?? this.check(part, session), undefined)
+      if (needed === undefined) return undefined
+      if (!Array.isArray(needed)) return this.check(needed, session)
+
+      for (const part of needed) {
+        const refusal = this.check(part, session)
+        if (refusal !== undefined) return refusal
+      }
+      return undefined
     } catch (error) {
       if (CopycatError.is(error)) return error
       throw error
@@ -310,7 +321,8 @@ function covers(allowed: string, path: string, lists: boolean): boolean {
 function prefixOf(name: string | undefined, account: string): Uint8Array {
   const out = HeapBuffer.allocate(32).writeUint8(name === undefined ? memberTag : clientTag)
   if (name !== undefined) out.writeString(name)
-  return out.writeString(account).flip().readBytes(out.remaining)
+  out.writeString(account)
+  return out.flip().readBytes(out.remaining)
 }
 
 function member(account: string): Caller {

@@ -7,5 +7,7 @@ import { commandFrameHeaderBytes, queryFrameHeaderBytes } from '@copycat/protoco
 export function operationCountOf(frame: 'commands' | 'queries', bytes: Uint8Array): number {
   const end = frame === 'commands' ? commandFrameHeaderBytes : queryFrameHeaderBytes
   if (bytes.length < end) return 0
-  return Math.min(bytes.length, new DataView(bytes.buffer, bytes.byteOffset).getUint32(end - 4, true))
+
+  const claimedCount = new DataView(bytes.buffer, bytes.byteOffset).getUint32(end - 4, true)
+  return Math.min(bytes.length, claimedCount)
 }

@@ -120,7 +120,9 @@ export class FollowerReads {
 
   /** Entries up to `index` are applied here. */
   applied(index: LogIndex): void {
-    for (const batch of this.batches) if (batch.index !== undefined && batch.index <= index) this.answer(batch)
+    for (const batch of this.batches) {
+      if (batch.index !== undefined && batch.index <= index) this.answer(batch)
+    }
   }
 
   /** Fails all waiting queries when the leader or the term changes, or the server stops. Their clients ask again. */

@@ -84,7 +84,7 @@ export class QueryRunner {
   }
 
   /**
-   * Whether this server's state is new enough for the frame (FAULTS L10, L11). It must include what a leader recently reported
+   * Whether this server's state is new enough for the frame. It must include what a leader recently reported
    * as committed, everything that the client has seen, and the commands that the client sent before these queries.
    */
   isInStep(frame: QueryFrame): boolean {
@@ -115,10 +115,13 @@ export class QueryRunner {
       for (let query = 0; query < frame.count; query++) {
         const start = at + 4
         at = start + view.getUint32(at, true)
+        const result = this.run(bytes, start, at, frame.session, caller)
+
         // Stop when the answer is full or the turn is over. The client sends the remaining queries again.
-        if (!writer.add(this.run(bytes, start, at, frame.session, caller))) break
+        if (!writer.add(result)) break
         // An untrusted client could hide slow queries behind fast ones, so for named clients the clock is read after each query.
-        if (this.turn.count(caller.isNamed) !== undefined && this.turn.isOver) break
+        const measured = this.turn.count(caller.isNamed)
+        if (measured !== undefined && this.turn.isOver) break
       }
 
       const answer = writer.finish(this.state.lastApplied, session.eventIndex)
@@ -129,7 +132,7 @@ export class QueryRunner {
     }
   }
 
-  /** Answers under the leader lease. It is checked again afterwards, because the process may have been paused (FAULTS L4). */
+  /** Answers under the leader lease. It is checked again afterwards, because the process may have been paused. */
   private answerByLease(bytes: Uint8Array, frame: QueryFrame, caller: Caller): readonly Uint8Array[] | undefined {
     if (!this.hasLease || !this.hasCommandsBefore(frame)) return undefined
 

@@ -27,6 +27,9 @@ interface EventConnection {
   isFull: boolean
 }
 
+/** After `'sent-and-full'`, the connection must drain first. A message that is `'too-large'` for it was not sent. */
+type SendOutcome = 'sent' | 'sent-and-full' | 'too-large'
+
 /** The most bytes of events in one message. A single larger batch is still sent. */
 const maxMessageBytes = 65_536
 
@@ -92,7 +95,9 @@ export class EventDelivery {
   private evictBinding(): boolean {
     if (this.isPaused) return false
 
-    for (const binding of [...this.bindings.values()]) if (this.sessions.get(binding.session) === undefined) this.release(binding)
+    for (const binding of [...this.bindings.values()]) {
+      if (this.sessions.get(binding.session) === undefined) this.release(binding)
+    }
     return this.bindings.size < this.maxBindings()
   }
 
@@ -213,7 +218,10 @@ export class EventDelivery {
     if (last === undefined) return false
 
     binding.cursor = last.index
-    const hasRoom = this.send(binding, batches) ?? this.sendAlone(binding, batches[0]!, cursor)
+    let outcome = this.send(binding, batches)
+    if (outcome === 'too-large') outcome = this.sendAlone(binding, batches[0]!, cursor)
+
+    const hasRoom = outcome !== 'sent-and-full'
     if (hasRoom && !buggify('event-delivery.connection-is-full')) return true
 
     cover('event-delivery.connection-is-full')
@@ -223,19 +231,23 @@ export class EventDelivery {
   }
 
   /** Sends a single batch after a message was too large for the client. If that is too large as well, reports it as lost. */
-  private sendAlone(binding: Binding, batch: EventBatch, cursor: LogIndex): boolean {
+  private sendAlone(binding: Binding, batch: EventBatch, cursor: LogIndex): SendOutcome {
     binding.cursor = batch.index
-    return this.send(binding, [batch]) ?? this.send(binding, [{ index: batch.index, previousIndex: cursor, events: [] }]) ?? true
+    const outcome = this.send(binding, [batch])
+    if (outcome !== 'too-large') return outcome
+
+    const gap = { index: batch.index, previousIndex: cursor, events: [] }
+    return this.send(binding, [gap])
   }
 
-  /** @returns whether the connection can take more, or undefined if the message exceeds its limit and was not sent. */
-  private send({ session, number, outlet }: Binding, batches: readonly EventBatch[]): boolean | undefined {
+  private send({ session, number, outlet }: Binding, batches: readonly EventBatch[]): SendOutcome {
     try {
       const message = encodeEvents({ session, binding: number, batches })
       this.sentBytes += message.length
-      return outlet.connection.send(MessageType.events, [message])
+      const hasRoom = outlet.connection.send(MessageType.events, [message])
+      return hasRoom ? 'sent' : 'sent-and-full'
     } catch (error) {
-      if (CopycatError.is(error, 'COPYCAT_TRANSPORT_FRAME_TOO_LARGE')) return undefined
+      if (CopycatError.is(error, 'COPYCAT_TRANSPORT_FRAME_TOO_LARGE')) return 'too-large'
       throw error
     }
   }
@@ -264,12 +276,12 @@ export class EventDelivery {
   }
 
   private outletOf(connection: Connection): EventConnection {
-    let outlet = this.outlets.get(connection)
-    if (outlet === undefined) {
-      const made: EventConnection = { connection, bindings: new Map(), waiting: new Set(), isFull: false }
-      this.outlets.set(connection, (outlet = made))
-      connection.onDrain(() => this.hasRoom(made))
-    }
+    const known = this.outlets.get(connection)
+    if (known !== undefined) return known
+
+    const outlet: EventConnection = { connection, bindings: new Map(), waiting: new Set(), isFull: false }
+    this.outlets.set(connection, outlet)
+    connection.onDrain(() => this.hasRoom(outlet))
     return outlet
   }
 

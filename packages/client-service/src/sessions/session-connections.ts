@@ -82,7 +82,8 @@ export class SessionConnections {
       else after.add(session)
     }
 
-    for (const session of kind === 'all' ? [...before, ...sessions] : sessions) this.review(session)
+    const affected = kind === 'all' ? [...before, ...sessions] : sessions
+    for (const session of affected) this.review(session)
   }
 
   peerDisconnected(server: Incarnation): void {
@@ -110,13 +111,20 @@ export class SessionConnections {
     if (disconnected === undefined) return
 
     const isConnected = this.delivery.isBound(session) || [...this.reported.values()].some((sessions) => sessions.has(session))
-    if (!postponed.delete(session) && isConnected !== disconnected.has(session)) return
+    const wasConnected = !disconnected.has(session)
+    const wasPostponed = postponed.delete(session)
+    if (!wasPostponed && isConnected === wasConnected) return
     if (!isConnected && !this.sessions.isConnectionWatched(session)) return
-    if (!this.leader.isServing()) return void postponed.add(session)
+    if (!this.leader.isServing()) {
+      postponed.add(session)
+      return
+    }
 
     if (isConnected) disconnected.delete(session)
     else disconnected.add(session)
-    this.log.add('session', encodeSessionRecord({ kind: isConnected ? 'reconnect' : 'disconnect', session }), 1, (index) => {
+
+    const record = encodeSessionRecord({ kind: isConnected ? 'reconnect' : 'disconnect', session })
+    this.log.add('session', record, 1, (index) => {
       if (index === undefined && this.disconnected === disconnected) postponed.add(session)
     })
   }

@@ -132,12 +132,11 @@ export class SessionRequests {
 
     cover('session-requests.of-a-later-leader')
     this.replicatedLog.reads.add({
-      ready: () =>
-        respond(
-          encodeFailure(
-            this.state.sessions.get(id) === undefined ? this.state.sessions.endOf(id) : new NotLeaderError(undefined),
-          ),
-        ),
+      ready: () => {
+        const { sessions } = this.state
+        const error = sessions.get(id) === undefined ? sessions.endOf(id) : new NotLeaderError(undefined)
+        respond(encodeFailure(error))
+      },
       failed: (error) => respond(encodeFailure(error)),
     })
     return undefined
@@ -151,18 +150,15 @@ export class SessionRequests {
     const replaced = this.state.sessions.get(request.replaces)
     const replaces = replaced !== undefined && isKeyOf(replaced, request.replacedKey) ? replaced.id : 0
 
-    this.log(
-      { kind: 'register', client: hashOfKey(request.key), timeout, replaces, origin: request.origin },
-      respond,
-      (result) => {
-        if (result.error !== undefined) throw result.error
-        this.leases.renew(result.session)
+    const record: SessionRecord = { kind: 'register', client: hashOfKey(request.key), timeout, replaces, origin: request.origin }
+    this.log(record, respond, (result) => {
+      if (result.error !== undefined) throw result.error
+      this.leases.renew(result.session)
 
-        // Return the session's actual timeout: a retried registration may ask for a different one than the first attempt did.
-        const granted = this.state.sessions.get(result.session)?.timeout ?? timeout
-        return encodeRegisterResponse({ session: result.session, timeout: granted, ...this.leader.clusterView })
-      },
-    )
+      // Return the session's actual timeout: a retried registration may ask for a different one than the first attempt did.
+      const granted = this.state.sessions.get(result.session)?.timeout ?? timeout
+      return encodeRegisterResponse({ session: result.session, timeout: granted, ...this.leader.clusterView })
+    })
   }
 
   /**
@@ -187,12 +183,13 @@ export class SessionRequests {
     const isAcknowledging = ((isIdle || holdsQuota) && freesResults) || session.events?.isUnacknowledged(eventIndex) === true
     if (isAcknowledging) this.acknowledge({ kind: 'keepAlive', session: session.id, acknowledgedSequence, eventIndex })
 
+    const mayWait = !isAcknowledging && request.binding === 0 && this.hasTime(session)
     this.replicatedLog.reads.add(
       {
         ready: () => this.confirmRenewal(request.session, receivedAt, respond),
         failed: (error) => respond(encodeFailure(error)),
       },
-      !isAcknowledging && request.binding === 0 && this.hasTime(session),
+      mayWait,
     )
   }
 
@@ -284,11 +281,8 @@ export class SessionRequests {
       }
 
       this.records.set(index, (outcome) => {
-        respond(
-          outcome === undefined
-            ? encodeFailure(new IndeterminateError('leadership was lost in the meantime'))
-            : answer(() => result(outcome)),
-        )
+        if (outcome === undefined) respond(encodeFailure(new IndeterminateError('leadership was lost in the meantime')))
+        else respond(answer(() => result(outcome)))
       })
     })
   }

@@ -38,7 +38,8 @@ class Bench extends SchedulerBench {
         this.logged.push(taken)
         this.next += taken
         this.pending.push(() => respond(encodeOk(new Uint8Array(count))))
-        return taken < left ? taken : undefined
+        if (taken === left) return 'handled'
+        return taken > 0 ? 'partly-logged' : 'blocked'
       },
     }),
     queries: fake({ receive: () => void this.answers.push(`a query after ${this.next - 1}`) }),

@@ -108,7 +108,9 @@ export class Configurations {
    */
   meet(members: readonly KnownMember[]): boolean {
     const before = this.newest
-    this.#entries.forEach((entry, position) => (this.#entries[position] = withKnown(entry, members)))
+    this.#entries.forEach((entry, position) => {
+      this.#entries[position] = withKnown(entry, members)
+    })
     return this.newest !== before
   }
 

@@ -9,7 +9,7 @@ export function majority(count: number): number {
 
 /**
  * The highest value that a majority of voters has reached; used for stored entries, confirmed read rounds and times of contact
- * alike, so that there is one quorum function (FAULTS L9).
+ * alike, so that there is one quorum function.
  * @param values one per voter, the leader included, any order; not modified. The search is quadratic, which is fine for a few
  *   voters and allocates nothing.
  * @returns that value. Before it commits a match index, the caller must check that the entry there is of the current term
@@ -27,7 +27,9 @@ export function quorumMatchIndex(values: readonly LogIndex[]): LogIndex {
     if (value <= best) continue
 
     let reached = 0
-    for (let other = 0; other < count; other++) if (values[other]! >= value) reached++
+    for (let other = 0; other < count; other++) {
+      if (values[other]! >= value) reached++
+    }
     if (reached >= needed) best = value
   }
 
@@ -36,10 +38,12 @@ export function quorumMatchIndex(values: readonly LogIndex[]): LogIndex {
 
 /**
  * Whether a majority of `voters` has granted its vote. A second vote of the same server, and the vote of a server that is no
- * voter, do not count (FAULTS E5, R4).
+ * voter, do not count.
  */
 export function hasVoteQuorum(voters: readonly Incarnation[], granted: ReadonlySet<Incarnation>): boolean {
   let count = 0
-  for (const voter of voters) if (granted.has(voter)) count++
+  for (const voter of voters) {
+    if (granted.has(voter)) count++
+  }
   return count >= majority(voters.length)
 }

@@ -35,7 +35,8 @@ export class Voters<Follower> {
    */
   constructor(configuration: Configuration, own: Incarnation, followerOf: (incarnation: Incarnation) => Follower | undefined) {
     const { servers, isJoint = false } = configuration
-    this.#groups = (isJoint ? [servers, finishedServers(configuration)] : [servers]).map((group) => {
+    const groups = isJoint ? [servers, finishedServers(configuration)] : [servers]
+    this.#groups = groups.map((group) => {
       const incarnations = group.filter(({ role }) => role === 'voter').map(({ incarnation }) => incarnation)
       assert(incarnations.length > 0, 'a cluster has voters')
       return { incarnations, followers: incarnations.map((each) => (each === own ? self : followerOf(each))) }
@@ -70,7 +71,11 @@ export class Voters<Follower> {
     for (const { followers } of this.#groups) {
       // `length = 0` would free the array's memory, and the pushes below would allocate it again.
       while (this.#values.length > 0) this.#values.pop()
-      for (const voter of followers) this.#values.push(voter === self ? own : voter === undefined ? -Infinity : valueOf(voter))
+      for (const voter of followers) {
+        if (voter === self) this.#values.push(own)
+        else if (voter === undefined) this.#values.push(-Infinity)
+        else this.#values.push(valueOf(voter))
+      }
       least = Math.min(least, quorumMatchIndex(this.#values))
     }
 

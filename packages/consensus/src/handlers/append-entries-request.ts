@@ -45,17 +45,18 @@ export function handleAppendEntriesRequest(state: RaftState, from: Incarnation, 
   if (newFrom <= provenIndex) store(state, message.blocks, newFrom)
   else if (lastBlock !== undefined) cover('append-entries.repeated')
 
-  // 5. commitIndex = min(leaderCommit, index of last new entry): nothing past what this request proves (FAULTS R2).
+  // 5. commitIndex = min(leaderCommit, index of last new entry): nothing past what this request proves.
   state.commitThrough(Math.min(message.commitIndex, provenIndex))
   state.freshness.heard(state.now, message.commitIndex, state.lastApplied)
 
   if (!message.respond) return
-  acknowledge(state, from, message, lastBlock === undefined ? Math.min(prevLogIndex, state.log.durableIndex) : provenIndex)
+  const matchIndex = lastBlock === undefined ? Math.min(prevLogIndex, state.log.durableIndex) : provenIndex
+  acknowledge(state, from, message, matchIndex)
 }
 
 /**
  * The index of the first entry of the request that this log lacks, or has with another term. If the log has them all, as after
- * a repeated or delayed request, it is the index after the request's last entry (FAULTS R1).
+ * a repeated or delayed request, it is the index after the request's last entry.
  */
 function firstNewIndex(state: RaftState, message: AppendEntriesRequest): LogIndex {
   let index = message.prevLogIndex + 1
@@ -119,7 +120,7 @@ function acknowledge(state: RaftState, to: Incarnation, request: AppendEntriesRe
 
 /**
  * Refuses a request. `hintIndex` is the highest index at which the two logs could still agree. With it, the leader skips a
- * whole term per round trip instead of one entry (§3.5, FAULTS R12).
+ * whole term per round trip instead of one entry (§3.5).
  */
 function refuse(state: RaftState, to: Incarnation, request: AppendEntriesRequest, hintIndex: LogIndex): void {
   if (!request.respond) return

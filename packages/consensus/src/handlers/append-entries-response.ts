@@ -19,7 +19,8 @@ export function handleAppendEntriesResponse(state: RaftState, from: Incarnation,
       return
     }
 
-    if (follower.succeed(message.matchIndex) && message.matchIndex > state.commitIndex) advanceCommit(state)
+    const hasAdvanced = follower.succeed(message.matchIndex)
+    if (hasAdvanced && message.matchIndex > state.commitIndex) advanceCommit(state)
     return
   }
 

@@ -6,6 +6,7 @@ import type { RaftState } from '../raft-state.ts'
  * it at the end of this step.
  */
 export function handleClientWaiting(state: RaftState, { server }: Extract<Input, { type: 'clientWaiting' }>): void {
-  for (const follower of state.followers)
+  for (const follower of state.followers) {
     if (server === undefined || server === follower.incarnation) follower.clientWaiting(state.now)
+  }
 }

@@ -8,7 +8,7 @@ import { configure } from '../finish-change.ts'
 export type ChangeRefusal =
   /** This server does not lead. */
   | 'not-leader'
-  /** The no-op of this leader, or the newest configuration, is not committed yet (§4.1, FAULTS R7). */
+  /** The no-op of this leader, or the newest configuration, is not committed yet (§4.1). */
   | 'too-early'
   /** The previous change is in joint consensus already, so it cannot be aborted. */
   | 'under-way'

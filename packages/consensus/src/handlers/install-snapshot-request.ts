@@ -55,7 +55,8 @@ export function handleSnapshotReceived(state: RaftState, input: Extract<Input, {
 
 function answer(state: RaftState, to: Incarnation, request: InstallSnapshotRequest, offset: number): void {
   const { lastIndex, size, round } = request
-  const after = request.term < state.currentTerm ? undefined : state.awaitMatch(offset === size ? lastIndex : 0)
+  const matchIndex = offset === size ? lastIndex : 0
+  const after = request.term < state.currentTerm ? undefined : state.awaitMatch(matchIndex)
   state.send(to, { type: 'InstallSnapshotResponse', term: state.currentTerm, lastIndex, offset, round }, after)
 }
 

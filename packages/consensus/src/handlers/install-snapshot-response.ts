@@ -14,5 +14,8 @@ export function handleInstallSnapshotResponse(state: RaftState, from: Incarnatio
 
   // If the follower is no longer being sent a snapshot, its match index has moved on, and this late answer adds nothing.
   const isInstalled = follower.snapshot?.answered(message.lastIndex, message.offset) === true
-  if (isInstalled && follower.succeed(message.lastIndex)) advanceCommit(state)
+  if (!isInstalled) return
+
+  const hasAdvanced = follower.succeed(message.lastIndex)
+  if (hasAdvanced) advanceCommit(state)
 }

@@ -8,7 +8,7 @@ import { isWorseThanBest } from '../lost-write-detection.ts'
  * Tells a pre-candidate whether this server would vote for it (§9.6).
  *
  * A server that is cut off would otherwise raise its term with every attempt, and depose a healthy leader when it returns. A
- * pre-vote is no promise, so it changes neither term, vote nor timer, and needs no write to the disk (FAULTS E8).
+ * pre-vote is no promise, so it changes neither term, vote nor timer, and needs no write to the disk.
  */
 export function handlePreVoteRequest(state: RaftState, from: Incarnation, message: PreVoteRequest): void {
   const granted =

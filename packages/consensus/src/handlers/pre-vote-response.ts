@@ -14,8 +14,7 @@ export function handlePreVoteResponse(state: RaftState, from: Incarnation, messa
     return
   }
 
-  // Only responses to the current pre-vote round count. A voter that granted an earlier one may have found a leader since (FAULTS
-  // E7).
+  // Only responses to the current pre-vote round count. A voter that granted an earlier one may have found a leader since.
   if (state.role !== 'preCandidate' || message.round !== state.preVoteRound || message.term !== state.votedThrough + 1) {
     cover('pre-vote.answer-of-abandoned-round')
     return

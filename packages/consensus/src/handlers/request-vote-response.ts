@@ -6,7 +6,7 @@ import { adoptTerm, countGrant } from '../roles.ts'
 
 export function handleRequestVoteResponse(state: RaftState, from: Incarnation, message: RequestVoteResponse): void {
   if (message.term > state.currentTerm) return adoptTerm(state, message.term)
-  // A vote counts in its own term only, and only for a candidate (FAULTS E7).
+  // A vote counts in its own term only, and only for a candidate.
   if (message.term < state.currentTerm) {
     cover('request-vote.answer-of-old-term')
     return

@@ -32,7 +32,7 @@ function readsDue({ reads }: RaftState): number {
 export function handleTick(state: RaftState): void {
   const { heartbeatInterval } = state.options
   // A very late tick means that this process was paused. Timers run before sockets are read, so the others only seem silent:
-  // their messages may be waiting (FAULTS L16).
+  // their messages may be waiting.
   const isStalled = !state.isAlone && state.now > nextTick(state) + heartbeatInterval
 
   if (state.role === 'leader') {
@@ -51,7 +51,7 @@ export function handleTick(state: RaftState): void {
 
 /**
  * A leader that hears no majority for an election timeout becomes a follower. It could not serve any client, and its heartbeats
- * would keep other servers from electing a leader (§6.2, FAULTS E11).
+ * would keep other servers from electing a leader (§6.2).
  */
 function checkQuorum(state: RaftState, isStalled: boolean): void {
   const due = quorumContactAt(state) + state.options.electionTimeout

@@ -32,6 +32,8 @@ export class AcknowledgedEntries {
 
   /** Forgets the servers for which `isNeeded` returns false. */
   keepOnly(isNeeded: (server: Incarnation) => boolean): void {
-    for (const server of this.#latest.keys()) if (!isNeeded(server)) this.#latest.delete(server)
+    for (const server of this.#latest.keys()) {
+      if (!isNeeded(server)) this.#latest.delete(server)
+    }
   }
 }

@@ -63,7 +63,7 @@ export class RaftLog {
 
   /**
    * Whether the log holds an entry of `term` at `index`; index 0 of term 0 is always there (§3.5). Compacted entries count as
-   * present, because they were committed, and are the same everywhere (FAULTS R13).
+   * present, because they were committed, and are the same everywhere.
    */
   holds(index: LogIndex, term: Term): boolean {
     return index < this.startIndex || (index <= this.lastIndex && this.term(index) === term)

@@ -8,8 +8,7 @@ const beforeAll: LogPosition = Object.freeze({ index: 0, term: 0 })
  * Maps indexes to terms. Terms never fall along a log (§3.5), so it is enough to store the index at which each term begins.
  *
  * The entries up to the start of the log have been compacted. They were committed and are the same on every server, so they
- * count as equal in each comparison. The term of the last of them is kept, because it is the `prevLogTerm` of the next (FAULTS
- * C4).
+ * count as equal in each comparison. The term of the last of them is kept, because it is the `prevLogTerm` of the next.
  */
 export class TermRuns {
   /** The first index of each run (consecutive entries of one term). Never empty: the first run begins at {@link startIndex}. */
@@ -23,7 +22,8 @@ export class TermRuns {
   constructor({ index, term }: LogPosition = beforeAll) {
     this.#firstIndexes = [index]
     this.#terms = [term]
-    this.#lastIndex = this.#lastRunStart = index
+    this.#lastRunStart = index
+    this.#lastIndex = index
     this.#lastTerm = term
   }
 

@@ -14,7 +14,7 @@ interface PendingPersist {
  *
  * A new leader may replace entries while they are still being written. If the old write then counted, this server would take
  * the new entries at the same indexes for durable, acknowledge them, and could lose them in a crash. So each truncation starts
- * a new epoch, and completions from older epochs are ignored (FAULTS R8).
+ * a new epoch, and completions from older epochs are ignored.
  */
 export class UnstableTail {
   /** Sorted by id. The driver bounds its length by limiting what may wait for the disk. */
@@ -89,7 +89,9 @@ export class UnstableTail {
   persistOf(index: LogIndex): PersistId | undefined {
     if (index <= this.#durableIndex) return undefined
 
-    for (const pending of this.#pending) if (pending.through >= index) return pending.id
+    for (const pending of this.#pending) {
+      if (pending.through >= index) return pending.id
+    }
     assert(false, 'every entry of the log is durable or handed to the disk')
   }
 }

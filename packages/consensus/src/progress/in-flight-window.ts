@@ -34,7 +34,10 @@ export class InFlightWindow {
 
   /** Removes the requests that end at or before `index`, because acknowledgements are cumulative. */
   freeThrough(index: LogIndex): void {
-    while (this.count > 0 && this.#requests[0]!.through <= index) this.#bytes -= this.#requests.shift()!.bytes
+    while (this.count > 0 && this.#requests[0]!.through <= index) {
+      const request = this.#requests.shift()!
+      this.#bytes -= request.bytes
+    }
   }
 
   clear(): void {

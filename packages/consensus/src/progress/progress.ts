@@ -225,8 +225,8 @@ export class Progress {
     this.isBlocked = false
 
     const rose = matchIndex > this.matchIndex
-    if (!rose) cover('progress.older-match')
     if (rose) this.matchIndex = matchIndex
+    else cover('progress.older-match')
     this.window.freeThrough(matchIndex)
 
     if (this.state === 'probe' && matchIndex >= this.nextIndex - 1) {
@@ -253,7 +253,7 @@ export class Progress {
   }
 
   /**
-   * Handles a refusal. The follower will refuse the other requests in flight too, so they are forgotten (FAULTS R10). The next
+   * Handles a refusal. The follower will refuse the other requests in flight too, so they are forgotten. The next
    * probe starts just after `hint`, and at least one entry earlier than the refused request.
    */
   refuse(rejectedIndex: LogIndex, hint: LogIndex): void {

@@ -38,7 +38,7 @@ const spacingPart = 1 / 8
  * because one of those servers would have voted for it. The reads are answered once the read index is applied.
  *
  * The proof holds only for reads that arrived before the round started, so a read never joins a running round. Numbers are not
- * reused while the core lives, so a delayed answer cannot confirm a newer round (FAULTS L3).
+ * reused while the core lives, so a delayed answer cannot confirm a newer round.
  */
 export class ReadRounds {
   /** The number of the newest round. Every AppendEntries request carries it. */

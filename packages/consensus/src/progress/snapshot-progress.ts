@@ -8,7 +8,7 @@ const maxResendTimeout = 30_000
 
 /**
  * How much of a snapshot a follower has. One chunk is in flight at a time, and the follower's answer says where to go on. So it
- * does not matter what was lost, what came twice, or whether the follower has restarted meanwhile (FAULTS S6).
+ * does not matter what was lost, what came twice, or whether the follower has restarted meanwhile.
  */
 export class SnapshotProgress {
   /** The last entry that the snapshot covers. It is 0 until the driver reports which snapshot it is sending. */

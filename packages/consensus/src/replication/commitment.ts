@@ -25,7 +25,7 @@ export function advanceCommit(state: RaftState): void {
   state.commitThrough(candidate)
 }
 
-/** The newest read round that a majority has answered. It uses the same quorum function as commits (FAULTS L9). */
+/** The newest read round that a majority has answered. It uses the same quorum function as commits. */
 export function quorumRound(state: RaftState): number {
   return state.voters.reached(state.reads.round, ({ confirmedRound }) => confirmedRound)
 }

@@ -26,7 +26,7 @@ export function isLeaseActive(state: RaftState): boolean {
  * `leaseTimeout`, and every server promises at least that.
  *
  * Unlike the rest of Raft, this relies on clocks. The leader's may run slow and a follower's fast, so the lease is shortened by
- * twice the allowed drift. It is computed for each read, because a timer that ends it could fire late (FAULTS L7).
+ * twice the allowed drift. It is computed for each read, because a timer that ends it could fire late.
  */
 export function leaseUntil(state: RaftState): number {
   if (!isLeaseActive(state)) return -Infinity

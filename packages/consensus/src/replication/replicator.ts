@@ -122,6 +122,8 @@ export function settleReads(state: RaftState): void {
   if (reads.due > state.now) return
 
   reads.start(state.commitIndex, state.now)
-  for (const follower of state.followers) if (follower.isVoter) sendEmpty(state, follower, true)
+  for (const follower of state.followers) {
+    if (follower.isVoter) sendEmpty(state, follower, true)
+  }
   if (state.isAlone) reads.confirm(reads.round, state.now)
 }

@@ -19,7 +19,7 @@ export function bestSuccessor(state: RaftState): Progress | undefined {
 
 /**
  * Asks the successor to campaign, once it has the whole log and the leader has applied all of it. Every command in flight has
- * been answered by then, and no voter can refuse the successor for its log (FAULTS E15). The voters will not wait for the lease
+ * been answered by then, and no voter can refuse the successor for its log. The voters will not wait for the lease
  * to run out, so the leader gives it up before the message leaves.
  */
 export function settleTransfer(state: RaftState, transfer: Transfer): void {

@@ -31,7 +31,12 @@ import { UnreachableAddressError } from '../base/errors.ts'
 import type { MemberChange, MemberListeners } from '../membership/member-listeners.ts'
 import { lostMajorityAdvice, recoveryAdvice } from '../peers/lost-majority.ts'
 import type { BackupStatus } from '../recovery/backup-status.ts'
-import { decodeMembershipAnswer, encodeMembershipRequest, type MembershipRequest } from '../wire/membership.ts'
+import {
+  decodeMembershipAnswer,
+  encodeMembershipRequest,
+  type MembershipAnswer,
+  type MembershipRequest,
+} from '../wire/membership.ts'
 import type { AdminTarget, MemberRequest } from './admin-target.ts'
 import type { ClusterPorts } from './cluster.ts'
 
@@ -187,7 +192,8 @@ export class AdminRequests implements ClusterPorts {
     })
     connection.close()
 
-    return (await this.established()).settings.assignId(address, this.members())
+    const target = await this.established()
+    return target.settings.assignId(address, this.members())
   }
 
   /**
@@ -206,19 +212,26 @@ export class AdminRequests implements ClusterPorts {
       const obstacle = lost === undefined ? undefined : this.continueWithout(lost)
       if (obstacle === undefined) lost = undefined
 
-      const reason = obstacle ?? (await this.askForChange(encodeMembershipRequest(request)))
-      if (reason === undefined) return
-
-      if (context.monotonic() >= end) {
-        const outcome = obstacle === undefined ? 'unknown' : 'not-applied'
-        const peers = this.server.target()?.peers
-        const advice = peers === undefined || obstacle !== undefined ? '' : lostMajorityAdvice(peers)
-        const explanation = advice === '' ? reason : `${reason}; ${advice}`
-        throw new TimeoutError(`the membership change did not complete within ${timeout} ms: ${explanation}`, { outcome })
+      let reason = obstacle
+      if (reason === undefined) {
+        const answer = await this.askForChange(encodeMembershipRequest(request))
+        if (answer.isDone) return
+        reason = answer.reason
       }
 
+      if (context.monotonic() >= end) throw this.timeoutError(timeout, reason, obstacle === undefined)
       await this.pause()
     }
+  }
+
+  /** @param wasRequested whether the change got as far as a request to the leader, so that it may still take effect. */
+  private timeoutError(timeout: number, reason: string, wasRequested: boolean): TimeoutError {
+    const peers = this.server.target()?.peers
+    const advice = peers !== undefined && wasRequested ? lostMajorityAdvice(peers) : ''
+    const explanation = advice === '' ? reason : `${reason}; ${advice}`
+
+    const outcome = wasRequested ? 'unknown' : 'not-applied'
+    return new TimeoutError(`the membership change did not complete within ${timeout} ms: ${explanation}`, { outcome })
   }
 
   private pause(): Promise<void> {
@@ -260,18 +273,17 @@ export class AdminRequests implements ClusterPorts {
   }
 
   /**
-   * @returns why the change is still pending, or undefined if it is done.
+   * Asks the leader for the change. While there is no leader, the change counts as pending.
    * @throws (rejects) if the leader refuses it.
    */
-  private async askForChange(request: Uint8Array): Promise<string | undefined> {
+  private async askForChange(request: Uint8Array): Promise<MembershipAnswer> {
     if (this.server.target()?.isStopped === true) throw new ClosedError('the server was closed', { outcome: 'unknown' })
 
     try {
-      const answer = decodeMembershipAnswer(await this.askLeader('membership', request))
-      return answer.isDone ? undefined : answer.reason
+      return decodeMembershipAnswer(await this.askLeader('membership', request))
     } catch (error) {
       if (!CopycatError.is(error, 'COPYCAT_NOT_LEADER')) throw error
-      return error.message
+      return { isDone: false, reason: error.message }
     }
   }
 

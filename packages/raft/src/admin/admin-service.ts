@@ -67,20 +67,29 @@ export class AdminService {
       const { index, size } = await this.requests.snapshot()
       return { index, size }
     },
-    transferLeadership: async (to) => (await this.requests.established()).transferLeadership(to),
+    transferLeadership: async (to) => {
+      const leader = await this.requests.established()
+      return leader.transferLeadership(to)
+    },
     setLimits: async (limits) => {
       checkOptions(limits, clusterLimitRules)
       const changed = definedOptions(limits)
-      return (await this.requests.established()).settings.setLimits(changed)
+
+      const leader = await this.requests.established()
+      return leader.settings.setLimits(changed)
     },
     setClientLimits: async (client, limits) => {
       if (typeof client !== 'string' || client === '' || client.length > 256)
         throw new ConfigurationError('client', client, 'must be a name of 1 to 256 characters')
       checkOptions(limits, clientLimitRules)
 
-      return (await this.requests.established()).settings.setClientLimits(client, definedOptions(limits))
+      const leader = await this.requests.established()
+      return leader.settings.setClientLimits(client, definedOptions(limits))
     },
-    upgrade: async () => (await this.requests.established()).upgrade(),
+    upgrade: async () => {
+      const leader = await this.requests.established()
+      return leader.upgrade()
+    },
     sessions: (options = {}) => {
       checkOptions(options, { after: true, limit: true })
       const { after = 0, limit = 1_000 } = options
@@ -102,7 +111,9 @@ export class AdminService {
       const found = this.runtime.listResources?.({ prefix: String(prefix), after: String(after), limit }) ?? []
       return found.map((resource) => this.requests.withOrigins(resource))
     },
-    confirmLeader: async () => void (await this.requests.confirmedIndex()),
+    confirmLeader: async () => {
+      await this.requests.confirmedIndex()
+    },
     assignId: async (address) => {
       const id = await this.requests.assignId(checkAddress(address))
       return { id, members: this.requests.members() }
@@ -126,7 +137,10 @@ export class AdminService {
   /** Local calls may do more than remote ones. A remote operator must not name files on this machine, for instance. */
   private readonly localHandlers: Handlers & Partial<Omit<Cluster, keyof Handlers>> = {
     ...this.handlers,
-    setLeaseReads: async (isOn) => (await this.requests.established()).settings.setLeaseReads(isOn),
+    setLeaseReads: async (isOn) => {
+      const leader = await this.requests.established()
+      return leader.settings.setLeaseReads(isOn)
+    },
     backup: (file) => {
       if (typeof file !== 'string' || file === '') throw new ConfigurationError('file', file, 'must name a file')
       return this.requests.backup(file)

@@ -112,7 +112,8 @@ export class ServerHealth {
     if (canServe && notReadyReason !== '')
       notes.push(this.problem('COPYCAT_STARTING', `this server is not ready yet: ${notReadyReason}`, this.openedAt))
 
-    this.changingSince = change === '' ? undefined : (this.changingSince ?? this.context.monotonic())
+    if (change === '') this.changingSince = undefined
+    else this.changingSince ??= this.context.monotonic()
     if (this.changingSince !== undefined)
       notes.push(this.problem('COPYCAT_MEMBERSHIP_CHANGING', `a membership change is in progress: ${change}`, this.changingSince))
 

@@ -105,7 +105,10 @@ export class MetricsRecorder {
   }
 
   private passed(marks: Mark[], index: LogIndex, of: DurationMetrics): void {
-    while (marks.length > 0 && marks[0]!.index <= index) this.took(of, marks.shift()!.at)
+    while (marks.length > 0 && marks[0]!.index <= index) {
+      const mark = marks.shift()!
+      this.took(of, mark.at)
+    }
   }
 
   private publish(measured: MetricPayload): void {

@@ -366,9 +366,10 @@ function checkBootstrap({ bootstrap, restore, members, clusterId }: ResolvedRaft
 
 function checkListen(listen: unknown): void {
   if (typeof listen !== 'object' || listen === null) throw new ConfigurationError('listen', listen, 'must be { host?, port? }')
-  for (const option of Object.keys(listen))
+  for (const option of Object.keys(listen)) {
     if (option !== 'host' && option !== 'port')
       throw new ConfigurationError(`listen.${option}`, listen, 'is unknown; the valid keys are host and port')
+  }
 
   const { host, port } = listen as ListenOptions
   if (host !== undefined && (typeof host !== 'string' || host === ''))

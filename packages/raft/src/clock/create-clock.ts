@@ -17,9 +17,8 @@ export interface ClockFeature extends Feature {
 export function createClock({ driver, state, options }: FeatureDependencies, mayTick: () => boolean): ClockFeature {
   const { context, logger } = options
   // A developer's clock jumps whenever the laptop wakes up.
-  const clockSync = new ClockSync(context, driver, state, (message) =>
-    logger[options.bootstrap === 'local' ? 'info' : 'warn'](message),
-  )
+  const jumpLevel = options.bootstrap === 'local' ? 'info' : 'warn'
+  const clockSync = new ClockSync(context, driver, state, (message) => logger[jumpLevel](message))
 
   const problems: NonNullable<Feature['problems']> = () => {
     const wall = context.wall()

@@ -99,7 +99,10 @@ export class IdleTicks {
     this.appliedIndex = index
 
     // Forget the applied tick, so that `arm` schedules another one even if the next timer has the same due time.
-    if (index >= this.tickIndex) this.tickIndex = this.tickAt = Infinity
+    if (index >= this.tickIndex) {
+      this.tickAt = Infinity
+      this.tickIndex = Infinity
+    }
 
     this.arm()
     this.armInterval()
@@ -122,7 +125,8 @@ export class IdleTicks {
   private armInterval(): void {
     const { context, driver, state } = this
     const { lastTime, nextDelayDue } = state
-    const at = lastTime + Math.min(Math.max((nextDelayDue - lastTime) / 100, tickInterval.min), tickInterval.max)
+    const interval = Math.min(Math.max((nextDelayDue - lastTime) / 100, tickInterval.min), tickInterval.max)
+    const at = lastTime + interval
     if (nextDelayDue === Infinity || at >= this.intervalAt) return
 
     this.intervalTimer?.cancel()

@@ -93,7 +93,8 @@ export class SplitBrainWarnings {
     const idsOf = (some: readonly Server[]): MemberId[] => [...new Set(some.map(({ id }) => id))]
     const others = idsOf(servers).filter((id) => !members.some((member) => member.id === id))
     const voters = idsOf(servers.filter(({ role }) => role === 'voter'))
-    const isMinority = members.length === 1 || 2 * voters.filter((id) => !others.includes(id)).length <= voters.length
+    const listedVoters = voters.filter((id) => !others.includes(id))
+    const isMinority = members.length === 1 || 2 * listedVoters.length <= voters.length
     if (!this.mayBootstrap || others.length === 0 || !isMinority) return undefined
 
     const risk =
@@ -111,9 +112,15 @@ export class SplitBrainWarnings {
 
   /** Warns that the option `clusterId` is not set. The id is known only after the first start, so the warning waits a day. */
   private missingClusterId(): HealthProblem[] {
-    const bootstrap = this.mayBootstrap && this.options.bootstrap !== 'local' ? this.deployed() : undefined
-    const since = (bootstrap?.bootstrappedAt ?? Infinity) + clusterIdDelay
-    const id = bootstrap === undefined || this.options.context.wall() < since ? undefined : uniqueIdOf(bootstrap)
+    if (!this.mayBootstrap || this.options.bootstrap === 'local') return []
+
+    const bootstrap = this.deployed()
+    if (bootstrap === undefined) return []
+
+    const since = (bootstrap.bootstrappedAt ?? Infinity) + clusterIdDelay
+    if (this.options.context.wall() < since) return []
+
+    const id = uniqueIdOf(bootstrap)
     if (id === undefined) return []
 
     const message = `if the volumes go missing, a new cluster will be started: set COPYCAT_CLUSTER_ID=${id} (option clusterId)`

@@ -45,14 +45,14 @@ export class MemberListeners {
     if (before === undefined) return
 
     for (const server of now) {
-      const type = changeOf(
-        before.find(({ id }) => id === server.id),
-        server,
-      )
+      const previous = before.find(({ id }) => id === server.id)
+      const type = changeOf(previous, server)
       if (type !== undefined) this.notify(type, server)
     }
 
-    for (const server of before) if (!now.some(({ id }) => id === server.id)) this.notify('removed', server)
+    for (const server of before) {
+      if (!now.some(({ id }) => id === server.id)) this.notify('removed', server)
+    }
   }
 
   /** Called when another server becomes reachable or unreachable. */

@@ -120,8 +120,8 @@ export class MembershipChanges {
 
       // Advancing the request may have made this leader step down. Then `stop` has answered it already.
       if (!this.waiting.delete(each)) continue
-      if (!CopycatError.is(answer)) each.respond(encodeOk(encodeMembershipAnswer(answer)))
-      else this.refuse(answer, each.respond)
+      if (CopycatError.is(answer)) this.refuse(answer, each.respond)
+      else each.respond(encodeOk(encodeMembershipAnswer(answer)))
     }
 
     if (this.waiting.size > 0) this.timer = context.timer(now + checkInterval, () => this.check())
@@ -152,7 +152,10 @@ export class MembershipChanges {
     }
 
     const promoted = this.withPromotions(configuration.servers)
-    if (promoted !== configuration.servers) return void this.change(promoted)
+    if (promoted !== configuration.servers) {
+      this.change(promoted)
+      return
+    }
 
     const moved = configuration.servers.map((server) => {
       const isKnown = server.id === this.view.core.id || peers.isReached(server.incarnation)
@@ -194,8 +197,8 @@ export class MembershipChanges {
 
     if (!areSame(goal, servers)) {
       const isPromotion = request.type === 'role' && request.role === 'voter'
-      const refusal = this.change(isPromotion ? goal : withoutSecondVoter(goal, configuration.servers))
-      return { isDone: false, reason: refusal === undefined ? 'the change has started' : 'another change is in progress' }
+      const outcome = this.change(isPromotion ? goal : withoutSecondVoter(goal, configuration.servers))
+      return { isDone: false, reason: outcome === 'started' ? 'the change has started' : 'another change is in progress' }
     }
 
     const applied = this.view.state.configuration?.configuration
@@ -212,13 +215,13 @@ export class MembershipChanges {
     return withoutMember(core.configuration, request.id, ({ incarnation }) => peers.isReached(incarnation))
   }
 
-  private change(servers: readonly Server[]): string | undefined {
-    let refusal: string | undefined
+  private change(servers: readonly Server[]): 'started' | 'refused' {
+    let outcome: 'started' | 'refused' = 'started'
     this.driver.configure({ type: 'configure', servers }, (result) => {
-      if (typeof result === 'string') refusal = result
+      if (typeof result === 'string') outcome = 'refused'
       else this.options.logger.info(`new membership as of entry ${result}: ${servers.map(({ id }) => id).join(', ')}`)
     })
-    return refusal
+    return outcome
   }
 
   /**
@@ -314,14 +317,11 @@ export class MembershipChanges {
   /** What the membership change in progress waits for, as text. */
   private unavailableReason(): string {
     const { core, peers, disk } = this.view
-    const late = core.configuration.servers
-      .filter(isCandidate)
-      .map(({ id, incarnation }) =>
-        peers.isReached(incarnation)
-          ? (disk.shortageOf(id)
-            ?? `member ${id} has yet to confirm that it has stored the last ${core.lag(incarnation)} entries`)
-          : `member ${id} cannot be reached: ${peers.reasonFor(id)}`,
-      )
+    const late = core.configuration.servers.filter(isCandidate).map(({ id, incarnation }) => {
+      if (!peers.isReached(incarnation)) return `member ${id} cannot be reached: ${peers.reasonFor(id)}`
+
+      return disk.shortageOf(id) ?? `member ${id} has yet to confirm that it has stored the last ${core.lag(incarnation)} entries`
+    })
     return ['the change is in progress', ...late].join('; ')
   }
 }

@@ -26,7 +26,9 @@ export class ConnectionCounts {
 
   /** Closes the connections that `server` has opened, except for `kept`. */
   closeInbound(server: Incarnation, kept: Connection | undefined): void {
-    for (const [connection, from] of this.accepted) if (from === server && connection !== kept) connection.close()
+    for (const [connection, from] of this.accepted) {
+      if (from === server && connection !== kept) connection.close()
+    }
   }
 
   /** Called when `server` has completed the handshake on an inbound connection. */

@@ -115,9 +115,8 @@ function isOneCluster(own: BootstrapRecord, theirs: BootstrapRecord): boolean {
 export function unknownInitialMembers(bootstrap: BootstrapRecord, hello: Hello): readonly InitialMember[] {
   const isNew = (id: MemberId): boolean => bootstrap.members.some((member) => member.id === id && member.incarnation === '')
   // The bootstrap record takes precedence over the hello: a sender that has rejoined has a newer incarnation by now.
-  return [...(hello.bootstrap?.members ?? []), { id: hello.memberId, incarnation: hello.incarnation }].filter(
-    ({ id, incarnation }) => incarnation !== '' && isNew(id),
-  )
+  const named = [...(hello.bootstrap?.members ?? []), { id: hello.memberId, incarnation: hello.incarnation }]
+  return named.filter(({ id, incarnation }) => incarnation !== '' && isNew(id))
 }
 
 type BootstrapperOptions = Pick<ResolvedRaftServerOptions, 'members' | 'join' | 'clusterId' | 'bootstrap' | 'context'>
@@ -155,7 +154,9 @@ export class Bootstrapper {
     this.clusterId = clusterId
     this.isJoining = join || clusterId !== undefined
     this.initialMembers = this.isJoining ? [] : members.map(({ id }) => id).sort((a, b) => a - b)
-    this.needed = this.isJoining ? Infinity : bootstrap === 'majority' ? Math.floor(members.length / 2) + 1 : members.length
+
+    const quorum = bootstrap === 'majority' ? Math.floor(members.length / 2) + 1 : members.length
+    this.needed = this.isJoining ? Infinity : quorum
     this.heard.set(identity.memberId, identity.incarnation)
   }
 
@@ -192,11 +193,10 @@ export class Bootstrapper {
     this.latestWall = Math.max(this.latestWall, hello.wall)
 
     // The sender has bootstrapped the cluster already. Adopt its record, and add the incarnations that only this server knows.
-    if (hello.bootstrap !== undefined)
-      return bootstrapWith(
-        hello.bootstrap,
-        [...this.heard].map(([id, incarnation]) => ({ id, incarnation })),
-      )
+    if (hello.bootstrap !== undefined) {
+      const met = [...this.heard].map(([id, incarnation]) => ({ id, incarnation }))
+      return bootstrapWith(hello.bootstrap, met)
+    }
 
     return this.bootstrap
   }

@@ -166,7 +166,9 @@ export class HelloExchange {
 
   /** Records why a member has stopped. The reason is kept until that member's next hello. */
   stopped(server: Incarnation, notice: StopNotification): void {
-    for (const { memberId, incarnation } of this.hellos.values()) if (incarnation === server) this.stops.set(memberId, notice)
+    for (const { memberId, incarnation } of this.hellos.values()) {
+      if (incarnation === server) this.stops.set(memberId, notice)
+    }
   }
 
   stopOf(id: MemberId): StopNotification | undefined {

@@ -122,7 +122,8 @@ export class PeerLink {
     if (connection === undefined) return false
 
     try {
-      this.ports.helloReceived(decodeResponse(await this.sendHello(connection)))
+      const response = await this.sendHello(connection)
+      this.ports.helloReceived(decodeResponse(response))
       return true
     } catch {
       connection.close()
@@ -172,44 +173,48 @@ export class PeerLink {
 
     const address = this.addresses.next
     this.connect(address).then(
-      (connection) => {
-        this.dialing = false
-        this.hasDialed = true
-        this.failures = 0
-        this.addresses.worked(address)
-
-        if (this.stopped) {
-          connection.close()
-          return
-        }
-        if (!connection.isOpen) {
-          this.retryLater()
-          return
-        }
-
-        this.connection = connection
-        connection.onClose(() => this.lost(connection))
-        this.ports.opened()
-        if (this.needsNewHello) this.resendHello()
-      },
-      (error: unknown) => {
-        this.dialing = false
-        this.hasDialed = true
-        if (this.stopped) return
-
-        if (this.wasHeard) {
-          cover('peer-link.heard-while-dialing')
-          this.failures = 0
-          this.dial()
-          return
-        }
-
-        const hasAnother = this.addresses.failed(address)
-        this.ports.failed(error)
-        if (hasAnother) this.dial()
-        else this.retryLater()
-      },
+      (connection) => this.handleDialSuccess(address, connection),
+      (error: unknown) => this.handleDialFailure(address, error),
     )
+  }
+
+  private handleDialSuccess(address: Address, connection: Connection): void {
+    this.dialing = false
+    this.hasDialed = true
+    this.failures = 0
+    this.addresses.worked(address)
+
+    if (this.stopped) {
+      connection.close()
+      return
+    }
+    if (!connection.isOpen) {
+      this.retryLater()
+      return
+    }
+
+    this.connection = connection
+    connection.onClose(() => this.lost(connection))
+    this.ports.opened()
+    if (this.needsNewHello) this.resendHello()
+  }
+
+  private handleDialFailure(address: Address, error: unknown): void {
+    this.dialing = false
+    this.hasDialed = true
+    if (this.stopped) return
+
+    if (this.wasHeard) {
+      cover('peer-link.heard-while-dialing')
+      this.failures = 0
+      this.dial()
+      return
+    }
+
+    const hasAnother = this.addresses.failed(address)
+    this.ports.failed(error)
+    if (hasAnother) this.dial()
+    else this.retryLater()
   }
 
   private async connect(address: Address): Promise<Connection> {
@@ -234,7 +239,8 @@ export class PeerLink {
         )
       }
 
-      this.ports.helloReceived(decodeResponse(await this.sendHello(connection)))
+      const response = await this.sendHello(connection)
+      this.ports.helloReceived(decodeResponse(response))
       return connection
     } catch (error) {
       connection.close()

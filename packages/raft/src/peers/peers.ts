@@ -262,7 +262,9 @@ export class Peers {
 
   /** As {@link sendNotification}, to every server that is connected. */
   broadcastNotification(type: number, parts: Parts): void {
-    for (const link of this.links.values()) if (link.isOpen) link.send(type, parts)
+    for (const link of this.links.values()) {
+      if (link.isOpen) link.send(type, parts)
+    }
   }
 
   /** @throws (rejects) when the member is not connected, or the connection fails. */
@@ -355,7 +357,9 @@ export class Peers {
     if (!this.isRunning) return
 
     for (const member of this.wanted) this.link(member)
-    for (const [id, link] of this.links) if (!link.isOpen && !this.isWanted(id)) this.unlink(id)
+    for (const [id, link] of this.links) {
+      if (!link.isOpen && !this.isWanted(id)) this.unlink(id)
+    }
   }
 
   /**
@@ -494,7 +498,8 @@ export class Peers {
    */
   private async checkIsNoClone(hello: Hello): Promise<void> {
     const { memberId } = hello
-    if (!(await this.linkTo.get(hello.incarnation)!.probe()) || !this.hellos.isOtherProcess(hello)) return
+    const isResponding = await this.linkTo.get(hello.incarnation)!.probe()
+    if (!isResponding || !this.hellos.isOtherProcess(hello)) return
 
     cover('peers.clone-rejected')
     throw new WrongMemberError(
@@ -526,8 +531,11 @@ export class Peers {
 
   private warnOfRejection({ remoteAddress }: Connection, reason: string): void {
     const { rejections, options } = this
-    options.logger[rejections.has(reason) ? 'debug' : 'warn'](`the hello from ${remoteAddress} was rejected: ${reason}`)
-    if (rejections.add(reason).size > maxRejections) rejections.clear()
+    const level = rejections.has(reason) ? 'debug' : 'warn'
+    options.logger[level](`the hello from ${remoteAddress} was rejected: ${reason}`)
+
+    rejections.add(reason)
+    if (rejections.size > maxRejections) rejections.clear()
   }
 
   /**
@@ -574,8 +582,9 @@ export class Peers {
     this.events.bootstrapped(bootstrap)
 
     // If all members are connected, each bootstraps by itself. Otherwise, and in a restore, some need this server's record.
-    if (bootstrap.restoredAtIndex !== undefined || bootstrap.members.some(({ incarnation }) => incarnation === ''))
+    if (bootstrap.restoredAtIndex !== undefined || bootstrap.members.some(({ incarnation }) => incarnation === '')) {
       for (const link of this.links.values()) link.resendHello()
+    }
   }
 
   private failed(id: MemberId, error: unknown): void {
@@ -598,7 +607,8 @@ export class Peers {
     const logged = this.withOtherSecret.get(id) ?? new Set<string>()
     const { message } = wrongSecretAlarm(member, this.isInWorkingMajority)
     if (this.hellos.isBootstrapped && !logged.has(message)) this.options.logger.warn(message)
-    this.withOtherSecret.set(id, logged.add(message))
+    logged.add(message)
+    this.withOtherSecret.set(id, logged)
 
     const { voters } = this
     const rejecting = voters.filter((voter) => this.rejectsSecret(voter.id))
@@ -608,7 +618,10 @@ export class Peers {
   private noteOtherCluster(id: MemberId, error: unknown): void {
     const member = this.wanted.find((each) => each.id === id)
     const alarm = member === undefined || !this.hellos.isBootstrapped ? undefined : otherClusterAlarm(member, error)
-    if (alarm === undefined) return void this.foreign.delete(id)
+    if (alarm === undefined) {
+      this.foreign.delete(id)
+      return
+    }
 
     if (this.foreign.get(id)?.code !== alarm.code) this.options.logger.warn(alarm.message)
     this.foreign.set(id, alarm)

@@ -91,10 +91,10 @@ export class DiskSpaceReports {
 
     const { configuration, id } = this.core
     const others = configuration.servers.filter((server) => server.role === 'voter' && server.id !== id)
-    return pressureOfMajority(
-      own,
-      others.map((server) => (this.peers.isConnected(server.id) ? this.pressureOf(server.incarnation) : undefined)),
+    const pressures = others.map((server) =>
+      this.peers.isConnected(server.id) ? this.pressureOf(server.incarnation) : undefined,
     )
+    return pressureOfMajority(own, pressures)
   }
 
   /** A voter that should take over, if this leader's disk is short of space while a majority of the voters has enough. */
@@ -122,7 +122,9 @@ export class DiskSpaceReports {
   get lacking(): readonly MemberDisk[] {
     const { configuration, id: own, role } = this.core
     return configuration.servers.flatMap(({ id, incarnation }) => {
-      const disk = id === own ? this.storage.disk : role === 'leader' ? this.diskOf(incarnation) : undefined
+      if (id !== own && role !== 'leader') return []
+
+      const disk = id === own ? this.storage.disk : this.diskOf(incarnation)
       return disk === undefined || disk.pressure === 'none' ? [] : [{ ...disk, id }]
     })
   }
@@ -140,7 +142,8 @@ export class DiskSpaceReports {
     if (report?.pressure !== 'none' || report.lastIndex >= this.log.lastIndex) return report
 
     const { freeBytes } = report
-    const neededBytes = report.neededBytes + 2 * (this.log.bytesFrom(report.lastIndex + 1) + this.storage.disk.unwrittenBytes)
+    const unreportedBytes = this.log.bytesFrom(report.lastIndex + 1) + this.storage.disk.unwrittenBytes
+    const neededBytes = report.neededBytes + 2 * unreportedBytes
     return { pressure: freeBytes >= neededBytes ? 'none' : 'low-space', freeBytes, neededBytes }
   }
 
@@ -172,9 +175,11 @@ export class DiskSpaceReports {
 
     const { id, role, leader, configuration } = this.core
     const bytes = encodeDiskReport({ ...disk, lastIndex: this.log.lastIndex })
-    const listeners = role === 'leader' ? configuration.servers.map((server) => server.id) : leader === undefined ? [] : [leader]
-    for (const listener of listeners)
-      if (listener !== id) this.peers.sendNotification(listener, ServerMessageType.diskPressure, [bytes])
+    const listeners = role === 'leader' ? configuration.servers.map((server) => server.id) : [leader]
+    for (const listener of listeners) {
+      if (listener === undefined || listener === id) continue
+      this.peers.sendNotification(listener, ServerMessageType.diskPressure, [bytes])
+    }
   }
 }
 
@@ -202,5 +207,6 @@ export function pressureOfMajority(own: DiskPressure, others: readonly (DiskPres
   const bestFirst = [own, ...others]
     .map((pressure) => (pressure === undefined ? -1 : pressureLevels.indexOf(pressure)))
     .sort((a, b) => b - a)
-  return pressureLevels[Math.min(pressureLevels.indexOf(own), bestFirst[majority - 1]!)]!
+  const majorityLevel = bestFirst[majority - 1]!
+  return pressureLevels[Math.min(pressureLevels.indexOf(own), majorityLevel)]!
 }

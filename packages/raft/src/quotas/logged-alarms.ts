@@ -138,8 +138,8 @@ export class LoggedAlarms {
       return `'${path}' has stopped growing at ${bytesText(sizeBytes)}, because ${share}; for more keys, ${this.describeRaise()}`
     }
 
-    const [subject, remedy] =
-      path === '' ? ['the table of resources', 'delete resources'] : [`'${path}'`, 'delete something from it']
+    const subject = path === '' ? 'the table of resources' : `'${path}'`
+    const remedy = path === '' ? 'delete resources' : 'delete something from it'
     return (
       `${subject} is over quota: it has grown to ${bytesText(sizeBytes)}, and ${this.describeUse()}; `
       + `${remedy}, or ${this.describeRaise()}`
@@ -174,5 +174,6 @@ function areEqual(a: QuotaAlarms, b: QuotaAlarms): boolean {
 
 /** Formats a number with two significant digits, such as `40,000`. */
 function roughly(count: number): string {
-  return String(Number(Math.floor(count).toPrecision(2))).replaceAll(/\B(?=(\d{3})+$)/g, ',')
+  const rounded = Number(Math.floor(count).toPrecision(2))
+  return String(rounded).replaceAll(/\B(?=(\d{3})+$)/g, ',')
 }

@@ -87,7 +87,11 @@ export class MemoryMeter {
 
   /** Abandons the snapshot that is being written, if only the deleted data in it brings {@link usedBytes} up to `bytes`. */
   keepBelow(bytes: number): void {
-    if (this.stateBytes < bytes && this.usedBytes >= bytes && this.snapshotter.freeMemory()) this.captured = undefined
+    const isSnapshotToBlame = this.stateBytes < bytes && this.usedBytes >= bytes
+    if (!isSnapshotToBlame) return
+
+    const wasAbandoned = this.snapshotter.freeMemory()
+    if (wasAbandoned) this.captured = undefined
   }
 
   /** Cancels the measurement in progress, because the server stops or a snapshot replaces the state. */

@@ -106,8 +106,10 @@ export class ResourceSizes {
 
         if (bytes >= thresholds.minGrowth * quotaBytes) large.push(account)
         if (account.evictsOverQuota === true) evicting.push(account)
-        if (applied.resources.has(account.id))
-          levels.set(account.id, (wasShort ? this.levels.get(account.id) : undefined) ?? bytes)
+        if (applied.resources.has(account.id)) {
+          const previousLevel = wasShort ? this.levels.get(account.id) : undefined
+          levels.set(account.id, previousLevel ?? bytes)
+        }
       },
       finish: (usedBytes) => {
         this.large = large
@@ -134,10 +136,12 @@ export class ResourceSizes {
     }
 
     const maxGrowth = Math.max(thresholds.full * quotaBytes - usedBytes, thresholds.minGrowth * quotaBytes)
-    for (const { id, sizeBytes, markBytes } of this.large)
+    for (const { id, sizeBytes, markBytes } of this.large) {
       if (sizeBytes - markBytes > maxGrowth && this.accountOf(id) !== undefined) resources.add(id)
+    }
 
-    const isMemoryFull = usedBytes >= (before.isMemoryFull ? thresholds.recovered : thresholds.full) * quotaBytes
+    const threshold = before.isMemoryFull ? thresholds.recovered : thresholds.full
+    const isMemoryFull = usedBytes >= threshold * quotaBytes
     return { isMemoryFull, isDiskFull, resources }
   }
 

@@ -81,5 +81,6 @@ export function describeDisks(disks: readonly MemberDisk[]): string {
       ? `${bytesText(freeBytes)} free, ${bytesText(neededBytes)} needed`
       : 'no file can be created; check the quota of the file system',
   )
-  return `${subject} nearly full (${new Set(sizes).size === 1 ? sizes[0]! : sizes.join('; ')})`
+  const details = new Set(sizes).size === 1 ? sizes[0]! : sizes.join('; ')
+  return `${subject} nearly full (${details})`
 }

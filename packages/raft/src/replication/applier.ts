@@ -202,6 +202,8 @@ function hasLargeCommand({ kind, body }: Block): boolean {
   if (body.length < largeCommandBytes) return false
 
   const view = new DataView(body.buffer, body.byteOffset, body.length)
-  for (let at = 0; at < body.length; at = recordEnd(view, at)) if (recordEnd(view, at) - at >= largeCommandBytes) return true
+  for (let at = 0; at < body.length; at = recordEnd(view, at)) {
+    if (recordEnd(view, at) - at >= largeCommandBytes) return true
+  }
   return false
 }

@@ -64,9 +64,11 @@ export function createReplication(
   const trimCache = (): void => {
     // The block of the last applied entry stays, so that the log still knows its time if all later ones are truncated.
     let neededFrom = state.lastApplied
-    if (core.role === 'leader')
-      for (const { incarnation } of core.configuration.servers)
+    if (core.role === 'leader') {
+      for (const { incarnation } of core.configuration.servers) {
         if (peers.isReached(incarnation)) neededFrom = Math.min(neededFrom, core.matchIndex(incarnation) + 1)
+      }
+    }
 
     log.evictBefore(neededFrom)
   }

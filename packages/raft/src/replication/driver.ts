@@ -226,7 +226,9 @@ export class Driver {
     } catch (error) {
       this.fail(error instanceof Error ? error : new InvariantError(String(error)))
     } finally {
-      for (const step of this.stopped ? this.steps : []) answer(step, 'not-leader')
+      if (this.stopped) {
+        for (const step of this.steps) answer(step, 'not-leader')
+      }
 
       // `length = 0` would free the array's backing store, and the next step would allocate it again.
       while (this.steps.length > 0) this.steps.pop()
@@ -248,7 +250,9 @@ export class Driver {
 
     const placedAt = this.core.lastIndex + 1
     const effects = this.core.step(step.input, this.context.monotonic())
-    for (const effect of effects) if (effect.type === 'persist') this.persist(effect, step)
+    for (const effect of effects) {
+      if (effect.type === 'persist') this.persist(effect, step)
+    }
     answer(step, placedAt)
 
     for (const effect of effects) {
@@ -258,12 +262,15 @@ export class Driver {
 
     // A leader that steps down must fail its waiting requests before anything is applied. The entries at their indexes may now
     // be those of another leader.
-    for (const effect of effects) if (effect.type === 'role') this.handlers.roleChanged(effect)
+    for (const effect of effects) {
+      if (effect.type === 'role') this.handlers.roleChanged(effect)
+    }
     for (const effect of effects) this.settle(effect, step)
 
     // Messages are flushed at the end of the turn. Commit notifications go last, behind the responses that clients wait for.
-    for (const effect of effects)
+    for (const effect of effects) {
       if (!this.stopped && effect.type === 'send' && isCommitNotification(effect.message)) this.send(effect)
+    }
   }
 
   /** Why this proposal or configuration change is refused now, or undefined if the core may take it. */

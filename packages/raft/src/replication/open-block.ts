@@ -68,11 +68,8 @@ export class OpenBlock {
    * @param body the caller must not write to it again.
    */
   add(kind: ProposedKind, body: Uint8Array, count: number, placed: Placed): void {
-    if (
-      this.count > 0
-      && (kind !== this.kind || kind === 'tick' || kind === 'control' || this.bytes + body.length > maxBlockBytes)
-    )
-      this.close()
+    const needsOwnBlock = kind !== this.kind || kind === 'tick' || kind === 'control'
+    if (this.count > 0 && (needsOwnBlock || this.bytes + body.length > maxBlockBytes)) this.close()
 
     this.kind = kind
     this.waiting.push({ start: this.count, end: this.count + count, placed })

@@ -110,8 +110,11 @@ export class Persister {
   /** Overlapping writes count once, because one stall of the disk or the event loop delays them all. */
   private measure(start: number, end: number): void {
     const { slowSyncs } = this
-    if (end - start < slowDisk.millis) this.slowSyncs = undefined
-    else if (slowSyncs === undefined || start >= slowSyncs.endedAt)
-      this.slowSyncs = { millis: [...(slowSyncs?.millis ?? []), end - start].slice(-slowDisk.syncs), endedAt: end }
+    if (end - start < slowDisk.millis) {
+      this.slowSyncs = undefined
+    } else if (slowSyncs === undefined || start >= slowSyncs.endedAt) {
+      const durations = [...(slowSyncs?.millis ?? []), end - start]
+      this.slowSyncs = { millis: durations.slice(-slowDisk.syncs), endedAt: end }
+    }
   }
 }

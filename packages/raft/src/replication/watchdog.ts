@@ -57,7 +57,8 @@ export class Watchdog {
   }
 
   start(): void {
-    const due = this.context.monotonic() + (this.otherVoters.length === 0 ? soleVoterInterval : this.options.electionTimeout / 4)
+    const interval = this.otherVoters.length === 0 ? soleVoterInterval : this.options.electionTimeout / 4
+    const due = this.context.monotonic() + interval
     const applied = this.options.applyingMillis()
 
     this.timer = this.context.timer(due, () => {
@@ -103,7 +104,10 @@ export class Watchdog {
     // A stall only deserves a warning if it has a consequence. Otherwise it is left to the metric of the event loop's delay.
     if (late > heartbeatInterval) this.logger.debug(`the event loop was blocked for ${Math.round(late)} ms`)
 
-    if (!this.isLeading || this.otherVoters.length === 0) return void (this.sample = undefined)
+    if (!this.isLeading || this.otherVoters.length === 0) {
+      this.sample = undefined
+      return
+    }
 
     // Do not blame the disk for a stall of the event loop: its answer may be waiting to be processed.
     const pendingMillis = this.persister.pendingWriteMillis - Math.max(0, late)

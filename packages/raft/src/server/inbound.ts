@@ -80,8 +80,9 @@ export class Inbound {
   /** Sends the current members to every client. */
   sendClusterView(peers: Peers): void {
     const bytes = encodeClusterView(peers.clusterView)
-    for (const connection of this.connections)
+    for (const connection of this.connections) {
       if (peers.serverOf(connection) === undefined) connection.send(MessageType.cluster, [bytes])
+    }
   }
 
   /** Closes all connections. */

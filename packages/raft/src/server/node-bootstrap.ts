@@ -107,11 +107,15 @@ export class NodeBootstrap {
       },
       store: (bootstrap, done) => {
         this.recover(() => storage.storeBootstrap(bootstrap))
-          .then(() => (this.isStopped ? undefined : done()))
+          .then(() => {
+            if (!this.isStopped) done()
+          })
           .catch((error: unknown) => this.failed(error))
       },
       metOtherCluster: (hello) => this.metOtherCluster(hello),
-      foundOldCopy: () => void (this.permanentStop ??= this.stopPermanently(hellos.identity.bootstrap!.clusterId)),
+      foundOldCopy: () => {
+        this.permanentStop ??= this.stopPermanently(hellos.identity.bootstrap!.clusterId)
+      },
       // The bootstrap record must be on disk before late initial members are added to it.
       met: async (unmetMembers) => {
         await this.recovering
@@ -259,7 +263,8 @@ export class NodeBootstrap {
     const clusters = { own: own.clusterId, older: theirs.clusterId }
 
     // With the option `clusterId`, the operator has declared this cluster the right one, so the conflict is only reported.
-    switch (this.setup.options.clusterId === undefined ? resolveConflict(conflict) : 'report') {
+    const resolution = this.setup.options.clusterId === undefined ? resolveConflict(conflict) : 'report'
+    switch (resolution) {
       case 'report':
         return this.warnings.conflictFound(conflict)
       case 'return': {
@@ -331,7 +336,10 @@ export class NodeBootstrap {
     const { logger, restore } = this.setup.options
 
     // A server that joined after the bootstrap gets its state from the leader instead.
-    if (!this.isInitialMemberOf(bootstrap)) return restore === undefined ? undefined : this.warnUnlessRestored(bootstrap, restore)
+    if (!this.isInitialMemberOf(bootstrap)) {
+      if (restore === undefined) return
+      return this.warnUnlessRestored(bootstrap, restore)
+    }
     if (!beganWith(bootstrap, backup?.id ?? ''))
       throw new IdentityError('the cluster was bootstrapped from a different backup, or without one: check the restore option')
     if (backup === undefined) return

@@ -101,8 +101,8 @@ export class PeerInbound {
 
         const { node, peers } = phase
         const isAnswered = request === 'readIndex' && answerWithoutRound(node, peers.serverOf(connection), frame, respond)
-        if (!isAnswered && !node.leadership.serve(request, frame, respond, caller))
-          respond(encodeFailure(new NotLeaderError(peers.leader)))
+        const isServed = isAnswered || node.leadership.serve(request, frame, respond, caller)
+        if (!isServed) respond(encodeFailure(new NotLeaderError(peers.leader)))
         else if (clientWaitingRequests.has(request)) node.clientWaiting(peers.serverOf(connection))
       }),
     )
@@ -115,9 +115,8 @@ export class PeerInbound {
       throw new ProtocolError('only a server may ask for this')
     if (phase.kind === 'running' && phase.node.leadership.serve('membership', bytes, respond, caller)) return
 
-    forwardToLeader(phase.peers, ServerMessageType.membership, [caller.prefix, retainBytes(bytes)], respond, (response) => [
-      response,
-    ])
+    const parts = [caller.prefix, retainBytes(bytes)]
+    forwardToLeader(phase.peers, ServerMessageType.membership, parts, respond, (response) => [response])
   }
 
   private reportProgress(connection: Connection): void {

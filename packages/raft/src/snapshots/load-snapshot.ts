@@ -23,7 +23,8 @@ export async function loadNewestSnapshot(
     if (snapshot.index < log.start.index) break
 
     try {
-      await run(state.installInSlices(await readChunks(snapshot)))
+      const chunks = await readChunks(snapshot)
+      await run(state.installInSlices(chunks))
       return
     } catch (error) {
       if (!(error instanceof StorageCorruptionError)) throw error

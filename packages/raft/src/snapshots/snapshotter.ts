@@ -367,8 +367,9 @@ export class Snapshotter {
 
     const maxReplayMillis = Math.max(minReplayMillis, (newest?.size ?? 0) / bytesPerReplayMilli)
     const { latest, most } = this.memory
-    const slowsRestart =
-      state.turn.totalMillis - this.coveredMillis > maxReplayMillis || most - latest > Math.max(latest, minShrunkBytes)
+    const isReplaySlow = state.turn.totalMillis - this.coveredMillis > maxReplayMillis
+    const hasShrunk = most - latest > Math.max(latest, minShrunkBytes)
+    const slowsRestart = isReplaySlow || hasShrunk
     if (bytes <= usual && !this.mustFinish && !slowsRestart) return false
 
     // Postpone the snapshot while a follower catches up, because it still needs the current snapshot and the log after it.
@@ -416,7 +417,8 @@ export class Snapshotter {
       writer = await snapshots.create(position)
       if (isOver()) return undefined
 
-      for (let millis = maxSliceMillis; !this.writeSlice(writer, millis);) {
+      let millis = maxSliceMillis
+      while (!this.writeSlice(writer, millis)) {
         const { totalMillis } = state.turn
         await this.pause()
         if (isOver()) return undefined

@@ -67,8 +67,8 @@ export function nextActive(
     if (present === undefined && codes.length < heard.length) return []
 
     // A new resource type has no state yet, so it starts at the newest code revision that all members have.
-    const { revision } = revisionChanges.find((each) => each.type === type)
-      ?? present ?? { revision: Math.min(...codes.map((code) => code.revision)) }
+    const decided = revisionChanges.find((each) => each.type === type) ?? present
+    const revision = decided?.revision ?? Math.min(...codes.map((code) => code.revision))
 
     if (present !== undefined && heard.length < counted.length) codes.push(present)
     const usable = codes.map((code) => capabilitiesAt(revision, code).operations)
@@ -96,12 +96,13 @@ export function unavailableReasonsOf(active: Capabilities, members: readonly Mem
     else if (present === undefined) unavailableReasons.set(type, notActiveYet(type))
     if (present === undefined) continue
 
-    for (const [name, since] of new Map(counted.flatMap(({ code }) => [...(code?.get(type)?.operations ?? [])]))) {
+    const operations = new Map(counted.flatMap(({ code }) => [...(code?.get(type)?.operations ?? [])]))
+    for (const [name, since] of operations) {
       const lacking = counted.filter(({ code = active }) => code.get(type)?.operations.has(name) === false)
-      const reasons = [
-        ...(lacking.length > 0 ? [`is not known to ${namesOf(lacking)}`] : []),
-        ...(since > present.revision ? [`needs revision ${since}, but revision ${present.revision} is active`] : []),
-      ]
+      const reasons: string[] = []
+      if (lacking.length > 0) reasons.push(`is not known to ${namesOf(lacking)}`)
+      if (since > present.revision) reasons.push(`needs revision ${since}, but revision ${present.revision} is active`)
+
       if (reasons.length > 0)
         unavailableReasons.set(`${type} ${name}`, `operation '${name}' of ${type} ${reasons.join(', and ')}`)
     }
@@ -128,9 +129,8 @@ export function missingTypesOf(members: readonly MemberCode[]): string[] {
 
 /** The types that members must agree on. Definitions are not among them, because applying the log does not need them. */
 function typesOf(members: readonly MemberCode[]): string[] {
-  return [...new Set(members.flatMap(({ code }) => [...(code?.keys() ?? [])]))].filter(
-    (type) => !type.startsWith(definitionPrefix),
-  )
+  const types = new Set(members.flatMap(({ code }) => [...(code?.keys() ?? [])]))
+  return [...types].filter((type) => !type.startsWith(definitionPrefix))
 }
 
 function namesOf(members: readonly MemberCode[]): string {

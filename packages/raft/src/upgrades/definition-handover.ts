@@ -86,12 +86,14 @@ export class DefinitionHandover implements Feature {
     const { core, state, options } = this.dependencies
     const { stored, wanted } = state.preparer?.neededVersions() ?? { stored: this.needed, wanted: [] }
     this.needed = stored
-    this.lackingSince = this.lackedBy(core.id).length === 0 ? undefined : (this.lackingSince ?? options.context.monotonic())
+    if (this.lackedBy(core.id).length === 0) this.lackingSince = undefined
+    else this.lackingSince ??= options.context.monotonic()
 
     const successors = this.successors(wanted)
     if (successors.length === 0) return
 
-    const { id } = successors[this.attempts++ % successors.length]!
+    const { id } = successors[this.attempts % successors.length]!
+    this.attempts += 1
     cover('definition-handover.transfers')
     options.logger.info(`transferring leadership to member ${id}, which has a definition that this member lacks`)
 
@@ -99,7 +101,9 @@ export class DefinitionHandover implements Feature {
     this.ports
       .transferTo(id)
       .catch((error: unknown) => options.logger.info('leadership was not transferred', error))
-      .finally(() => (this.isTransferring = false))
+      .finally(() => {
+        this.isTransferring = false
+      })
   }
 
   /**

@@ -77,7 +77,8 @@ export class MemberCapabilities {
         : [{ code: 'COPYCAT_MEMBER_STOPPED', message: `member ${id} has stopped: ${stop.reason}`, since }]
     })
 
-    return [...stopped, ...[...revisions, ...types].map((message) => ({ code: 'COPYCAT_UPGRADE_PENDING', message, since }))]
+    const upgrades = [...revisions, ...types].map((message) => ({ code: 'COPYCAT_UPGRADE_PENDING', message, since }))
+    return [...stopped, ...upgrades]
   }
 
   /**
@@ -90,12 +91,10 @@ export class MemberCapabilities {
       const logged = control.revisionChanges.filter((each) => each.type === type && each.index > logStart).map(({ from }) => from)
       const oldest = Math.min(control.oldestHeld(type) ?? active, ...logged.filter((from) => from > 0))
 
-      const notes = [
-        ...(active > 1
-          ? [`revision ${active} of ${type} is active; the oldest one that the log or a resource still uses is ${oldest}`]
-          : []),
-        ...(logged.includes(0) ? [`an update added the type ${type}; ${noRollbackNote}`] : []),
-      ]
+      const notes: string[] = []
+      if (active > 1)
+        notes.push(`revision ${active} of ${type} is active; the oldest one that the log or a resource still uses is ${oldest}`)
+      if (logged.includes(0)) notes.push(`an update added the type ${type}; ${noRollbackNote}`)
       return notes.length === 0 ? [] : [{ type, active, oldest, message: notes.join('; ') }]
     })
   }

@@ -78,7 +78,10 @@ const request: FieldCodec<MembershipRequest> = {
     if (value.type === 'join') joinRequest.write(out, value)
     else roleRequest.write(out, value)
   },
-  read: (input) => (flagField.read(input) ? joinRequest : roleRequest).read(input),
+  read: (input) => {
+    const isJoin = flagField.read(input)
+    return isJoin ? joinRequest.read(input) : roleRequest.read(input)
+  },
 }
 
 export function encodeMembershipRequest(value: MembershipRequest): Uint8Array {

@@ -35,14 +35,20 @@ const clientLimitNames = Object.keys(clientLimitRules) as (keyof ClientLimits)[]
  */
 export function encodeConfiguration({ servers, isJoint = false, removedIds, settings }: Configuration): Uint8Array {
   const { leases, limits, limitedClients, assignedIds } = settings
-  const parts =
-    (limits === undefined ? 0 : limitsFlag)
-    | (limitedClients === undefined ? 0 : clientsFlag)
-    | (assignedIds === undefined ? 0 : assignedFlag)
+
+  let flags = 0
+  if (leases) flags |= leasesFlag
+  if (limits !== undefined) flags |= limitsFlag
+  if (limitedClients !== undefined) flags |= clientsFlag
+  if (assignedIds !== undefined) flags |= assignedFlag
+  if (isJoint) flags |= jointFlag
+  if (removedIds !== undefined) flags |= removedFlag
 
   const out = HeapBuffer.allocate(256, maxConfigurationBytes)
-  out.writeUint8((leases ? leasesFlag : 0) | parts | (isJoint ? jointFlag : 0) | (removedIds === undefined ? 0 : removedFlag))
-  if (limits !== undefined) for (const name of clusterLimitNames) out.writeSafeInteger(limits[name])
+  out.writeUint8(flags)
+  if (limits !== undefined) {
+    for (const name of clusterLimitNames) out.writeSafeInteger(limits[name])
+  }
   if (limitedClients !== undefined) writeLimitedClients(out, limitedClients)
 
   out.writeUint16(servers.length)
@@ -57,11 +63,15 @@ export function encodeConfiguration({ servers, isJoint = false, removedIds, sett
       .writeUint8(role | (marks.indexOf(targetRole) << 4))
   }
 
-  if (removedIds !== undefined) out.writeUint16(removedIds.length)
-  for (const id of removedIds ?? []) out.writeUint32(id)
+  if (removedIds !== undefined) {
+    out.writeUint16(removedIds.length)
+    for (const id of removedIds) out.writeUint32(id)
+  }
 
-  if (assignedIds !== undefined) out.writeUint16(assignedIds.length)
-  for (const { id, host, port } of assignedIds ?? []) out.writeUint32(id).writeString(host).writeUint16(port)
+  if (assignedIds !== undefined) {
+    out.writeUint16(assignedIds.length)
+    for (const { id, host, port } of assignedIds) out.writeUint32(id).writeString(host).writeUint16(port)
+  }
 
   return out.flip().readBytes(out.remaining)
 }
@@ -121,8 +131,11 @@ function writeLimitedClients(out: HeapBuffer, clients: readonly LimitedClient[])
 function readLimitedClients(input: HeapBuffer): LimitedClient[] {
   const readLimit = (name: string): [string, number][] => (input.readUint8() === 0 ? [] : [[name, input.readSafeInteger()]])
   const clients: LimitedClient[] = []
-  for (let count = input.readUint16(); count > 0; count--)
-    clients.push([input.readString(), Object.fromEntries(clientLimitNames.flatMap(readLimit))])
+  for (let count = input.readUint16(); count > 0; count--) {
+    const client = input.readString()
+    const limits = Object.fromEntries(clientLimitNames.flatMap(readLimit))
+    clients.push([client, limits])
+  }
   return clients
 }
 

@@ -45,18 +45,18 @@ export function* listEntries(block: Block, describe: DescribeCommand = () => '')
           : sessionChange(decodeSessionRecord(body, view, at), index)
       yield { ...entry, ...described, bytes: end - at }
       at = end
-    } else if (kind === 'control') {
-      yield { ...entry, bytes: body.length, text: controlText(body) }
     } else {
-      const text =
-        kind === 'configuration'
-          ? membersText(decodeConfiguration(body))
-          : kind === 'noop'
-            ? 'a new leader takes over'
-            : tickText(block)
-      yield { ...entry, bytes: body.length, text }
+      yield { ...entry, bytes: body.length, text: blockText(block) }
     }
   }
+}
+
+/** Describes a block whose body is not a list of records. */
+function blockText(block: Block): string {
+  if (block.kind === 'control') return controlText(block.body)
+  if (block.kind === 'configuration') return membersText(decodeConfiguration(block.body))
+  if (block.kind === 'noop') return 'a new leader takes over'
+  return tickText(block)
 }
 
 function tickText(block: Block): string {
@@ -114,8 +114,9 @@ function controlText(body: Uint8Array): string {
 }
 
 function membersText({ servers, isJoint = false }: Configuration): string {
-  const members = servers.map(({ id, role, targetRole }) =>
-    [id, role === 'learner' ? 'learner' : '', targetRole === undefined ? '' : `becomes ${targetRole}`].filter(Boolean).join(' '),
-  )
+  const members = servers.map(({ id, role, targetRole }) => {
+    const words = [id, role === 'learner' ? 'learner' : '', targetRole === undefined ? '' : `becomes ${targetRole}`]
+    return words.filter(Boolean).join(' ')
+  })
   return `members ${members.join(', ')}${isJoint ? ' (joint consensus)' : ''}`
 }

@@ -116,7 +116,8 @@ export class SessionEvents {
     const gone = this.batches[this.first]!
     this.count -= gone.events.length
     this.bytes -= gone.bytes
-    this.batches[this.first++] = undefined
+    this.batches[this.first] = undefined
+    this.first += 1
 
     if (this.first < this.batches.length && this.first < maxGone) return
     this.batches = this.batches.slice(this.first)

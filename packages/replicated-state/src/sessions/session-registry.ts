@@ -68,8 +68,12 @@ export class SessionRegistry {
   /** Returns a session that the caller is about to change. A snapshot that has yet to write it gets a copy first. */
   forChange(id: SessionId): Session | undefined {
     const session = this.sessions.get(id)
-    if (session !== undefined) this.changed.add(session)
-    if (this.captures.size > 0 && session !== undefined) for (const capture of this.captures) capture.keep(session)
+    if (session === undefined) return undefined
+
+    this.changed.add(session)
+    if (this.captures.size > 0) {
+      for (const capture of this.captures) capture.keep(session)
+    }
     return session
   }
 

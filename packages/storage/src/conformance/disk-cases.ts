@@ -55,7 +55,9 @@ export const diskCases: readonly FileSystemCase[] = [
       await (await makeFile(setup, 'next', pattern(10, 2))).close()
       await fileSystem.rename(`${directory}/next`, `${directory}/file`)
 
-      const found = [...(await contentOf(await setup.powerCut!(), `${directory}/file`))].join()
+      const after = await setup.powerCut!()
+      const content = await contentOf(after, `${directory}/file`)
+      const found = [...content].join()
       assert.ok([1, 2].some((seed) => found === [...pattern(10, seed)].join()))
     },
   },
@@ -65,7 +67,10 @@ export const diskCases: readonly FileSystemCase[] = [
     run: async (setup) => {
       const path = `${setup.directory}/lock`
       await setup.fileSystem.lock(path)
-      await (await (await setup.powerCut!()).lock(path)).release()
+
+      const after = await setup.powerCut!()
+      const lock = await after.lock(path)
+      await lock.release()
     },
   },
   {

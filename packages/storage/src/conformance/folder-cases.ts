@@ -21,7 +21,8 @@ export const folderCases: readonly FileSystemCase[] = [
       await (await makeFile(setup, 'file', pattern(100))).close()
       assert.equal((await contentOf(fileSystem, `${directory}/file`)).length, 100)
 
-      await (await fileSystem.open(`${directory}/file`, { create: true })).close()
+      const recreated = await fileSystem.open(`${directory}/file`, { create: true })
+      await recreated.close()
       assert.equal((await contentOf(fileSystem, `${directory}/file`)).length, 0)
     },
   },
@@ -88,7 +89,8 @@ export const folderCases: readonly FileSystemCase[] = [
       await other.release()
 
       await lock.release()
-      await (await fileSystem.lock(path)).release()
+      const again = await fileSystem.lock(path)
+      await again.release()
     },
   },
   {

@@ -36,10 +36,13 @@ export class LogReader {
     const result: Block[] = []
     let bytes = 0
 
-    for (let index = fromIndex; index > contents.start.index && index <= Math.min(throughIndex, contents.lastIndex);) {
+    let index = fromIndex
+    while (index > contents.start.index && index <= Math.min(throughIndex, contents.lastIndex)) {
       const recent = contents.recent(index, maxBytes - bytes, throughIndex)
-      if (recent !== undefined)
-        return [...result, ...recent.filter((block) => result.length === 0 || bytes + storedBytes(block) <= maxBytes)]
+      if (recent !== undefined) {
+        const fitting = recent.filter((block) => result.length === 0 || bytes + storedBytes(block) <= maxBytes)
+        return [...result, ...fitting]
+      }
 
       const blocks = await this.readSegment(index, maxBytes - bytes, throughIndex)
       if (blocks === undefined) return []

@@ -94,6 +94,8 @@ async function recover(
         await superfluous.file.close()
         leftovers.push(superfluous.path)
       }
+
+      // Start over with `next`, which is the first segment now.
       at = -1
       progress = progressFrom(next, visitor)
     } else {
@@ -213,8 +215,8 @@ async function scanSegment(segment: Segment, progress: Progress, checksum: Check
     if (stored.firstIndex !== progress.nextIndex || stored.term < progress.lastTerm || stored.time < progress.lastTime)
       return offset
 
-    const body =
-      reader.view(offset + blockHeaderBytes, stored.bodyBytes) ?? (await reader.read(offset + blockHeaderBytes, stored.bodyBytes))
+    const bodyOffset = offset + blockHeaderBytes
+    const body = reader.view(bodyOffset, stored.bodyBytes) ?? (await reader.read(bodyOffset, stored.bodyBytes))
     if (body === undefined || checksum(body) !== stored.bodyCrc) {
       cover('log-recovery.body-is-not-whole')
       return offset
@@ -287,7 +289,8 @@ async function makeDurable({ fileSystem, path }: StoredLog, segment: Segment | u
   if (segment === undefined) return
 
   for (let offset = unmarkedFrom(segment, progress); offset < segment.end; offset += readBytes) {
-    segment.file.write(await segment.file.read(offset, Math.min(readBytes, segment.end - offset)), offset)
+    const piece = await segment.file.read(offset, Math.min(readBytes, segment.end - offset))
+    segment.file.write(piece, offset)
   }
 
   await segment.file.sync()
@@ -329,7 +332,8 @@ class SegmentReader {
    * @returns undefined when the file ends before them.
    */
   async read(offset: number, length: number): Promise<Uint8Array | undefined> {
-    this.piece = await this.file.read(offset, Math.max(buggify('log-recovery.short-read') ? 100 : readBytes, length))
+    const readAhead = buggify('log-recovery.short-read') ? 100 : readBytes
+    this.piece = await this.file.read(offset, Math.max(readAhead, length))
     this.start = offset
     return this.view(offset, length)
   }

@@ -47,7 +47,8 @@ export class RecentBlocks {
       if (isWanted || lastIndex > syncedIndex) break
 
       this.bytes -= costOf(block)
-      this.blocks[this.first++] = undefined
+      this.blocks[this.first] = undefined
+      this.first += 1
     }
 
     if (this.first < 256 || this.first * 2 < this.blocks.length) return

@@ -234,7 +234,8 @@ export class SegmentFiles {
     const { fileSystem, path: folder, owner, checksum, space } = this.directory
     const path = `${folder}/${segmentFileName(header.firstIndex, header.generation)}`
     const least = segmentHeaderBytes + bytes
-    const wanted = Math.max(least, Math.min(space.segmentSize, request.isReplacement ? least + replacementBytes : Infinity))
+    const most = request.isReplacement ? least + replacementBytes : Infinity
+    const wanted = Math.max(least, Math.min(space.segmentSize, most))
 
     const spare = await this.spares.obtain({ least, wanted, ...request })
     if (spare === undefined) return undefined

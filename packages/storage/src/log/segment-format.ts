@@ -94,7 +94,8 @@ export function decodeSegmentOwner(bytes: Uint8Array, checksum: Checksum): LogOw
   const textAt = (start: number, end: number): string => String.fromCharCode(...bytes.subarray(start, end).filter(Boolean))
   const memberId = new DataView(bytes.buffer, bytes.byteOffset).getUint32(32, true)
   const owner = { memberId, clusterId: textAt(40, 72), incarnation: textAt(72, 88) }
-  return decodeSegmentHeader(bytes, owner, checksum) && owner
+  const isValid = decodeSegmentHeader(bytes, owner, checksum) !== undefined
+  return isValid ? owner : undefined
 }
 
 /** Name of a segment's file. */

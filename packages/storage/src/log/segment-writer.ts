@@ -52,7 +52,8 @@ export class SegmentWriter {
    */
   flush(): void {
     const { last } = this.files
-    if (this.buffer.write(last) && last.end > last.capacity / 4) this.files.prepareSpare()
+    const hasWritten = this.buffer.write(last)
+    if (hasWritten && last.end > last.capacity / 4) this.files.prepareSpare()
   }
 
   /** Syncs everything that was flushed before. After a failed sync the content on disk is unknown, so never retry. */

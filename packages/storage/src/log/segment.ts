@@ -133,12 +133,11 @@ export class Segment {
     const first = this.offsets[block]!
     const starts = [first]
 
-    for (
-      block += 1;
-      block < this.blocks && this.firstIndexes[block]! <= throughIndex && this.startOf(block + 1) - first <= maxBytes;
-      block++
-    )
+    block += 1
+    while (block < this.blocks && this.firstIndexes[block]! <= throughIndex && this.startOf(block + 1) - first <= maxBytes) {
       starts.push(this.offsets[block]!)
+      block += 1
+    }
 
     return { starts, end: this.startOf(block) }
   }

@@ -146,7 +146,9 @@ export class SegmentedLog implements Log {
    * entries that vanish when the process ends.
    */
   async checkFiles(): Promise<void> {
-    const path = this.closing === undefined ? await this.files.findCorruption() : undefined
+    if (this.closing !== undefined) return
+
+    const path = await this.files.findCorruption()
     if (path !== undefined) this.fail(new Error(`another program removed or truncated ${path}`))
   }
 

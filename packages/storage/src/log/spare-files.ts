@@ -66,7 +66,11 @@ export class SpareFiles {
     if (buggify('spare-files.no-spare') || (this.used === undefined && !this.space.isAmple)) return
 
     this.nextBytes = this.used?.capacity ?? this.space.segmentSize
-    this.next = (this.used === undefined ? this.make(this.nextBytes) : this.reuse(this.used)).catch(() => (this.next = undefined))
+    const preparing = this.used === undefined ? this.make(this.nextBytes) : this.reuse(this.used)
+    this.next = preparing.catch(() => {
+      this.next = undefined
+      return undefined
+    })
   }
 
   /**
@@ -136,9 +140,10 @@ export class SpareFiles {
 
   private async make(capacity: number): Promise<SegmentFile> {
     const path = this.newPath()
-    const file = await this.fill({ path, file: await this.fileSystem.open(path, { create: true }), capacity }, undefined)
+    const file = await this.fileSystem.open(path, { create: true })
+    const spare = await this.fill({ path, file, capacity }, undefined)
     this.space.changed()
-    return file
+    return spare
   }
 
   /** Overwrites the old blocks of a file with zeros. */
@@ -174,7 +179,9 @@ export class SpareFiles {
     this.isClosed = true
     const files = [await this.take(), this.used]
     this.used = undefined
-    for (const spare of files) if (spare !== undefined) await this.discard(spare)
+    for (const spare of files) {
+      if (spare !== undefined) await this.discard(spare)
+    }
   }
 
   private newPath(): string {

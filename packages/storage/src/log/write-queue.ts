@@ -160,7 +160,10 @@ export class WriteQueue {
       return this.skipsUntil !== undefined
     })
 
-    this.block(rolled.finally(() => (this.isRolling = false)))
+    const finished = rolled.finally(() => {
+      this.isRolling = false
+    })
+    this.block(finished)
     this.startAhead()
   }
 
@@ -171,7 +174,9 @@ export class WriteQueue {
   private startAhead(): void {
     for (const operation of this.operations) {
       if (operation.type !== 'wait' || operation.started !== undefined) continue
-      operation.started = this.ahead = this.ahead.then(operation.work)
+
+      this.ahead = this.ahead.then(operation.work)
+      operation.started = this.ahead
       operation.started.catch((error: unknown) => {
         this.fail(error)
         this.failAll()
@@ -296,7 +301,9 @@ export class WriteQueue {
   private failAll(): void {
     const { callbacks } = this
     this.callbacks = []
-    for (const operation of this.operations) if (operation.type === 'sync') callbacks.push(operation.done)
+    for (const operation of this.operations) {
+      if (operation.type === 'sync') callbacks.push(operation.done)
+    }
     this.operations.length = 0
     this.unwrittenBytes = 0
 

@@ -34,7 +34,8 @@ export class AcknowledgedFile {
     try {
       const exists = (await fileSystem.list(directory)).includes('acknowledged')
       file = await fileSystem.open(`${directory}/acknowledged`, { create: !exists })
-      return new AcknowledgedFile(file, decode(await file.read(0, maxFileBytes), context), context)
+      const bytes = await file.read(0, maxFileBytes)
+      return new AcknowledgedFile(file, decode(bytes, context), context)
     } catch {
       return new AcknowledgedFile(file, [], context)
     }

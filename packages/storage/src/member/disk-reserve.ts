@@ -115,7 +115,8 @@ export class DiskReserve {
       const bytes = Math.min(this.sizeOfPart(part), held + left)
       if (bytes === held) continue
 
-      if (!(await this.fillPart(part, bytes))) break
+      const isFilled = await this.fillPart(part, bytes)
+      if (!isFilled) break
       left -= bytes - held
       hasGrown = true
     }
@@ -168,5 +169,6 @@ export class DiskReserve {
 }
 
 async function listReserve(fileSystem: FileSystem, directory: string): Promise<readonly string[]> {
-  return (await fileSystem.list(directory)).filter((name) => /^reserve-[0-9a-f]{16}-\d$/.test(name)).sort()
+  const names = await fileSystem.list(directory)
+  return names.filter((name) => /^reserve-[0-9a-f]{16}-\d$/.test(name)).sort()
 }

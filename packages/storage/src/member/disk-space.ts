@@ -123,7 +123,9 @@ export class DiskSpace implements LogSpace {
 
     const forLog = this.forLog(this.use())
     if (forLog >= wanted) return wanted
-    return forLog >= Math.max(least, Math.min(wanted, this.smallestSegment)) ? Math.floor(forLog) : undefined
+
+    const smallest = Math.max(least, Math.min(wanted, this.smallestSegment))
+    return forLog >= smallest ? Math.floor(forLog) : undefined
   }
 
   /** Releases the disk reserve for a snapshot if space is short, because the snapshot then allows the log to be compacted. */
@@ -153,7 +155,8 @@ export class DiskSpace implements LogSpace {
 
   changed(): void {
     // A measurement that is in progress may have missed the change.
-    void (this.checking ?? Promise.resolve()).then(() => (this.isClosed ? undefined : this.check()))
+    const running = this.checking ?? Promise.resolve()
+    void running.then(() => (this.isClosed ? undefined : this.check()))
   }
 
   retry(): Promise<void> {
@@ -181,7 +184,8 @@ export class DiskSpace implements LogSpace {
     if (use.isLogWaiting) return 'full'
     if (isNeedMet && this.reserve.isWhole) return 'none'
 
-    return Math.max(0, this.forLog(use)) + (use.logFreeBytes ?? 0) >= this.smallestSegment ? 'low-space' : 'full'
+    const roomForLog = Math.max(0, this.forLog(use)) + (use.logFreeBytes ?? 0)
+    return roomForLog >= this.smallestSegment ? 'low-space' : 'full'
   }
 
   private free(use: DiskUse): number {

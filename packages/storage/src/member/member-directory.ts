@@ -108,7 +108,8 @@ export class MemberDirectory implements MemberStorage {
       if (cause === undefined) await finishQuarantine(options)
       else await quarantine(options, cause)
 
-      const hasLog = (await fileSystem.list(`${directory}/log`)).some((name) => parseSegmentFileName(name) !== undefined)
+      const logFiles = await fileSystem.list(`${directory}/log`)
+      const hasLog = logFiles.some((name) => parseSegmentFileName(name) !== undefined)
       const hasState =
         hasLog || (await fileSystem.list(`${directory}/snapshots`)).some((name) => parseSnapshotFileName(name) !== undefined)
       const identity = await openIdentity(options, hasState)
@@ -246,7 +247,10 @@ export class MemberDirectory implements MemberStorage {
       )
     this.log = await onDisk(directory, 'has a log that cannot be opened', () =>
       open().catch(async (error: unknown) => {
-        if (!isOutOfSpace(error) || !(await this.releaseQuarantine())) throw error
+        if (!isOutOfSpace(error)) throw error
+
+        const hasFreedSpace = await this.releaseQuarantine()
+        if (!hasFreedSpace) throw error
         return open()
       }),
     )

@@ -50,7 +50,8 @@ export class MetaFile {
     if (!exists && !mayBeNew)
       throw new StorageCorruptionError(path, 0, 0, 'the file is missing, but there is a log, so this member has lost its votes')
 
-    const meta = new MetaFile(await fileSystem.open(path, { create: !exists }), path, options)
+    const file = await fileSystem.open(path, { create: !exists })
+    const meta = new MetaFile(file, path, options)
     try {
       if (exists) await meta.load(mayBeNew)
 

@@ -90,7 +90,10 @@ export async function finishQuarantine(options: MetaFileOptions): Promise<void> 
 
   // Create `meta` before the new identity takes effect, because a bootstrapped member without that file counts as corrupt.
   await makeMeta(options).catch(async (error: unknown) => {
-    if (!isOutOfSpace(error) || !(await removeQuarantine(fileSystem, directory))) throw error
+    if (!isOutOfSpace(error)) throw error
+
+    const hasFreedSpace = await removeQuarantine(fileSystem, directory)
+    if (!hasFreedSpace) throw error
     await makeMeta(options)
   })
 

@@ -70,7 +70,9 @@ export async function knock(path: string, name: string): Promise<SocketAnswer> {
     })
 
     if (code === undefined) return 'connected'
-    return code === 'ECONNREFUSED' ? 'refused' : code === 'ENOENT' ? 'missing' : 'unclear'
+    if (code === 'ECONNREFUSED') return 'refused'
+    if (code === 'ENOENT') return 'missing'
+    return 'unclear'
   } finally {
     place.leave()
   }

@@ -56,7 +56,8 @@ export async function lockFile(
   let own: string
   let lease: LockLease
   try {
-    own = encodeOwner(ownRecord(system.viewpointOf(dirname(path)), socket.name, socket.isListening))
+    const viewpoint = system.viewpointOf(dirname(path))
+    own = encodeOwner(ownRecord(viewpoint, socket.name, socket.isListening))
     await contest.take(path, own)
     lease = new LockLease(path, own, system)
   } catch (error) {
@@ -92,7 +93,8 @@ export async function lockOwner(path: string, { wait = true }: { readonly wait?:
     if (seen?.owner === undefined) return undefined
 
     const verdict = await (wait ? contest.watch(path, seen) : contest.judge(seen))
-    if (verdict !== 'replaced') return verdict === 'alive' ? contest.describe(seen.owner) : undefined
+    if (verdict === 'alive') return contest.describe(seen.owner)
+    if (verdict !== 'replaced') return undefined
   }
 }
 

@@ -34,7 +34,9 @@ export class LockLease implements FileLease {
     this.text = text
     this.system = system
     this.inode = statSync(path, { bigint: true }).ino
-    this.lost = new Promise((resolve) => (this.notifyLost = resolve))
+    this.lost = new Promise((resolve) => {
+      this.notifyLost = resolve
+    })
     void withoutAsyncContext(() => this.keepTouching())
   }
 
@@ -74,7 +76,9 @@ export class LockLease implements FileLease {
       if (this.isStopped || this.failure !== undefined) return
 
       // Other errors may be temporary. Until a touch succeeds again, `check` reads the file itself.
-      await this.touch().catch((error: unknown) => isMissing(error) && this.lose())
+      await this.touch().catch((error: unknown) => {
+        if (isMissing(error)) this.lose()
+      })
     }
   }
 
@@ -86,7 +90,10 @@ export class LockLease implements FileLease {
     const file = await open(this.path, 'r+')
     try {
       const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(Buffer.byteLength(this.text) + 1), position: 0 })
-      if (buffer.toString('utf8', 0, bytesRead) !== this.text) return void this.lose()
+      if (buffer.toString('utf8', 0, bytesRead) !== this.text) {
+        this.lose()
+        return
+      }
 
       this.monotonicAt = monotonic
       this.wallAt = wall

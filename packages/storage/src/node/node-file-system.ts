@@ -100,7 +100,8 @@ class NodeFile implements File {
 
   async allocate(size: number, from?: number): Promise<void> {
     const zeros = new Uint8Array(fillBytes)
-    for (let position = from ?? (await this.size()); position < size;) {
+    let position = from ?? (await this.size())
+    while (position < size) {
       const { bytesWritten } = await writeAsync(this.descriptor, zeros, 0, Math.min(fillBytes, size - position), position)
       if (bytesWritten === 0) throw new Error(`the system wrote no bytes at offset ${position}`)
       position += bytesWritten
@@ -120,7 +121,8 @@ class NodeFile implements File {
   }
 
   async read(position: number, length: number): Promise<Uint8Array> {
-    const available = Math.max(0, Math.min(length, (await this.size()) - position))
+    const size = await this.size()
+    const available = Math.max(0, Math.min(length, size - position))
     const bytes = new Uint8Array(available)
 
     let done = 0

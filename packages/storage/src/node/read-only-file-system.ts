@@ -40,7 +40,9 @@ export class ReadOnlyFileSystem implements FileSystem {
   async open(path: string, { create = false }: { readonly create?: boolean } = {}): Promise<File> {
     const content = create ? new Content(undefined, 0) : await this.contentOf(path)
     this.contents.set(path, content)
-    return new ReadOnlyFile(content, content.base === undefined ? undefined : await open(content.base, 'r'))
+
+    const base = content.base === undefined ? undefined : await open(content.base, 'r')
+    return new ReadOnlyFile(content, base)
   }
 
   async list(directory: string): Promise<readonly string[]> {

@@ -37,8 +37,10 @@ export interface Backup extends LogPosition {
 export async function writeBackup(snapshot: StoredSnapshot, path: string, fileSystem: FileSystem): Promise<void> {
   await onDisk(path, 'cannot be written', () =>
     publishFile(fileSystem, path, async (file) => {
-      for (let offset = 0; offset < snapshot.size; offset += copyBytes)
-        file.write(await snapshot.read(offset, Math.min(copyBytes, snapshot.size - offset)), offset)
+      for (let offset = 0; offset < snapshot.size; offset += copyBytes) {
+        const piece = await snapshot.read(offset, Math.min(copyBytes, snapshot.size - offset))
+        file.write(piece, offset)
+      }
     }),
   )
 }
@@ -58,7 +60,8 @@ export async function openBackup(path: string, fileSystem: FileSystem, checksum:
       checkFormatVersion(path, subject.version)
 
       const endOffset = Math.max(0, size - snapshotEndBytes)
-      const end = decodeSnapshotEnd(await file.read(endOffset, snapshotEndBytes), snapshotSeed(subject, checksum), checksum)
+      const endBytes = await file.read(endOffset, snapshotEndBytes)
+      const end = decodeSnapshotEnd(endBytes, snapshotSeed(subject, checksum), checksum)
       if (end?.size !== size || subject.size !== size) throw new StorageCorruptionError(path, endOffset, 0, 'the end is missing')
 
       const { clusterId, index, term } = subject

@@ -62,7 +62,10 @@ export class SnapshotCheck {
   add(bytes: Uint8Array): void {
     for (let at = 0; at < bytes.length;) {
       if (this.isComplete) throw this.corruption('there are bytes after the end')
-      at += this.chunk === undefined ? this.addHead(bytes.subarray(at)) : this.addData(bytes.subarray(at), this.chunk)
+
+      const rest = bytes.subarray(at)
+      const taken = this.chunk === undefined ? this.addHead(rest) : this.addData(rest, this.chunk)
+      at += taken
     }
   }
 
@@ -83,7 +86,9 @@ export class SnapshotCheck {
   private addHead(bytes: Uint8Array): number {
     const { size } = this.file
     const isEnd = this.whole === size - snapshotEndBytes
-    const headSize = this.whole === 0 ? snapshotHeaderBytes : isEnd ? snapshotEndBytes : chunkHeaderBytes
+    let headSize = chunkHeaderBytes
+    if (this.whole === 0) headSize = snapshotHeaderBytes
+    else if (isEnd) headSize = snapshotEndBytes
 
     const taken = Math.min(headSize - this.headBytes, bytes.length)
     this.head.set(bytes.subarray(0, taken), this.headBytes)

@@ -53,7 +53,10 @@ export class SnapshotFile implements StoredSnapshot {
    */
   async verify(): Promise<void> {
     const chunks = this.chunks()[Symbol.asyncIterator]()
-    while ((await chunks.next()).done !== true);
+    for (;;) {
+      const { done } = await chunks.next()
+      if (done === true) return
+    }
   }
 
   async *chunks(): AsyncIterable<Uint8Array> {

@@ -89,7 +89,8 @@ export class SnapshotFolder implements SnapshotStore {
 
     return onDisk(path, 'cannot be created', async () => {
       await this.directory.freeSpace()
-      const target = new UnfinishedSnapshot(path, await fileSystem.open(path, { create: true }))
+      const file = await fileSystem.open(path, { create: true })
+      const target = new UnfinishedSnapshot(path, file)
       this.unfinished.add(target)
       return new NewSnapshot(this, { clusterId, index, term }, target, checksum)
     })
@@ -108,9 +109,12 @@ export class SnapshotFolder implements SnapshotStore {
     return onDisk(path, 'cannot be received', async () => {
       await this.directory.freeSpace()
       const names = await fileSystem.list(folder)
-      for (const other of names) if (other.endsWith('.part') && other !== name) await fileSystem.unlink(`${folder}/${other}`)
+      for (const other of names) {
+        if (other.endsWith('.part') && other !== name) await fileSystem.unlink(`${folder}/${other}`)
+      }
 
-      const target = new UnfinishedSnapshot(path, await fileSystem.open(path, { create: !names.includes(name) }))
+      const file = await fileSystem.open(path, { create: !names.includes(name) })
+      const target = new UnfinishedSnapshot(path, file)
       const received = new ReceivedSnapshot(this, { subject: { clusterId, index, term }, size }, target, checksum)
       await closedOnFailure(target.file, async () => {
         target.size = await target.file.size()

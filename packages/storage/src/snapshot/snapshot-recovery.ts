@@ -68,7 +68,9 @@ export async function findSnapshots(directory: Omit<SnapshotDirectory, 'freeSpac
     }
 
     const newest = Math.max(0, ...whole.map(({ index }) => index))
-    for (const name of names) if (isLeftover(name, newest)) await fileSystem.unlink(`${folder}/${name}`)
+    for (const name of names) {
+      if (isLeftover(name, newest)) await fileSystem.unlink(`${folder}/${name}`)
+    }
   } catch (error) {
     for (const snapshot of whole) await snapshot.close()
     throw error
@@ -101,7 +103,8 @@ async function inspect(
 
   const subject = { clusterId, index, term }
   const endOffset = size - snapshotEndBytes
-  const end = decodeSnapshotEnd(await file.read(endOffset, snapshotEndBytes), snapshotSeed(subject, checksum), checksum)
+  const endBytes = await file.read(endOffset, snapshotEndBytes)
+  const end = decodeSnapshotEnd(endBytes, snapshotSeed(subject, checksum), checksum)
   if (end?.size !== size) return corruption(endOffset, 'the end is corrupt')
 
   return new SnapshotFile({ path, subject, size }, file, checksum)
