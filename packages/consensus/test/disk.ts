@@ -10,7 +10,7 @@ export interface Entry {
   readonly configuration?: Configuration
 }
 
-/** The state behind its last entry, which in these tests is the list of all entries. */
+/** The state after its last entry, which in these tests is the list of all entries. */
 export interface Snapshot extends LogPosition {
   readonly entries: readonly Entry[]
   readonly configuration: LoggedConfiguration
@@ -29,7 +29,7 @@ export function snapshotSize(lastIndex: LogIndex): number {
 /** What survives a crash of a server. */
 export class Disk {
   hardState: HardState
-  /** All entries since the first, also those that are gone: the core is only told of what is behind `logStart`. */
+  /** All entries since the first, also those that are gone: the core is only told of what is after `logStart`. */
   log: Entry[]
   logStart: LogIndex = 0
   /** Whole ones, newest last. */
@@ -91,7 +91,7 @@ export class Disk {
 
   #snapshotAt({ index, term }: LogPosition): Snapshot {
     const found = this.snapshots.find((snapshot) => snapshot.index === index && snapshot.term === term)
-    assert(found !== undefined, 'a log starts behind a durable snapshot')
+    assert(found !== undefined, 'a log starts after a durable snapshot')
     return found
   }
 

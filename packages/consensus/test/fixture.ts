@@ -13,7 +13,7 @@ import type {
 } from '../src/messages.ts'
 
 export interface FixtureOptions extends Partial<RaftCoreOptions> {
-  /** The state at the start is that of a snapshot at this position, and the log starts behind it. */
+  /** The state at the start is that of a snapshot at this position, and the log starts after it. */
   readonly start?: LogPosition
   /** Term of each entry of the log, from its start. */
   readonly terms?: readonly Term[]
@@ -140,7 +140,7 @@ export class Fixture {
   }
 }
 
-/** An AppendEntriesRequest with one block per run of `terms`, behind (`prevLogIndex`, `prevLogTerm`). */
+/** An AppendEntriesRequest with one block per run of `terms`, after (`prevLogIndex`, `prevLogTerm`). */
 export function append(
   term: Term,
   prevLogIndex: LogIndex,

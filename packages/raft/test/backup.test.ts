@@ -47,7 +47,7 @@ async function backedUp(): Promise<readonly MemoryFileSystem[]> {
   return fresh
 }
 
-/** Runs a diary, and notes the hash of the state behind each command, and of a snapshot before its sessions end. */
+/** Runs a diary, and notes the hash of the state after each command, and of a snapshot before its sessions end. */
 class HashedDiary extends StateMachineExecutor {
   readonly hashes = new Map<LogIndex, number>()
   installed: number | undefined

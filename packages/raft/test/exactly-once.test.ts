@@ -62,7 +62,7 @@ function ofSession(frame: Uint8Array, session: number): Uint8Array {
   const other = Uint8Array.from(frame)
   const view = new DataView(other.buffer)
   writeSafeInteger(view, 0, session)
-  // The record says it too, behind its length and flags.
+  // The record says it too, after its length and flags.
   writeSafeInteger(view, commandFrameHeaderBytes + 5, session)
   return other
 }

@@ -133,7 +133,7 @@ describe('sessions of a cluster', () => {
       return cluster.time.now() - start
     }
     const patient = await renewals(() => 0)
-    // Each behind the first waits for a heartbeat of its own.
+    // Each after the first waits for a heartbeat of its own.
     expect(patient).toBeGreaterThan(7 * 150 * 0.9)
     expect(await renewals((at) => at + 100)).toBeLessThan(patient / 2)
     connection.close()
@@ -158,7 +158,7 @@ describe('sessions of a cluster', () => {
     await fresh(1)
     const leader = await cluster.leader()
     const connection = await cluster.transport().connect(cluster.members[0]!)
-    // The renewal is to come just behind the end: in one of the next turns.
+    // The renewal is to come just after the end: in one of the next turns.
     for (let turns = 0; turns < 4; turns++) {
       const client = await cluster.clientAt('leader')
       await client.submit(new Watch())

@@ -120,7 +120,7 @@ describe('snapshots', () => {
     const { lastIndex } = follower.status
     await follower.close()
     const others = servers().filter((server) => server !== follower)
-    // Up to 32 MiB of log are kept behind an older snapshot.
+    // Up to 32 MiB of log are kept after an older snapshot.
     for (let round = 0; round < 3; round++) await outgrow(client)
     await cluster.time.until(() => others.every(({ status }) => status.firstIndex > lastIndex + 1))
     const committed = Math.max(...others.map(({ status }) => status.commitIndex))

@@ -55,7 +55,7 @@ async function randomLife(member: RecordedMember, random: Random): Promise<void>
   for (let step = 10 + random.integer(40); step > 0; step--) {
     const { log } = member
     const { snapshots } = member.member
-    const behindSnapshot = log.lastIndex - member.snapshotIndex
+    const afterSnapshot = log.lastIndex - member.snapshotIndex
     const action = random.integer(20)
     if (action < 11) {
       term = Math.max(log.lastTerm, term + (random.integer(4) === 0 ? 1 : 0))
@@ -66,10 +66,10 @@ async function randomLife(member: RecordedMember, random: Random): Promise<void>
       )
     } else if (action < 14) {
       await member.sync()
-    } else if (action < 15 && behindSnapshot > 0) {
-      member.truncate(member.snapshotIndex + 1 + random.integer(behindSnapshot))
-    } else if (action < 18 && behindSnapshot > 0) {
-      await member.snapshot(member.snapshotIndex + 1 + random.integer(behindSnapshot))
+    } else if (action < 15 && afterSnapshot > 0) {
+      member.truncate(member.snapshotIndex + 1 + random.integer(afterSnapshot))
+    } else if (action < 18 && afterSnapshot > 0) {
+      await member.snapshot(member.snapshotIndex + 1 + random.integer(afterSnapshot))
       await snapshots.retain(1 + random.integer(2))
       log.compact(snapshots.stored.at(-1)!.index)
     } else if (action < 19 && random.integer(4) === 0) {

@@ -32,7 +32,7 @@ describe('the end of the process before each write, sync, rename and removal', (
     log: [log.start.index, log.lastIndex],
   })
 
-  // The next process sees what the last one has not synced, and relies on it: it cuts the log behind a snapshot, for example.
+  // The next process sees what the last one has not synced, and relies on it: it cuts the log up to a snapshot, for example.
   it.each([...points])('what the next process has found survives a power cut: %s (D6)', async (_operation, all) => {
     for (const [at, point] of all.entries()) {
       const disk = point.disk.copy()

@@ -93,7 +93,7 @@ export const script: Script = [
     },
   ],
   [
-    'reset behind a newer snapshot',
+    'reset after a newer snapshot',
     async (member) => {
       // The log waits for the disk, so the second snapshot is published, and the first one removed, before the first reset.
       let release = (): void => {}

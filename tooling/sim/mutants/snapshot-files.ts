@@ -105,7 +105,7 @@ export const snapshotFiles: readonly Mutant[] = [
     bug: 'Recovery takes an interrupted reset of the log for damage if a newer snapshot was published meanwhile.',
     // It takes two snapshots and a crash within one reset.
     caughtBy: [],
-    test: { file: 'storage/test/crash-points.test.ts', title: 'leaves a legal state: reset behind a newer snapshot' },
+    test: { file: 'storage/test/crash-points.test.ts', title: 'leaves a legal state: reset after a newer snapshot' },
     edits: [
       {
         file: 'storage/src/log/log-recovery.ts',

@@ -34,7 +34,7 @@ export interface Traffic {
   readonly waiting: Quota
   readonly connections: Set<ConnectionTraffic>
   readonly rate: OperationRate
-  /** Queues for session requests. Keep-alives have their own, so that sessions do not expire behind a flood of registrations. */
+  /** Queues for session requests. Keep-alives have their own, so that sessions do not expire during a flood of registrations. */
   readonly queues: Readonly<Record<QueueName, SessionRequestQueue>>
   /** The alarm for the current series of refusals, with the monotonic time of the last one. */
   refusals: (Alarm & { last: number }) | undefined

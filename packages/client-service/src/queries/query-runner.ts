@@ -119,7 +119,7 @@ export class QueryRunner {
 
         // Stop when the answer is full or the turn is over. The client sends the remaining queries again.
         if (!writer.add(result)) break
-        // An untrusted client could hide slow queries behind fast ones, so for named clients the clock is read after each query.
+        // An untrusted client could hide slow queries among fast ones, so for named clients the clock is read after each query.
         const measured = this.turn.count(caller.isNamed)
         if (measured !== undefined && this.turn.isOver) break
       }

@@ -85,7 +85,7 @@ describe('CommandThrottle', () => {
     expect(bench.answers).toEqual(['a query after 1000', '1000 results'])
   })
 
-  it.each([true, false])('holds commands back until there is memory, and queries behind them (named: %s)', (isNamed) => {
+  it.each([true, false])('holds commands back until there is memory, and queries after them (named: %s)', (isNamed) => {
     const bench = new Bench()
     bench.caller = callerOf(isNamed)
     bench.hasMemory = false

@@ -149,7 +149,7 @@ describe('EventDelivery', () => {
     expect(slow.sent.slice(1).sort()).toEqual(['1/1: 4<5x1 5<6x1', '2/1: 0<4x1 4<5x1 5<6x1'])
   })
 
-  it('a client that was too slow is notified of the gap, then goes on behind it (K5)', () => {
+  it('a client that was too slow is notified of the gap, then goes on after it (K5)', () => {
     const bench = new Bench(1)
     const wire = new Wire('a')
     bench.delivery.bind(1, 1, 0, wire.connection)

@@ -15,7 +15,7 @@ export function nextTick(state: RaftState): number {
 
 function campaignDue(state: RaftState): number {
   if (state.installingIndex !== undefined) return Infinity
-  // Another campaign would only queue one more write behind the one that the disk still owes.
+  // Another campaign would only queue one more write after the one that the disk still owes.
   if (state.storingSince !== undefined) return Infinity
 
   return Math.max(state.timer.due, state.abstainsUntil, rejectsLogUntil(state, state.log.lastTerm, state.log.lastIndex))

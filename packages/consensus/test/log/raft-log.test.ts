@@ -101,14 +101,14 @@ describe('RaftLog', () => {
     expect(log).toMatchObject({ lastIndex: 5, lastTerm: 3, durableIndex: 5 })
   })
 
-  it('opens behind a snapshot', () => {
+  it('opens after a snapshot', () => {
     const log = new RaftLog({ index: 7, term: 3 }, [{ firstIndex: 8, term: 3 }], 9)
     expect([7, 8, 9].map((index) => log.term(index))).toEqual([3, 3, 3])
     expect(log).toMatchObject({ startIndex: 7, lastIndex: 9, lastTerm: 3, durableIndex: 9 })
     expect(new RaftLog({ index: 7, term: 3 }, [], 7)).toMatchObject({ startIndex: 7, lastIndex: 7, lastTerm: 3 })
   })
 
-  it('starts anew behind a snapshot, and nothing of it is durable before the next persist', () => {
+  it('starts anew after a snapshot, and nothing of it is durable before the next persist', () => {
     const log = new RaftLog(beforeAll, twoTerms, 5)
     log.tail.start(5)
     log.reset({ index: 9, term: 4 })

@@ -114,7 +114,7 @@ describe('§3.5 Log replication', () => {
     expect(effects.find((effect) => effect.type === 'replicate')?.fromIndex).toBe(2)
   })
 
-  it('§3.5: a new leader starts with nextIndex just behind its log', () => {
+  it('§3.5: a new leader starts with nextIndex just after its log', () => {
     const fixture = new Fixture({ terms: [1, 1, 1] })
     expect(
       fixture

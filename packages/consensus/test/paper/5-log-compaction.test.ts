@@ -40,7 +40,7 @@ describe('§5 Log compaction', () => {
     expect(fixture.core).toMatchObject({ lastIndex: 9, lastTerm: 2, lastApplied: 9 })
   })
 
-  it('§5.1: entries behind a snapshot that covers a prefix of the log are kept', () => {
+  it('§5.1: entries after a snapshot that covers a prefix of the log are kept', () => {
     const fixture = new Fixture({ terms: [1, 1, 2, 2] })
     expect(fixture.receive(2, chunk(2, 3, 2, 0))[0]).toMatchObject({ type: 'send', message: { offset: 3 } })
     expect(fixture.core).toMatchObject({ commitIndex: 3, lastIndex: 4 })

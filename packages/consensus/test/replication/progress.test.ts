@@ -112,7 +112,7 @@ describe('Progress', () => {
     expect(progress.neededFrom).toBe(Infinity)
   })
 
-  it('needs another snapshot when the log was cut behind the first', () => {
+  it('needs another snapshot when the log was cut beyond the first', () => {
     const progress = replicating(10)
     progress.settle(11, 20)
     progress.askSnapshot(0)

@@ -72,7 +72,7 @@ describe('ReadRounds', () => {
     { duration: 0.4, spacing: 2 },
     { duration: 16, spacing: 2 },
     { duration: 80, spacing: 10 },
-  ])('where a round takes $duration ms, the next may start $spacing ms behind it', ({ duration, spacing }) => {
+  ])('where a round takes $duration ms, the next may start $spacing ms after it', ({ duration, spacing }) => {
     const reads = new ReadRounds()
     reads.request(1)
     expect(reads.due).toBe(-Infinity)

@@ -92,7 +92,7 @@ describe('elections: duplicates and stale messages', () => {
     expect(fixture.tick()[0]).toMatchObject({ type: 'send', message: { type: 'PreVoteRequest', round: 2 } })
   })
 
-  it('a repeated request of the same candidate is granted again, behind the same persist (E5)', () => {
+  it('a repeated request of the same candidate is granted again, after the same persist (E5)', () => {
     const fixture = new Fixture()
     const request = { type: 'RequestVoteRequest', term: 1, lastLogIndex: 0, lastLogTerm: 0 } as const
     fixture.receive(2, request)

@@ -37,7 +37,7 @@ describe('snapshots: a follower that receives one', () => {
     expect(received(fixture, chunk(4, 9, 3, 0), 1)).toEqual([{ type: 'send', to: 's2', message: fixture.wants(9, 1), after: 1 }])
   })
 
-  it('starts its log behind the snapshot, and says so when that is durable', () => {
+  it('starts its log after the snapshot, and says so when that is durable', () => {
     const fixture = new Fixture({ terms: [1, 1, 2, 2] })
     expect(install(fixture, 9, 2)).toEqual([
       { type: 'persist', id: 1, epoch: 1, resetTo: { index: 9, term: 2 }, blocks: [] },
@@ -90,7 +90,7 @@ describe('snapshots: a follower that receives one', () => {
     expect(fixture.core.durableIndex).toBe(9)
   })
 
-  it('keeps the entries behind the snapshot that another leader has sent meanwhile', () => {
+  it('keeps the entries after the snapshot that another leader has sent meanwhile', () => {
     const fixture = new Fixture({ terms: [1] })
     fixture.receive(2, chunk(1, 3, 1, 2))
     fixture.receive(3, append(2, 1, 1, [1, 1, 2, 2]))
@@ -99,7 +99,7 @@ describe('snapshots: a follower that receives one', () => {
     expect(fixture.core).toMatchObject({ lastIndex: 5, commitIndex: 3, lastApplied: 3 })
   })
 
-  it('installs a snapshot although entries behind it are committed and wait to be applied', () => {
+  it('installs a snapshot although entries after it are committed and wait to be applied', () => {
     const fixture = new Fixture({ terms: [1] })
     fixture.receive(2, chunk(1, 3, 1, 2))
     fixture.receive(2, append(1, 1, 1, [1, 1, 1, 1], { commitIndex: 5 }))
@@ -147,7 +147,7 @@ describe('snapshots: what a follower refuses', () => {
   })
 
   it.each([
-    ['an offset behind its end', { offset: 3 }],
+    ['an offset beyond its end', { offset: 3 }],
     ['no bytes', { size: 0, offset: 0 }],
     ['a last term above that of the leader', { lastTerm: 2 }],
     ['no entry', { lastIndex: 0 }],
@@ -222,7 +222,7 @@ describe('snapshots: the configuration in them', () => {
   })
 })
 
-describe('snapshots: a log that starts behind one', () => {
+describe('snapshots: a log that starts after one', () => {
   it('treats earlier entries as matching, and removes nothing (R13)', () => {
     const fixture = new Fixture({ start: { index: 5, term: 2 }, terms: [2, 3] })
     expect(fixture.receive(2, append(3, 2, 1, [1, 2, 2, 2, 3]))).toMatchObject([

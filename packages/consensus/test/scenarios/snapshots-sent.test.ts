@@ -7,7 +7,7 @@ import { append, Fixture, type FixtureOptions, sends } from '../fixture.ts'
 const snapshot = { index: 9, term: 1, size: 3 }
 const newer = { index: 10, term: 2, size: 3 }
 
-/** A leader of term 2 whose log starts behind entry 9. Its no-op, entry 10, is at server 2; server 3 has 4 entries. */
+/** A leader of term 2 whose log starts after entry 9. Its no-op, entry 10, is at server 2; server 3 has 4 entries. */
 function leaderWithLaggard(options: FixtureOptions = {}): { fixture: Fixture; effects: Effect[] } {
   const fixture = new Fixture({ start: { index: 9, term: 1 }, ...options })
   fixture.becomeLeader()
@@ -70,7 +70,7 @@ describe('snapshots: a leader whose follower needs compacted entries', () => {
     expect(fixture.step({ type: 'tick' })).toEqual([])
   })
 
-  it('sends the entries behind the snapshot when it is installed', () => {
+  it('sends the entries after the snapshot when it is installed', () => {
     const { fixture } = leaderWithLaggard()
     sent(fixture)
     expect(fixture.receive(3, fixture.wants(9, 3))).toMatchObject([
@@ -249,7 +249,7 @@ describe('snapshots: the leader meanwhile', () => {
 })
 
 describe('snapshots: what the log must keep', () => {
-  it('keeps the entries behind the snapshot until the follower has all that is committed', () => {
+  it('keeps the entries after the snapshot until the follower has all that is committed', () => {
     const { fixture } = leaderWithLaggard()
     expect(fixture.core.neededFrom).toBe(Infinity)
     sent(fixture)

@@ -267,7 +267,7 @@ export class Driver {
     }
     for (const effect of effects) this.settle(effect, step)
 
-    // Messages are flushed at the end of the turn. Commit notifications go last, behind the responses that clients wait for.
+    // Messages are flushed at the end of the turn. Commit notifications go last, after the responses that clients wait for.
     for (const effect of effects) {
       if (!this.stopped && effect.type === 'send' && isCommitNotification(effect.message)) this.send(effect)
     }

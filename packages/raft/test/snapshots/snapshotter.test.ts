@@ -260,7 +260,7 @@ describe('Snapshotter', () => {
     expect([bench.written, bench.stored.length]).toEqual([100, 1])
   })
 
-  it('the log is cut only behind a snapshot that this server has published (C3)', async () => {
+  it('the log is cut only up to a snapshot that this server has published (C3)', async () => {
     const bench = new Bench()
     let answer = (): void => {}
     bench.disk = new Promise((resolve) => {

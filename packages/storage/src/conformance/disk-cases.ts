@@ -4,7 +4,7 @@ import { contentOf, type FileSystemCase, makeFile, pattern } from './file-system
 /** Cases about power cuts and full disks. */
 export const diskCases: readonly FileSystemCase[] = [
   {
-    name: 'synced bytes survive a power cut, whatever is written behind them',
+    name: 'synced bytes survive a power cut, whatever is written after them',
     needs: 'powerCut',
     run: async (setup) => {
       const file = await makeFile(setup, 'file', pattern(5_000))

@@ -61,7 +61,7 @@ export const durabilityCases: readonly LogCase[] = [
       await checkEntries(again, 61, 101, 1_000)
     },
   ),
-  withLog('a reset removes all entries, and the log goes on behind the snapshot', async (log, setup) => {
+  withLog('a reset removes all entries, and the log goes on after the snapshot', async (log, setup) => {
     append(log, 1, [5, 5])
     await synced(log)
 
@@ -80,7 +80,7 @@ export const durabilityCases: readonly LogCase[] = [
     assert.deepEqual([again.start, again.lastIndex, again.term(50)], [position, 53, 7])
     await checkEntries(again, 51, 53)
   }),
-  withLog('the size of the entries grows with them, and is 0 behind the last one', async (log) => {
+  withLog('the size of the entries grows with them, and is 0 after the last one', async (log) => {
     append(
       log,
       1,

@@ -21,7 +21,7 @@ export const fileCases: readonly FileSystemCase[] = [
     bytes.fill(0)
     assert.deepEqual(bytesOf(await file.read(0, 5_000)), bytesOf(pattern(5_000, 2)))
   }),
-  withFile('a write behind the end leaves zeros in between', async (file) => {
+  withFile('a write beyond the end leaves zeros in between', async (file) => {
     file.write(pattern(10, 2), 9_000)
     assert.equal(await file.size(), 9_010)
     assert.deepEqual(bytesOf(await file.read(1_000, 8_010)), bytesOf([...new Uint8Array(8_000), ...pattern(10, 2)]))

@@ -50,7 +50,7 @@ const fileSystemBugs: readonly [bug: string, change: (fileSystem: FileSystem) =>
   [
     'a sync does nothing (D4)',
     (disk) => withFiles(disk, () => ({ sync: async () => {} })),
-    'synced bytes survive a power cut, whatever is written behind them',
+    'synced bytes survive a power cut, whatever is written after them',
   ],
   [
     'names are never synced (D6)',

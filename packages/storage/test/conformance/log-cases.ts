@@ -4,7 +4,7 @@ import { append, blockOf, checkEntries, type LogCase, synced, withLog } from './
 
 /** Cases about appending, reading and truncating. */
 export const logCases: readonly LogCase[] = [
-  withLog('a new log starts behind index 0 of term 0', async (log) => {
+  withLog('a new log starts after index 0 of term 0', async (log) => {
     const { start, lastIndex, lastTerm, lastTime, syncedIndex } = log
     assert.deepEqual(
       { start, lastIndex, lastTerm, lastTime, syncedIndex },
@@ -93,7 +93,7 @@ export const logCases: readonly LogCase[] = [
     assert.deepEqual([again.lastIndex, again.term(7), again.term(8)], [11, 1, 3])
     await checkEntries(again, 1, 11)
   }),
-  withLog('a truncation behind the last entry changes nothing', async (log) => {
+  withLog('a truncation after the last entry changes nothing', async (log) => {
     append(log, 1, [3])
     log.truncate(4)
     await synced(log)

@@ -45,7 +45,7 @@ async function takeSnapshot(member: MemberStorage, index: number, term: number =
 }
 
 describe('compact', () => {
-  it('removes whole segments below a snapshot, and the log goes on behind them, also after a restart', async () => {
+  it('removes whole segments below a snapshot, and the log goes on after them, also after a restart', async () => {
     const fileSystem = new MemoryFileSystem()
     let { member, log } = await open(fileSystem)
     await append(log, 20)
@@ -67,7 +67,7 @@ describe('compact', () => {
 })
 
 describe('reset', () => {
-  it('removes all entries, and the log goes on behind the snapshot, also after a restart', async () => {
+  it('removes all entries, and the log goes on after the snapshot, also after a restart', async () => {
     const fileSystem = new MemoryFileSystem()
     let { member, log } = await open(fileSystem)
     await append(log, 20)

@@ -63,7 +63,7 @@ describe('files that are filled with zeros ahead', () => {
     await expect(openMember(disk)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_CORRUPTION', file: path, index: 3 })
   })
 
-  it('blocks of an earlier file behind the end of the log are no entries (D21)', async () => {
+  it('blocks of an earlier file beyond the end of the log are no entries (D21)', async () => {
     const disk = new MemoryFileSystem()
     const old = disk.contentOf(await closedLog(disk, 5))!.slice()
     const { member, log } = await openMember(disk)

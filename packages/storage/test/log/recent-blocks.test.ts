@@ -25,7 +25,7 @@ describe('RecentBlocks', () => {
     ['inside a block', 5, [block(1, 3), block(4, 1)]],
     ['inside the first block', 2, [block(1, 1)]],
     ['from the start', 1, undefined],
-    ['behind the end', 8, [block(1, 3), block(4, 4)]],
+    ['beyond the end', 8, [block(1, 3), block(4, 4)]],
   ])('truncates %s (C7)', (_where, fromIndex, kept) => {
     const blocks = recent(block(1, 3), block(4, 4))
     blocks.truncate(fromIndex)

@@ -37,7 +37,7 @@ it('a busy log takes no new space, because it uses the files of removed segments
   await member.close()
 })
 
-it('counts the bytes behind an entry, and the space that they keep in use', async () => {
+it('counts the bytes after an entry, and the space that they keep in use', async () => {
   const storage = new Storage({ directory: 'data', fileSystem: new MemoryFileSystem(), maxSegmentSize: 4_096 })
   const context = new SystemContext()
   const member = await storage.open({ memberId: 1, context, logger: silentLogger })

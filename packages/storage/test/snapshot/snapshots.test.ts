@@ -200,7 +200,7 @@ describe('receive', () => {
     await member.close()
   })
 
-  it('ignores bytes that it has, and those behind a gap', async () => {
+  it('ignores bytes that it has, and those after a gap', async () => {
     const file = await snapshotOfAnother(position)
     const { member } = await openMember(new MemoryFileSystem())
     const receiver = await member.snapshots.receive(position, file.length)
