@@ -46,7 +46,7 @@ export class ElectionTimer {
   }
 
   /** Starts the wait for the outcome of an election. It is longer after each one that produced no leader. */
-  voted(now: number): void {
+  startAfterVote(now: number): void {
     this.start(now)
     this.#deadline += this.#electionTimeout * (2 ** this.#fruitless - 1)
     this.#fruitless = Math.min(this.#fruitless + 1, maxDoublings)
@@ -56,14 +56,14 @@ export class ElectionTimer {
    * Storing a term or a vote has taken `millis`. Extends the wait by that time, and by two more such writes, which a voter with
    * the same kind of disk needs for its term and its vote.
    */
-  stored(now: number, millis: number): void {
+  extendForWrite(now: number, millis: number): void {
     if (!this.isRunning) return
 
     const latest = now + this.#electionTimeout * (2 ** maxDoublings + 1)
     this.#deadline = Math.min(this.#deadline + 3 * millis, latest)
   }
 
-  leaderElected(): void {
+  resetBackoff(): void {
     this.#fruitless = 0
   }
 
@@ -73,21 +73,21 @@ export class ElectionTimer {
     this.#hadGrace = false
   }
 
-  /** Makes the election timer due at the monotonic time `at`, unless it is due earlier already. */
-  hasten(at: number): void {
-    this.#deadline = Math.min(this.#deadline, at)
+  /** Makes the election timer due at the monotonic `time`, unless it is due earlier already. */
+  hasten(time: number): void {
+    this.#deadline = Math.min(this.#deadline, time)
   }
 
-  /** Keeps the timer from being due before `at`, even after {@link hasten} or {@link restart}. */
-  forbidBefore(at: number): void {
-    this.#notBefore = Math.max(this.#notBefore, at)
+  /** Keeps the timer from being due before `time`, even after {@link hasten} or {@link restart}. */
+  forbidBefore(time: number): void {
+    this.#notBefore = Math.max(this.#notBefore, time)
   }
 
   /**
    * Extends the wait to `until` after a stall, so that waiting heartbeats are read first.
    * @returns false if this wait was extended before; nothing changes then.
    */
-  grace(until: number): boolean {
+  grantGrace(until: number): boolean {
     if (this.#hadGrace) return false
 
     this.#hadGrace = true

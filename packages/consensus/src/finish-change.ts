@@ -35,8 +35,10 @@ export function finishChange(state: RaftState): void {
     configure(state, { servers: finishedServers(configuration), settings: configuration.settings })
   } else {
     const joint = { ...configuration, isJoint: true }
-    // Call `keepsUp` for every joining server, even after one is too slow, because it also starts the next catch-up round.
-    const areReady = state.followers.filter(({ isVoter, willVote }) => willVote && !isVoter).map((each) => keepsUp(state, each))
+    // Call `checkCatchUp` for every joining server, even after one is too slow, because it also starts the next catch-up round.
+    const areReady = state.followers
+      .filter(({ isVoter, willVote }) => willVote && !isVoter)
+      .map((each) => checkCatchUp(state, each))
     if (areReady.includes(false)) return
 
     if (answers(state, joint)) enterJoint(state, joint)
@@ -66,7 +68,7 @@ export function configure(state: RaftState, next: Configuration): void {
  * ended when the round began. It is ready when a round takes at most an election timeout, or when it has the whole log. A slower
  * voter could hold up commits. But more rounds don't make a slow disk faster, so each one may take twice as long as the last.
  */
-function keepsUp(state: RaftState, joining: Progress): boolean {
+function checkCatchUp(state: RaftState, joining: Progress): boolean {
   const { matchIndex, catchUp } = joining
   if (catchUp !== undefined && matchIndex < catchUp.through) return false
 

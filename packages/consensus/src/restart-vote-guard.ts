@@ -47,14 +47,14 @@ export class RestartVoteGuard {
   }
 
   /** Called when a stream to the server opens. If its ack report is still missing, the wait for it is extended to `until`. */
-  reached(server: Incarnation, until: number): void {
+  handleConnected(server: Incarnation, until: number): void {
     if (!this.#pendingReports.has(server)) return
 
     this.#pendingReports.set(server, until)
     this.#settle()
   }
 
-  reportReceived(server: Incarnation, { term, lastLogIndex, lastLogTerm, hasLostWrites }: AckReport): void {
+  handleReport(server: Incarnation, { term, lastLogIndex, lastLogTerm, hasLostWrites }: AckReport): void {
     if (hasLostWrites) this.intactVoters.delete(server)
 
     // Only a voter's first ack report counts. Later ones may report terms that began after this server's restart.

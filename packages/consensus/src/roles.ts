@@ -40,7 +40,7 @@ export function followLeader(state: RaftState, leader: Incarnation): void {
   becomeFollower(state, leader)
   state.leaderHeardAt = state.now
   state.storingSince = undefined
-  state.timer.leaderElected()
+  state.timer.resetBackoff()
 
   if (!state.mayCampaign) return
   state.timer.restart(state.now)
@@ -122,7 +122,7 @@ function becomeCandidate(state: RaftState, isTransferCampaign = false): void {
   state.isHardStateDirty = true
 
   state.candidacyPersist = state.persist()
-  state.timer.voted(state.now)
+  state.timer.startAfterVote(state.now)
 
   state.trace?.(`${state.id}: campaigns in term ${state.currentTerm}`)
   for (const { isVoter, incarnation } of state.followers) {
@@ -165,7 +165,7 @@ function becomeLeader(state: RaftState): void {
   state.role = 'leader'
   state.leader = state.incarnation
   state.timer.stop()
-  state.timer.leaderElected()
+  state.timer.resetBackoff()
   for (const follower of state.followers) follower.startTerm(state.log.lastIndex, state.now)
 
   const noop = { kind: 'noop', firstIndex: state.log.lastIndex + 1, count: 1, term: state.currentTerm } as const

@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest'
 import { ElectionTimer } from '../src/election-timer.ts'
 
 describe('ElectionTimer', () => {
-  const waitAfterVote = (timer: ElectionTimer): number => (timer.voted(0), timer.due)
+  const waitAfterVote = (timer: ElectionTimer): number => (timer.startAfterVote(0), timer.due)
 
   it('waits longer after each fruitless election, up to a limit, and only until there is a leader', () => {
     const timer = new ElectionTimer(100, () => 0.5)
     expect([1, 2, 3, 4, 5].map(() => waitAfterVote(timer))).toEqual([150, 250, 450, 850, 850])
-    timer.leaderElected()
+    timer.resetBackoff()
     timer.restart(0)
     expect([timer.due, waitAfterVote(timer)]).toEqual([150, 150])
   })
@@ -18,8 +18,8 @@ describe('ElectionTimer', () => {
     [60_000, 60_900],
   ])('after a vote that took %d ms to store, is due at %d', (millis, due) => {
     const timer = new ElectionTimer(100, () => 0.5)
-    timer.voted(0)
-    timer.stored(millis, millis)
+    timer.startAfterVote(0)
+    timer.extendForWrite(millis, millis)
     expect(timer.due).toBe(due)
   })
 })

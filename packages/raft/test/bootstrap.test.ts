@@ -5,7 +5,7 @@ import { LocalTransport } from '@copycat/transport-local'
 import { silentLogger } from '@copycat/utils'
 import { afterEach, describe, expect, it } from 'vitest'
 import { RaftServer, type RaftServerOptions } from '@copycat/raft'
-import { checkCluster, checkParties, bootstrapOf, unknownInitialMembers } from '../src/peers/handshake.ts'
+import { checkCluster, checkParties, createBootstrap, unknownInitialMembers } from '../src/peers/handshake.ts'
 import { type Hello, serverVersions } from '../src/wire/hello.ts'
 import { Cluster } from './cluster.ts'
 import { Add, Counter, Get } from './counter.ts'
@@ -63,7 +63,7 @@ function identityOf(fileSystem: MemoryFileSystem, memberId: number): Promise<Ide
 /** The identity of a member that has bootstrapped with those whose incarnations are told, `-` for who was not there. */
 function initialMember(memberId: number, ...incarnations: readonly string[]): Identity {
   const members = incarnations.map((incarnation, at) => ({ id: at + 1, incarnation: incarnation === '-' ? '' : incarnation }))
-  return { memberId, incarnation: incarnations[memberId - 1]!, bootstrap: bootstrapOf(members) }
+  return { memberId, incarnation: incarnations[memberId - 1]!, bootstrap: createBootstrap(members) }
 }
 
 describe('checkCluster', () => {

@@ -8,19 +8,19 @@ export interface BlockCursor {
   /** How many entries of the block are applied. */
   readonly entry: number
   /** The offset of the next entry in the body of the block. */
-  readonly at: number
+  readonly offset: number
 }
 
 /** Finds the entry with this index in its block. */
-export function placeOf(block: Block, index: LogIndex): BlockCursor {
-  const view = viewOf(block)
+export function createCursor(block: Block, index: LogIndex): BlockCursor {
+  const view = createView(block)
   const entry = index - block.firstIndex
 
-  let at = 0
-  for (let before = 0; before < entry; before++) at = recordEnd(view, at)
-  return { block, entry, at }
+  let offset = 0
+  for (let before = 0; before < entry; before++) offset = recordEnd(view, offset)
+  return { block, entry, offset }
 }
 
-export function viewOf({ body }: Block): DataView {
+export function createView({ body }: Block): DataView {
   return new DataView(body.buffer, body.byteOffset, body.length)
 }

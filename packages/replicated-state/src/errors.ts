@@ -39,10 +39,10 @@ export function describeMismatch(index: LogIndex, loggedAt: number, matchedAt: L
   const suspects: string[] = []
   for (const { name, operations } of parts) {
     const recent = operations
-      .filter(([, at]) => at > matchedAt)
+      .filter(([, entryIndex]) => entryIndex > matchedAt)
       .sort(([, a], [, b]) => b - a)
       .slice(0, maxNamed)
-      .map(([operation, at]) => `'${operation}' at entry ${at}`)
+      .map(([operation, entryIndex]) => `'${operation}' at entry ${entryIndex}`)
     if (recent.length > 0) suspects.push(`${name} ran ${recent.join(' and ')}`)
     if (suspects.length === maxNamed) break
   }

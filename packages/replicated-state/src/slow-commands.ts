@@ -5,7 +5,7 @@ import type { ClockOffset, StateMachineRuntime } from '@copycat/state-machine/ru
 import type { Channel, Context, Logger, LogIndex, MemberId } from '@copycat/utils'
 import { raftChannel } from '@copycat/utils/internal'
 import type { SliceMeasurement } from '@copycat/utils/internal'
-import { type BlockCursor, viewOf } from './block-cursor.ts'
+import { type BlockCursor, createView } from './block-cursor.ts'
 import { CpuMeter } from './cpu-meter.ts'
 import type { ReplicatedStateEvent } from './diagnostics.ts'
 import type { SessionRegistry } from './sessions/session-registry.ts'
@@ -104,8 +104,8 @@ export class SlowCommands {
     if (millis < repeatedlySlow) return false
 
     const now = this.options.context.monotonic()
-    for (const [other, at] of this.slowAt) {
-      if (now - at > repeatWindow) this.slowAt.delete(other)
+    for (const [other, time] of this.slowAt) {
+      if (now - time > repeatWindow) this.slowAt.delete(other)
     }
 
     const isRepeated = this.slowAt.has(operation)
@@ -115,16 +115,16 @@ export class SlowCommands {
 }
 
 /** Builds the report for a slow run of commands. The cursor points to the last command of that run. */
-export function slowCommandOf(
-  { block, entry, at }: BlockCursor,
+export function describeSlowCommand(
+  { block, entry, offset }: BlockCursor,
   { operations: commands, millis }: SliceMeasurement,
   runtime: StateMachineRuntime,
   { sessions, clockOffset }: { readonly sessions: SessionRegistry; readonly clockOffset: ClockOffset },
 ): SlowCommand {
   const { body, firstIndex, time } = block
-  const view = viewOf(block)
-  const operation = runtime.describe(body, payloadStart(body, at), recordEnd(view, at))
-  const session = recordSession(view, at)
+  const view = createView(block)
+  const operation = runtime.describe(body, payloadStart(body, offset), recordEnd(view, offset))
+  const session = recordSession(view, offset)
   const origin = sessions.get(session)?.origin
 
   const slow = { at: time + clockOffset.millis, index: firstIndex + entry, commands, operation, millis, session }

@@ -57,13 +57,13 @@ export function writeState(
   machine: Iterable<Uint8Array>,
 ): IterableIterator<Uint8Array> {
   const own = machine[Symbol.iterator]()
-  const chunks = chunksOf(position, sessions, own)
+  const chunks = generateChunks(position, sessions, own)
   // `return()` skips the `finally` of a generator that has not started. Start it, so that the captures are always closed.
   chunks.next()
   return chunks as IterableIterator<Uint8Array>
 }
 
-function* chunksOf(
+function* generateChunks(
   position: StatePosition,
   sessions: SessionCapture,
   machine: Iterator<Uint8Array>,

@@ -4,6 +4,6 @@ export type Checksum = (bytes: Uint8Array, seed?: number) => number
 /** The bytes of a text of ASCII characters. */
 export function textBytes(text: string): Uint8Array {
   const bytes = new Uint8Array(text.length)
-  for (let at = 0; at < text.length; at++) bytes[at] = text.charCodeAt(at)
+  for (let index = 0; index < text.length; index++) bytes[index] = text.charCodeAt(index)
   return bytes
 }

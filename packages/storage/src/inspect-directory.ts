@@ -152,9 +152,9 @@ class Inspection {
       const contents = [await file.read(0, slotBytes), await file.read(slotDistance, slotBytes)]
       const slots = contents.map((bytes) => decodeMetaSlot(path, bytes, checksum))
 
-      for (const [at, slot] of slots.entries()) {
+      for (const [index, slot] of slots.entries()) {
         if (slot === undefined)
-          this.corruption.push(new StorageCorruptionError(path, offsets[at]!, 0, 'this copy of the term and vote is corrupt'))
+          this.corruption.push(new StorageCorruptionError(path, offsets[index]!, 0, 'this copy of the term and vote is corrupt'))
       }
       return newestOf(slots)?.hardState
     } finally {
@@ -208,16 +208,16 @@ class Inspection {
 
     const torn = await this.collect(undefined, async () => {
       const recovered = await recoverLog({ fileSystem, path, owner, checksum }, snapshots, {
-        start: (start) => {
+        onStart: (start) => {
           log = { start, last: start, lastTime: 0, bytes: 0 }
           onStart?.()
         },
-        block: (block) => {
+        onBlock: (block) => {
           const last: LogIndex = block.firstIndex + block.count - 1
           log = { ...log, last: { index: last, term: block.term }, lastTime: block.time, bytes: log.bytes + block.body.length }
           onBlock?.(block)
         },
-        end: () => {},
+        onEnd: () => {},
       })
 
       for (const { file } of recovered.segments) await file.close()

@@ -297,7 +297,7 @@ class MemoryFile implements File {
   }
 
   allocate(size: number, from: number = this.content.size): Promise<void> {
-    return this.later('write', () => {
+    return this.run('write', () => {
       if (size <= from) return
 
       const end = this.writableEnd(size)
@@ -309,7 +309,7 @@ class MemoryFile implements File {
   }
 
   truncate(size: number): Promise<void> {
-    return this.later('write', () => {
+    return this.run('write', () => {
       if (size > this.content.size) this.grow(size)
       this.content.volatile.fill(0, size)
       this.content.size = size
@@ -322,9 +322,9 @@ class MemoryFile implements File {
 
   sync(): Promise<void> {
     const { content } = this
-    if (this.fileSystem.faults.syncIsNoOp === true) return this.later('sync', () => {})
+    if (this.fileSystem.faults.syncIsNoOp === true) return this.run('sync', () => {})
 
-    return this.later('sync', () => {
+    return this.run('sync', () => {
       if (content.durable.length < content.size) {
         const larger = new Uint8Array(content.volatile.length)
         larger.set(content.durable)
@@ -342,14 +342,14 @@ class MemoryFile implements File {
   }
 
   read(position: number, length: number): Promise<Uint8Array> {
-    return this.later('read', () => this.content.volatile.slice(position, Math.min(position + length, this.content.size)))
+    return this.run('read', () => this.content.volatile.slice(position, Math.min(position + length, this.content.size)))
   }
 
   close(): Promise<void> {
     return Promise.resolve()
   }
 
-  private later<T>(operation: 'write' | 'sync' | 'read', work: () => T): Promise<T> {
+  private run<T>(operation: 'write' | 'sync' | 'read', work: () => T): Promise<T> {
     return new Promise((resolve) => {
       this.check(operation)
       resolve(work())

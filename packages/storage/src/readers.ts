@@ -15,7 +15,7 @@ export class Readers {
   }
 
   /** Calls `work` at once, and counts it as a reader until it has ended. */
-  async during<T>(work: () => Promise<T>): Promise<T> {
+  async track<T>(work: () => Promise<T>): Promise<T> {
     this.begin()
     try {
       return await work()
@@ -25,7 +25,7 @@ export class Readers {
   }
 
   /** Resolves when all reads have ended. The caller must make sure that no new one starts. */
-  gone(): Promise<void> {
+  waitUntilGone(): Promise<void> {
     if (this.count === 0) return Promise.resolve()
     return new Promise((resolve) => {
       this.waiting.push(resolve)

@@ -66,7 +66,7 @@ class Salvage implements SalvagedDirectory {
       await this.cutLog(error, snapshot)
     }
 
-    const remaining = await this.segments()
+    const remaining = await this.listSegments()
     if (remaining.length === 0) await this.startLog(owner, snapshot)
 
     return this
@@ -75,11 +75,11 @@ class Salvage implements SalvagedDirectory {
   /** Reads the identity, or rebuilds it from the header of a segment. Undefined if the member has never had a cluster. */
   private async findOwner(): Promise<LogOwner | undefined> {
     const { fileSystem, directory, context } = this
-    const identity = await readIdentity(fileSystem, directory, context).catch(corruptionOf)
+    const identity = await readIdentity(fileSystem, directory, context).catch(expectCorruption)
     if (identity !== undefined && !(identity instanceof Error))
       return identity.bootstrap && { ...identity, clusterId: identity.bootstrap.clusterId }
 
-    for (const { path } of await this.segments()) {
+    for (const { path } of await this.listSegments()) {
       const header = await this.withFile(path, (file) => file.read(0, segmentHeaderBytes))
       const owner = decodeSegmentOwner(header, this.checksum)
       if (owner === undefined) continue
@@ -104,7 +104,7 @@ class Salvage implements SalvagedDirectory {
     for (const snapshot of whole) {
       const result = await snapshot
         .verify()
-        .catch(corruptionOf)
+        .catch(expectCorruption)
         .finally(() => snapshot.close())
       if (result instanceof Error) dropped.push(snapshot.path)
       else newest ??= snapshot
@@ -119,7 +119,7 @@ class Salvage implements SalvagedDirectory {
   }
 
   private async restoreSizes(owner: LogOwner): Promise<void> {
-    for (const { path } of await this.segments())
+    for (const { path } of await this.listSegments())
       await this.withFile(path, async (file) => {
         const header = decodeSegmentHeader(await file.read(0, segmentHeaderBytes), owner, this.checksum)
         const size = await file.size()
@@ -134,17 +134,17 @@ class Salvage implements SalvagedDirectory {
     const { fileSystem, directory, checksum } = this
     try {
       const log = { fileSystem, path: `${directory}/log`, owner, checksum }
-      const { segments } = await recoverLog(log, { newest, corrupt: undefined }, { start() {}, block() {}, end() {} })
+      const { segments } = await recoverLog(log, { newest, corrupt: undefined }, { onStart() {}, onBlock() {}, onEnd() {} })
       for (const { file } of segments) await file.close()
       return undefined
     } catch (error) {
-      return corruptionOf(error)
+      return expectCorruption(error)
     }
   }
 
   /** Drops the log from a bad block on. If the snapshot covers that block's whole segment, it drops the older part instead. */
   private async cutLog(error: StorageCorruptionError, snapshot: LogPosition): Promise<void> {
-    const segments = await this.segments()
+    const segments = await this.listSegments()
     const bad = segments.find(({ path }) => path === error.file)
     const repair = `${error.message}. The log is dropped from entry ${Math.max(error.index, snapshot.index + 1)} on.`
     if (bad === undefined || this.repairs.includes(repair)) throw error
@@ -173,7 +173,7 @@ class Salvage implements SalvagedDirectory {
     this.repairs.push(`No log is left, so everything after entry ${index} is lost.`)
   }
 
-  private async segments(): Promise<{ readonly path: string; readonly firstIndex: number }[]> {
+  private async listSegments(): Promise<{ readonly path: string; readonly firstIndex: number }[]> {
     const folder = `${this.directory}/log`
     const names = await this.fileSystem.list(folder)
     return names.flatMap((name) => {
@@ -189,7 +189,7 @@ class Salvage implements SalvagedDirectory {
 }
 
 /** Returns an error that reports corruption, and throws any other. */
-function corruptionOf(error: unknown): StorageCorruptionError {
+function expectCorruption(error: unknown): StorageCorruptionError {
   if (error instanceof StorageCorruptionError) return error
   throw error
 }

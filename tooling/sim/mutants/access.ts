@@ -64,8 +64,8 @@ export const access: readonly Mutant[] = [
     edits: [
       {
         file: 'client-service/src/auth/permissions.ts',
-        replace: 'this.caller(name, account)',
-        by: 'this.caller(undefined, account)',
+        replace: 'this.findOrCreateCaller(name, account)',
+        by: 'this.findOrCreateCaller(undefined, account)',
       },
     ],
   },

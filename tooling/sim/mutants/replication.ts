@@ -150,11 +150,11 @@ export const replication: readonly Mutant[] = [
     edits: [
       {
         file: 'storage/src/log/write-queue.ts',
-        replace: '(error: unknown) => this.syncFailed(error, callbacks)',
+        replace: '(error: unknown) => this.handleSyncFailure(error, callbacks)',
         by: `
           () => {
             this.isSyncing = false
-            this.synced(callbacks, through)
+            this.handleSynced(callbacks, through)
           }`,
       },
     ],
@@ -172,9 +172,9 @@ export const replication: readonly Mutant[] = [
       },
       {
         file: 'raft/src/replication/persister.ts',
-        replace: 'this.log.sync((error) => this.synced(effect, error))',
+        replace: 'this.log.sync((error) => this.handleSynced(effect, error))',
         by: `
-          this.log.sync((error) => this.synced(effect, error))
+          this.log.sync((error) => this.handleSynced(effect, error))
           if (hardState !== undefined) this.store(effect, hardState).catch(() => undefined)`,
       },
     ],

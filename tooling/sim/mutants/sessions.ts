@@ -28,7 +28,7 @@ export const sessions: readonly Mutant[] = [
         replace: 'if (isRepeated(session, sequence)) return',
         by: `
           if (isRepeated(session, sequence)) {
-            this.run(session, body, payloadStart(body, at), end, position)
+            this.run(session, body, payloadStart(body, offset), end, position)
             return
           }`,
       },

@@ -121,7 +121,7 @@ export class Permissions {
   /** Returns the caller for the authenticated identity of a connection. */
   of(identity: PeerIdentity, remoteAddress: string): Caller {
     const host = remoteAddress.replace(/:[^:]*$/, '')
-    return this.caller(identity.role === 'member' ? undefined : identity.name, accountOf(identity, host))
+    return this.findOrCreateCaller(identity.role === 'member' ? undefined : identity.name, accountOf(identity, host))
   }
 
   /**
@@ -135,25 +135,25 @@ export class Permissions {
 
     const name = tag === memberTag ? undefined : input.readString()
     const account = input.readString()
-    return { caller: this.caller(name, account), frame: bytes.subarray(bytes.length - input.remaining) }
+    return { caller: this.findOrCreateCaller(name, account), frame: bytes.subarray(bytes.length - input.remaining) }
   }
 
   /**
    * Returns the cached `Caller`, or creates it.
    * @param name the client's name, or undefined if the caller is a member.
    */
-  private caller(name: string | undefined, account: string): Caller {
+  private findOrCreateCaller(name: string | undefined, account: string): Caller {
     const key = `${name?.length ?? 'member'} ${account}`
     let caller = this.callers.get(key)
     if (caller !== undefined) return caller
 
     if (this.callers.size >= maxCallers) this.callers.clear()
-    caller = name === undefined ? member(account) : this.client(name, account)
+    caller = name === undefined ? member(account) : this.createClient(name, account)
     this.callers.set(key, caller)
     return caller
   }
 
-  private client(name: string, account: string): Caller {
+  private createClient(name: string, account: string): Caller {
     const { permissions } = this.options
     const own = permissions.filter(({ client }) => client === undefined || client === name)
     return new Caller(name, account, own, permissions.length === 0, (denied) => this.audit(denied))
@@ -202,7 +202,7 @@ export class Caller {
     this.onlyReads = !usesEverything && !permissions.some(({ access }) => access.includes('write') || access.includes('create'))
     this.isAdmin = permissions.some(({ access }) => access.includes('admin'))
     this.denied = denied
-    this.prefix = prefixOf(name, account)
+    this.prefix = encodePrefix(name, account)
     this.account = account
   }
 
@@ -318,7 +318,7 @@ function covers(allowed: string, path: string, lists: boolean): boolean {
   return allowed.endsWith('/') ? path.startsWith(allowed) : path === allowed && !lists
 }
 
-function prefixOf(name: string | undefined, account: string): Uint8Array {
+function encodePrefix(name: string | undefined, account: string): Uint8Array {
   const out = HeapBuffer.allocate(32).writeUint8(name === undefined ? memberTag : clientTag)
   if (name !== undefined) out.writeString(name)
   out.writeString(account)

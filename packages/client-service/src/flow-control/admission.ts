@@ -62,18 +62,18 @@ export class Admission {
     if (fits && !buggify('admission.refuses')) return
 
     cover('admission.refused')
-    this.refused()
+    this.recordRefusal()
     throw new OverloadedError(`the leader is overloaded: ${this.waitingText} are pending`)
   }
 
-  /** Counts an accepted frame as waiting, until {@link settled} is called with the same numbers. */
+  /** Counts an accepted frame as waiting, until {@link release} is called with the same numbers. */
   take({ id, account }: Session, commands: number, bytes: number): void {
     this.sessions.add(commands, bytes, id)
     this.clients.add(commands, bytes, account.name)
   }
 
   /** Stops counting a frame, because it has been answered. */
-  settled(session: Session, commands: number, bytes: number): void {
+  release(session: Session, commands: number, bytes: number): void {
     this.take(session, -commands, -bytes)
   }
 
@@ -96,7 +96,7 @@ export class Admission {
     )
   }
 
-  private refused(): void {
+  private recordRefusal(): void {
     const now = this.context.monotonic()
     if (now - this.lastRefusal >= cooldownMillis) this.since = now
     this.lastRefusal = now

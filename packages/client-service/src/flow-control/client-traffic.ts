@@ -198,11 +198,11 @@ export class ConnectionTraffic {
     handler(bytes, answer)
   }
 
-  /** Wraps `respond` so that `answered` is called once, at the first response, unless the connection has closed by then. */
-  private once(respond: Respond, answered: () => void): Respond {
+  /** Wraps `respond` so that `onAnswered` is called once, at the first response, unless the connection has closed by then. */
+  private once(respond: Respond, onAnswered: () => void): Respond {
     let isAnswered = false
     return (parts) => {
-      if (!isAnswered && !this.isClosed) answered()
+      if (!isAnswered && !this.isClosed) onAnswered()
       isAnswered = true
       respond(parts)
     }

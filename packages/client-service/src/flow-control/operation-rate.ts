@@ -13,12 +13,12 @@ export class OperationRate {
   /** The number of operations so far, with exponential decay by age. */
   private recent = 0
   private readonly bucket: TokenBucket
-  private at: number
+  private updatedAt: number
 
   constructor(context: Pick<Context, 'monotonic'>) {
     this.context = context
-    this.at = context.monotonic()
-    this.bucket = new TokenBucket({ capacity: 0, perSecond: 0 }, this.at)
+    this.updatedAt = context.monotonic()
+    this.bucket = new TokenBucket({ capacity: 0, perSecond: 0 }, this.updatedAt)
   }
 
   get perSecond(): number {
@@ -32,7 +32,7 @@ export class OperationRate {
   take(operations: number, maxPerSecond: number | undefined): boolean {
     const now = this.context.monotonic()
     this.recent = this.recentAt(now)
-    this.at = now
+    this.updatedAt = now
 
     if (maxPerSecond !== undefined && !this.pay(operations, maxPerSecond, now)) return false
     this.recent += operations
@@ -52,6 +52,6 @@ export class OperationRate {
   }
 
   private recentAt(now: number): number {
-    return this.recent * Math.exp((this.at - now) / averageMillis)
+    return this.recent * Math.exp((this.updatedAt - now) / averageMillis)
   }
 }

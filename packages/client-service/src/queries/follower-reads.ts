@@ -86,7 +86,7 @@ export class FollowerReads {
   /** Answers or forwards a frame of queries, when the scheduler gives its client a turn. */
   serve(received: Uint8Array, origin: QueryOrigin): void {
     const bytes = retainBytes(received)
-    this.inTurn(bytes, origin, () => {
+    this.runInTurn(bytes, origin, () => {
       if (!this.receive(bytes, origin)) origin.forwardFrame(bytes)
     })
   }
@@ -114,7 +114,7 @@ export class FollowerReads {
     }
 
     this.count += 1
-    this.batch().reads.push({ bytes: retainBytes(bytes), frame, origin })
+    this.openBatch().reads.push({ bytes: retainBytes(bytes), frame, origin })
     return true
   }
 
@@ -134,11 +134,11 @@ export class FollowerReads {
   forwardAll(): void {
     for (const batch of [...this.batches]) {
       this.end(batch)
-      for (const { bytes, origin } of batch.reads) this.inTurn(bytes, origin, () => origin.forwardFrame(bytes))
+      for (const { bytes, origin } of batch.reads) this.runInTurn(bytes, origin, () => origin.forwardFrame(bytes))
     }
   }
 
-  private batch(): Batch {
+  private openBatch(): Batch {
     if (this.gathering !== undefined) return this.gathering
 
     const batch: Batch = { reads: [], index: undefined }
@@ -174,7 +174,7 @@ export class FollowerReads {
     if (!this.end(batch)) return
 
     for (const { bytes, frame, origin } of batch.reads) {
-      this.inTurn(bytes, origin, () => {
+      this.runInTurn(bytes, origin, () => {
         const isOvertaken = this.isBehind(origin)
         if (isOvertaken) cover('follower-reads.overtaken')
 
@@ -185,7 +185,7 @@ export class FollowerReads {
     }
   }
 
-  private inTurn(bytes: Uint8Array, { caller, respond }: QueryOrigin, run: () => void): void {
+  private runInTurn(bytes: Uint8Array, { caller, respond }: QueryOrigin, run: () => void): void {
     const fail = (error: CopycatError): void => respond(encodeFailure(error))
     this.queries.scheduler.add(caller, requestSession(bytes), { bytes: bytes.length, run, fail })
   }

@@ -111,11 +111,11 @@ export class QueryRunner {
       const writer = new ResultsWriter(64 + Math.ceil(this.resultBytes * frame.count))
 
       this.turn.begin()
-      let at = queryFrameHeaderBytes
+      let offset = queryFrameHeaderBytes
       for (let query = 0; query < frame.count; query++) {
-        const start = at + 4
-        at = start + view.getUint32(at, true)
-        const result = this.run(bytes, start, at, frame.session, caller)
+        const start = offset + 4
+        offset = start + view.getUint32(offset, true)
+        const result = this.run(bytes, start, offset, frame.session, caller)
 
         // Stop when the answer is full or the turn is over. The client sends the remaining queries again.
         if (!writer.add(result)) break
@@ -128,7 +128,7 @@ export class QueryRunner {
       this.resultBytes = Math.max(32, (1.1 * answer.length) / frame.count)
       return [answer]
     } catch (error) {
-      return error instanceof DeferredQueryError ? undefined : encodeFailure(this.resultOf(error))
+      return error instanceof DeferredQueryError ? undefined : encodeFailure(this.handleError(error))
     }
   }
 
@@ -169,7 +169,7 @@ export class QueryRunner {
       return caller.refusalOf(this.state, bytes, start, end, session) ?? this.state.query(bytes, start, end, session)
     } catch (error) {
       if (error instanceof DeferredQueryError) throw error
-      return this.resultOf(error)
+      return this.handleError(error)
     }
   }
 
@@ -177,7 +177,7 @@ export class QueryRunner {
    * Turns what a query threw into its result. The client gets an answer even if the error stops this server. Otherwise it would
    * retry the query on one server after the other, and stop them all.
    */
-  private resultOf(error: unknown): CopycatError {
+  private handleError(error: unknown): CopycatError {
     if (!stopsServer(error)) return resultOfError(error)
 
     this.halted(error)

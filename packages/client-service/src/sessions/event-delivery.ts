@@ -81,7 +81,7 @@ export class EventDelivery {
       this.release(before)
     } else if (this.bindings.size >= this.maxBindings() && !this.evictBinding()) return
 
-    const outlet = this.outletOf(connection)
+    const outlet = this.ensureOutlet(connection)
     const binding = { session, number, outlet, filter, cursor: eventIndex }
     this.bindings.set(session, binding)
     outlet.bindings.set(session, binding)
@@ -226,7 +226,7 @@ export class EventDelivery {
 
     cover('event-delivery.connection-is-full')
     outlet.isFull = true
-    if (hasRoom) this.context.nextTurn(() => this.hasRoom(outlet))
+    if (hasRoom) this.context.nextTurn(() => this.handleDrain(outlet))
     return true
   }
 
@@ -252,7 +252,7 @@ export class EventDelivery {
     }
   }
 
-  private hasRoom(outlet: EventConnection): void {
+  private handleDrain(outlet: EventConnection): void {
     outlet.isFull = false
     if (outlet.waiting.size > 0) this.ready.add(outlet)
     this.deliver()
@@ -275,13 +275,13 @@ export class EventDelivery {
     })
   }
 
-  private outletOf(connection: Connection): EventConnection {
+  private ensureOutlet(connection: Connection): EventConnection {
     const known = this.outlets.get(connection)
     if (known !== undefined) return known
 
     const outlet: EventConnection = { connection, bindings: new Map(), waiting: new Set(), isFull: false }
     this.outlets.set(connection, outlet)
-    connection.onDrain(() => this.hasRoom(outlet))
+    connection.onDrain(() => this.handleDrain(outlet))
     return outlet
   }
 

@@ -13,25 +13,25 @@ export class SessionExpiry {
   private readonly replicatedLog: ReplicatedLog
   private readonly sessions: SessionRegistry
   private readonly leases: SessionLeases
-  private readonly placed: (index: LogIndex, applied: () => void) => void
+  private readonly onPlaced: (index: LogIndex, onApplied: () => void) => void
   /** Sessions whose expiry is in the log and not applied, with the renewals that wait for the outcome. */
   private readonly expiring = new Map<SessionId, (() => void)[]>()
   private timer: Timer | undefined
   private checkAt = Infinity
 
-  /** @param placed called with the index of each logged expiry, and with a function to call when that entry is applied. */
+  /** @param onPlaced called with the index of each logged expiry, and with a function to call when that entry is applied. */
   constructor(
     context: Context,
     replicatedLog: ReplicatedLog,
     sessions: SessionRegistry,
     leases: SessionLeases,
-    placed: (index: LogIndex, applied: () => void) => void,
+    onPlaced: (index: LogIndex, onApplied: () => void) => void,
   ) {
     this.context = context
     this.replicatedLog = replicatedLog
     this.sessions = sessions
     this.leases = leases
-    this.placed = placed
+    this.onPlaced = onPlaced
   }
 
   /**
@@ -39,7 +39,7 @@ export class SessionExpiry {
    * paused, renewals may be waiting in its sockets, and the round gives it time to read them.
    */
   start(): void {
-    this.leases.onAdded = (at) => this.checkBy(at)
+    this.leases.onAdded = (time) => this.checkBy(time)
     this.checkBy(this.leases.nextCheck)
   }
 
@@ -67,13 +67,13 @@ export class SessionExpiry {
   }
 
   private checkBy(due: number): void {
-    const at = Math.max(due, this.context.monotonic() + checkInterval)
-    if (at >= this.checkAt) return
+    const time = Math.max(due, this.context.monotonic() + checkInterval)
+    if (time >= this.checkAt) return
 
     this.timer?.cancel()
-    this.checkAt = at
-    this.timer = this.context.timer(at, () => {
-      const overdue = this.leases.overdue()
+    this.checkAt = time
+    this.timer = this.context.timer(time, () => {
+      const overdue = this.leases.collectOverdue()
       this.checkAt = Infinity
       this.checkBy(this.leases.nextCheck)
       if (overdue.length > 0) this.replicatedLog.reads.add({ ready: () => this.expire(overdue), failed: noop })
@@ -92,7 +92,7 @@ export class SessionExpiry {
       this.leases.setExpiring(id, true)
       this.expiring.set(id, [])
       this.replicatedLog.openBlock.add('session', encodeSessionRecord(record), 1, (index) => {
-        if (index !== undefined) this.placed(index, () => this.expiryApplied(id))
+        if (index !== undefined) this.onPlaced(index, () => this.handleExpiryApplied(id))
       })
     }
 
@@ -101,7 +101,7 @@ export class SessionExpiry {
     this.replicatedLog.openBlock.close()
   }
 
-  private expiryApplied(id: SessionId): void {
+  private handleExpiryApplied(id: SessionId): void {
     // If the session still exists, its expiry had no effect, because a renewal was logged before it. Its timeout starts again.
     this.leases.setExpiring(id, false)
 

@@ -69,7 +69,7 @@ export class SessionLeases {
     this.onAdded?.(renewedAt + lease.timeout + sliceMillis)
   }
 
-  /** The monotonic time before which {@link overdue} finds nothing, or Infinity. */
+  /** The monotonic time before which {@link collectOverdue} finds nothing, or Infinity. */
   get nextCheck(): number {
     let first = Infinity
     for (const slice of this.slices.keys()) first = Math.min(first, slice)
@@ -90,25 +90,25 @@ export class SessionLeases {
     return lease === undefined ? undefined : this.context.monotonic() - lease.renewedAt
   }
 
-  /** Records that the client was heard at the monotonic time `at`. It has no effect while an expiry is pending. */
-  renew(session: SessionId, at: number = this.context.monotonic()): void {
+  /** Records that the client was heard at the monotonic `time`. It has no effect while an expiry is pending. */
+  renew(session: SessionId, time: number = this.context.monotonic()): void {
     const lease = this.leases.get(session)
-    if (lease !== undefined && !lease.expiring) lease.renewedAt = Math.max(lease.renewedAt, at)
+    if (lease !== undefined && !lease.expiring) lease.renewedAt = Math.max(lease.renewedAt, time)
   }
 
   /**
-   * Records a keep-alive that arrived at the monotonic time `at`.
+   * Records a keep-alive that arrived at the monotonic `time`.
    * @returns whether the session has had no new command for a whole timeout.
    */
-  isIdle({ id, lastSequence }: Session, at: number): boolean {
+  isIdle({ id, lastSequence }: Session, time: number): boolean {
     const lease = this.leases.get(id)
     if (lease === undefined) return false
 
     if (lease.lastSequence !== lastSequence) {
       lease.lastSequence = lastSequence
-      lease.idleSince = at
+      lease.idleSince = time
     }
-    return at - lease.idleSince >= lease.timeout
+    return time - lease.idleSince >= lease.timeout
   }
 
   /**
@@ -130,7 +130,7 @@ export class SessionLeases {
   }
 
   /** Returns the overdue sessions. Later calls return them again, until they are renewed or their expiry is logged. */
-  overdue(): SessionId[] {
+  collectOverdue(): SessionId[] {
     const now = this.context.monotonic()
     const last = this.sliceAt(now)
 
@@ -158,9 +158,9 @@ export class SessionLeases {
 
   /** Puts a lease into the time slice of its deadline or, if that slice has been checked already, into the next unchecked one. */
   private file(lease: Lease): void {
-    const at = Math.max(this.nextSlice, this.sliceAt(lease.renewedAt + lease.timeout))
-    const slice = this.slices.get(at)
-    if (slice === undefined) this.slices.set(at, [lease])
+    const sliceNumber = Math.max(this.nextSlice, this.sliceAt(lease.renewedAt + lease.timeout))
+    const slice = this.slices.get(sliceNumber)
+    if (slice === undefined) this.slices.set(sliceNumber, [lease])
     else slice.push(lease)
   }
 

@@ -103,7 +103,7 @@ export class SessionRequests {
   }
 
   /** Called for each applied change to a session. Updates the leases, and answers the request that caused the change. */
-  changed(change: SessionChange): void {
+  handleChange(change: SessionChange): void {
     switch (change.type) {
       case 'registered':
         if (this.isLeading) this.leases.add(change.session)

@@ -48,7 +48,7 @@ describe('a frame of commands for a defined resource', () => {
     const frame = frameOf(1, 1, 3, 1)
     return {
       seen,
-      run: (caller: Caller = memberCaller) => checks.checked(frame, new DataView(frame.buffer), commandFrameHeaderBytes, caller),
+      run: (caller: Caller = memberCaller) => checks.check(frame, new DataView(frame.buffer), commandFrameHeaderBytes, caller),
     }
   }
 
@@ -84,7 +84,7 @@ describe('a frame of commands that takes more than a block', () => {
     })
     const checks = new CommandChecks(log, fake(state), fake({ checkReserve: () => {}, growthCheck: () => undefined }), fake({}))
     const frame = frameOf(1, 1, 16_000, 1)
-    const { body, count } = checks.checked(frame, new DataView(frame.buffer), commandFrameHeaderBytes, memberCaller)
+    const { body, count } = checks.check(frame, new DataView(frame.buffer), commandFrameHeaderBytes, memberCaller)
     expect(body.length).toBeLessThanOrEqual(maxBlockBytes)
     expect(body.length).toBeGreaterThan(maxBlockBytes - 2_000)
     let [records, at] = [0, 0]

@@ -60,7 +60,7 @@ class Bench extends SchedulerBench {
         this.answers.push((error as CopycatError).outcome)
       }
     }
-    this.throttle.commands(
+    this.throttle.receiveCommands(
       joinBytes([encodeCommandFrameHeader({ session: 1, firstSequence: 1, count }), ...records]),
       respond,
       this.caller,
@@ -79,7 +79,7 @@ describe('CommandThrottle', () => {
     const bench = new Bench()
     bench.maxCount = 400
     bench.send(1_000)
-    bench.throttle.queries(new Uint8Array(8), () => {}, bench.caller)
+    bench.throttle.receiveQueries(new Uint8Array(8), () => {}, bench.caller)
     for (let round = 0; round < 3; round++) bench.apply()
     expect(bench.logged).toHaveLength(3)
     expect(bench.answers).toEqual(['a query after 1000', '1000 results'])
@@ -90,7 +90,7 @@ describe('CommandThrottle', () => {
     bench.caller = callerOf(isNamed)
     bench.hasMemory = false
     bench.send(5)
-    bench.throttle.queries(Uint8Array.of(1, 0, 0, 0, 0, 0, 0, 0), () => {}, bench.caller)
+    bench.throttle.receiveQueries(Uint8Array.of(1, 0, 0, 0, 0, 0, 0, 0), () => {}, bench.caller)
     bench.throttle.resume()
     bench.turn()
     expect([bench.logged, bench.answers]).toEqual([[], []])

@@ -17,39 +17,39 @@ function start(...sessions: readonly Session[]): { leases: SessionLeases; at(now
 describe('SessionLeases', () => {
   it('grant every session a whole time-out from the start, and no more (X5)', () => {
     const { at } = start(new Session(1, 'a', 1_000), new Session(2, 'b', 5_000))
-    expect(at(1_000).overdue()).toEqual([])
-    expect(at(1_200).overdue()).toEqual([1])
-    expect(at(5_200).overdue()).toEqual([1, 2])
+    expect(at(1_000).collectOverdue()).toEqual([])
+    expect(at(1_200).collectOverdue()).toEqual([1])
+    expect(at(5_200).collectOverdue()).toEqual([1, 2])
   })
 
   it('are all checked, however many expire together', () => {
     const { at } = start(...Array.from({ length: 200_000 }, (_, id) => new Session(id + 1, String(id), 1_000)))
-    expect(at(1_200).overdue()).toHaveLength(200_000)
+    expect(at(1_200).collectOverdue()).toHaveLength(200_000)
   })
 
   it('report an overdue session again until it is renewed or has ended', () => {
     const { leases, at } = start(new Session(1, 'a', 1_000), new Session(2, 'b', 1_000))
-    at(1_200).overdue()
-    expect(at(1_300).overdue()).toEqual([1, 2])
+    at(1_200).collectOverdue()
+    expect(at(1_300).collectOverdue()).toEqual([1, 2])
     leases.renew(1)
     leases.remove(2)
     expect([leases.isOverdue(1), leases.isOverdue(2)]).toEqual([false, false])
-    expect(at(2_200).overdue()).toEqual([])
-    expect(at(2_500).overdue()).toEqual([1])
+    expect(at(2_200).collectOverdue()).toEqual([])
+    expect(at(2_500).collectOverdue()).toEqual([1])
   })
 
   it('last as long as they are renewed, but cannot be renewed once their expiry is logged (X6)', () => {
     const { leases, at } = start(new Session(1, 'a', 1_000))
     for (let time = 0; time < 20_000; time += 400) {
-      expect(at(time).overdue()).toEqual([])
+      expect(at(time).collectOverdue()).toEqual([])
       leases.renew(1)
     }
     leases.setExpiring(1, true)
     at(30_000).renew(1)
     expect(leases.age(1)).toBeGreaterThan(5_000)
-    expect([at(30_100).overdue(), leases.isOverdue(1)]).toEqual([[], false])
+    expect([at(30_100).collectOverdue(), leases.isOverdue(1)]).toEqual([[], false])
     leases.setExpiring(1, false)
-    expect(at(31_300).overdue()).toEqual([1])
+    expect(at(31_300).collectOverdue()).toEqual([1])
   })
 
   it('call a session idle that has had no new command for a whole time-out of keep-alives', () => {

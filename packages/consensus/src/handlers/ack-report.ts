@@ -9,6 +9,6 @@ import { checkForLostEntries } from '../lost-write-detection.ts'
  */
 export function handleAckReport(state: RaftState, from: Incarnation, message: AckReport): void {
   for (const entry of message.acknowledged) state.acknowledged.learn(entry)
-  state.restart?.reportReceived(from, message)
+  state.restart?.handleReport(from, message)
   checkForLostEntries(state)
 }

@@ -47,7 +47,7 @@ export function handleAppendEntriesRequest(state: RaftState, from: Incarnation, 
 
   // 5. commitIndex = min(leaderCommit, index of last new entry): nothing past what this request proves.
   state.commitThrough(Math.min(message.commitIndex, provenIndex))
-  state.freshness.heard(state.now, message.commitIndex, state.lastApplied)
+  state.freshness.handleLeaderCommit(state.now, message.commitIndex, state.lastApplied)
 
   if (!message.respond) return
   const matchIndex = lastBlock === undefined ? Math.min(prevLogIndex, state.log.durableIndex) : provenIndex

@@ -12,7 +12,7 @@ export function handleApplied(state: RaftState, input: Extract<Input, { type: 'a
   )
 
   state.lastApplied = input.index
-  state.freshness.applied(input.index)
+  state.freshness.handleApplied(input.index)
   allowForOthers(state, state.now - (input.startedAt ?? state.now))
 }
 

@@ -7,6 +7,6 @@ import type { RaftState } from '../raft-state.ts'
  */
 export function handleClientWaiting(state: RaftState, { server }: Extract<Input, { type: 'clientWaiting' }>): void {
   for (const follower of state.followers) {
-    if (server === undefined || server === follower.incarnation) follower.clientWaiting(state.now)
+    if (server === undefined || server === follower.incarnation) follower.noteClientWaiting(state.now)
   }
 }

@@ -6,5 +6,5 @@ import type { RaftState } from '../raft-state.ts'
 export function handleCompacted(state: RaftState, { through }: Extract<Input, { type: 'compacted' }>): void {
   assert(through <= state.lastApplied, 'only what a snapshot covers goes from the log')
   // The driver may have moved the start beyond that of its own log, so that followers get a snapshot instead of older entries.
-  if (through > state.log.startIndex) state.log.startBehind(through)
+  if (through > state.log.startIndex) state.log.startAfter(through)
 }

@@ -17,7 +17,7 @@ const nextCampaignMillis = 40
 export function handleConnected(state: RaftState, server: Incarnation): void {
   // Send the ack report first: a server that runs on an old copy of its data directory must find that out before it votes.
   sendAckReport(state, server)
-  state.restart?.reached(server, state.now + state.options.electionTimeout)
+  state.restart?.handleConnected(server, state.now + state.options.electionTimeout)
 
   if (state.role === 'leader') restartStream(state, server)
   else if (state.voters.has(server) && server !== state.incarnation && !state.granted.has(server)) {

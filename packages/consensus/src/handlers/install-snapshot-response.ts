@@ -13,7 +13,7 @@ export function handleInstallSnapshotResponse(state: RaftState, from: Incarnatio
   countAnswer(state, follower, message.round)
 
   // If the follower is no longer being sent a snapshot, its match index has moved on, and this late answer adds nothing.
-  const isInstalled = follower.snapshot?.answered(message.lastIndex, message.offset) === true
+  const isInstalled = follower.snapshot?.handleAnswer(message.lastIndex, message.offset) === true
   if (!isInstalled) return
 
   const hasAdvanced = follower.succeed(message.lastIndex)

@@ -8,7 +8,7 @@ export function handlePersisted(state: RaftState, input: Extract<Input, { type: 
   if (!state.log.tail.complete(input.id, input.epoch)) return
 
   if (state.storingSince !== undefined && state.log.tail.isDurable(state.hardStatePersist)) {
-    state.timer.stored(state.now, state.now - state.storingSince)
+    state.timer.extendForWrite(state.now, state.now - state.storingSince)
     state.storingSince = undefined
   }
 

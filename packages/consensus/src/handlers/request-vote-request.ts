@@ -56,7 +56,7 @@ export function handleRequestVoteRequest(state: RaftState, from: Incarnation, me
 
     // Only a voter restarts its election timer. A learner has none, but may be asked to vote by a server whose newer
     // configuration makes it a voter (§4.2.2).
-    if (state.mayCampaign) state.timer.voted(state.now)
+    if (state.mayCampaign) state.timer.startAfterVote(state.now)
     state.trace?.(`${state.id}: votes for ${state.memberOf(from)} in term ${state.currentTerm}`)
   }
 

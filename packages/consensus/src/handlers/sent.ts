@@ -8,5 +8,5 @@ export function handleSent(state: RaftState, input: Extract<Input, { type: 'sent
   if (follower === undefined || follower.fill === 'none') return
 
   assert(follower.fill === 'stale' || input.through <= state.log.lastIndex, 'only entries of the log are sent')
-  follower.sent(input.through, input.bytes)
+  follower.handleSent(input.through, input.bytes)
 }

@@ -37,5 +37,5 @@ export function handleSnapshotInstalled(state: RaftState, input: Extract<Input, 
 
   state.lastApplied = position.index
   state.applyAsked = Math.max(state.applyAsked, position.index)
-  state.freshness.applied(position.index)
+  state.freshness.handleApplied(position.index)
 }

@@ -11,5 +11,5 @@ export function handleSnapshotSent(state: RaftState, { to, snapshot }: Extract<I
     snapshot === undefined || (snapshot.index <= state.commitIndex && state.log.holds(snapshot.index, snapshot.term)),
     'a snapshot covers committed entries of this log',
   )
-  follower.snapshotSent(snapshot)
+  follower.handleSnapshotSent(snapshot)
 }

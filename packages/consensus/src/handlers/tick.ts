@@ -40,7 +40,7 @@ export function handleTick(state: RaftState): void {
     if (state.transfer !== undefined && state.now >= state.transfer.until) abortTransfer(state)
     if (state.role === 'leader' && state.now >= state.heartbeatDue) sendHeartbeats(state)
   } else if (state.now >= campaignDue(state)) {
-    if (isStalled && state.timer.grace(state.now + heartbeatInterval)) {
+    if (isStalled && state.timer.grantGrace(state.now + heartbeatInterval)) {
       cover('tick.election-grace')
       return
     }

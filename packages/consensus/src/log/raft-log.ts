@@ -82,8 +82,8 @@ export class RaftLog {
   }
 
   /** Compacts the log: a durable snapshot replaces the entries up to `index`. */
-  startBehind(index: LogIndex): void {
-    this.#runs.startBehind(index)
+  startAfter(index: LogIndex): void {
+    this.#runs.startAfter(index)
   }
 
   /** A snapshot replaces the whole log, which starts after `position` and is empty. This starts a new epoch. */

@@ -82,7 +82,7 @@ export class TermRuns {
   }
 
   /** Forgets the entries up to `index`, except for the term of that entry. */
-  startBehind(index: LogIndex): void {
+  startAfter(index: LogIndex): void {
     assert(index >= this.startIndex && index <= this.#lastIndex, 'the start of a log moves forward, within the log')
 
     const run = this.#runOf(index)

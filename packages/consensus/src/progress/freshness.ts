@@ -7,7 +7,7 @@ import type { LogIndex } from '@copycat/utils'
  */
 export class Freshness {
   /** The monotonic time at which the applied state was last known to be current, or -Infinity. */
-  at: number = -Infinity
+  time: number = -Infinity
   #waitsFor: LogIndex = 0
   #waitsSince: number = -Infinity
   #isWaiting = false
@@ -15,9 +15,9 @@ export class Freshness {
   #newestAt: number = -Infinity
 
   /** Records that a message of the leader with this commit index arrived at `now`. */
-  heard(now: number, commitIndex: LogIndex, lastApplied: LogIndex): void {
+  handleLeaderCommit(now: number, commitIndex: LogIndex, lastApplied: LogIndex): void {
     if (commitIndex <= lastApplied) {
-      this.at = now
+      this.time = now
       return
     }
 
@@ -26,9 +26,9 @@ export class Freshness {
     if (!this.#isWaiting) this.#waitForNewest()
   }
 
-  applied(lastApplied: LogIndex): void {
+  handleApplied(lastApplied: LogIndex): void {
     while (this.#isWaiting && lastApplied >= this.#waitsFor) {
-      this.at = Math.max(this.at, this.#waitsSince)
+      this.time = Math.max(this.time, this.#waitsSince)
       this.#isWaiting = false
       if (this.#newestAt > this.#waitsSince) this.#waitForNewest()
     }

@@ -92,7 +92,7 @@ export class Progress {
     this.catchUp = undefined
 
     // A new leader does not know on which followers clients wait, so at first it assumes that they wait on all.
-    this.clientWaiting(heardAt)
+    this.noteClientWaiting(heardAt)
     this.#probeFrom(lastIndex + 1)
   }
 
@@ -102,7 +102,7 @@ export class Progress {
   }
 
   /** Records that a client waits on this follower. More will probably follow, so this lasts for `clientWaitingMillis`. */
-  clientWaiting(now: number): void {
+  noteClientWaiting(now: number): void {
     this.clientWaitingUntil = now + clientWaitingMillis
   }
 
@@ -126,7 +126,7 @@ export class Progress {
       this.state = 'replicate'
       this.snapshot = undefined
       this.isCatchingUp = true
-      this.#staleFill()
+      this.#markFillStale()
     }
 
     if (this.matchIndex >= commitIndex) this.isCatchingUp = false
@@ -142,7 +142,7 @@ export class Progress {
     this.isProbeOut = false
     this.isBlocked = false
     this.window.clear()
-    this.#staleFill()
+    this.#markFillStale()
   }
 
   /**
@@ -171,7 +171,7 @@ export class Progress {
   }
 
   /** Records that the driver has sent a chunk of `snapshot`. Undefined means that it could not send any. */
-  snapshotSent(snapshot: SentSnapshot | undefined): void {
+  handleSnapshotSent(snapshot: SentSnapshot | undefined): void {
     const asked = this.fill
     this.fill = 'none'
     if (asked !== 'asked') {
@@ -179,7 +179,7 @@ export class Progress {
       return
     }
 
-    if (snapshot !== undefined) this.snapshot!.sent(snapshot)
+    if (snapshot !== undefined) this.snapshot!.handleSent(snapshot)
   }
 
   canSend(lastIndex: LogIndex): boolean {
@@ -196,7 +196,7 @@ export class Progress {
   }
 
   /** Records that the driver has sent the entries up to `through`. A value below `fillFrom` means that it could send none. */
-  sent(through: LogIndex, bytes: number): void {
+  handleSent(through: LogIndex, bytes: number): void {
     const asked = this.fill
     this.fill = 'none'
     if (asked !== 'asked') {
@@ -238,7 +238,7 @@ export class Progress {
       cover('progress.match-overtakes-next')
       this.nextIndex = this.matchIndex + 1
       // Leave a running snapshot transfer alone. `settle` ends it if this match index has made it unnecessary.
-      if (this.state !== 'snapshot') this.#staleFill()
+      if (this.state !== 'snapshot') this.#markFillStale()
     }
 
     return rose
@@ -270,10 +270,10 @@ export class Progress {
     this.isProbeOut = false
     this.isBlocked = false
     this.window.clear()
-    this.#staleFill()
+    this.#markFillStale()
   }
 
-  #staleFill(): void {
+  #markFillStale(): void {
     if (this.fill === 'asked') this.fill = 'stale'
   }
 }

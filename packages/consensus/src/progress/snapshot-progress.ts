@@ -41,7 +41,7 @@ export class SnapshotProgress {
   }
 
   /** Records that the driver has sent a chunk. If it had to choose another snapshot, it has started at offset 0. */
-  sent({ index, size }: SentSnapshot): void {
+  handleSent({ index, size }: SentSnapshot): void {
     if (index !== this.lastIndex) this.offset = 0
     this.lastIndex = index
     this.#size = size
@@ -72,7 +72,7 @@ export class SnapshotProgress {
    * Handles the follower's response: it wants the byte at `offset` of the snapshot that ends at `lastIndex`.
    * @returns whether that snapshot is installed.
    */
-  answered(lastIndex: LogIndex, offset: number): boolean {
+  handleAnswer(lastIndex: LogIndex, offset: number): boolean {
     if (lastIndex !== this.lastIndex || offset > this.#size) {
       cover('snapshot-progress.answer-of-another-snapshot')
       return false

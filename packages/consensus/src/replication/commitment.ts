@@ -37,7 +37,7 @@ export function quorumContactAt(state: RaftState): number {
 
 /** When the state of this server was last known to be current. For a leader, that is when a majority last answered. */
 export function freshAt(state: RaftState): number {
-  if (state.role !== 'leader') return state.freshness.at
+  if (state.role !== 'leader') return state.freshness.time
   if (!state.isServing || state.lastApplied < state.commitIndex) return -Infinity
   return state.isAlone ? Infinity : state.voters.reached(state.now, ({ heardAt }) => heardAt)
 }

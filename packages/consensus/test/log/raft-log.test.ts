@@ -30,7 +30,7 @@ describe('TermRuns', () => {
               terms.length = from - 1
             } else if (kind === 'compact') {
               start = Math.min(start + count, terms.length)
-              runs.startBehind(start)
+              runs.startAfter(start)
             } else {
               const next = Math.max(1, (terms.at(-1) ?? 0) + rise)
               runs.append(count, next)
@@ -80,7 +80,7 @@ describe('TermRuns', () => {
       runs.truncateFrom(3)
     }).toThrow('truncation removes at least one entry, and none that is gone')
     expect(() => runs.term(3)).toThrow('a term is asked of an entry that the log has')
-    runs.startBehind(2)
+    runs.startAfter(2)
     expect(runs.term(2)).toBe(3)
     expect(() => runs.term(1)).toThrow('a term is asked of an entry that the log has')
     expect(() => {

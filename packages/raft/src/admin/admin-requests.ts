@@ -159,13 +159,13 @@ export class AdminRequests implements ClusterPorts {
   }
 
   /** Asks the leader for a read index. Every write that was acknowledged before this call is at or below that index. */
-  confirmedIndex(): Promise<LogIndex> {
+  confirmIndex(): Promise<LogIndex> {
     return this.leaderCalls.readIndex()
   }
 
   /** A snapshot with everything that was acknowledged before the call. */
   async snapshot(): Promise<StoredSnapshot> {
-    const index = await this.confirmedIndex()
+    const index = await this.confirmIndex()
 
     const target = this.server.target()
     if (target === undefined) throw new NotLeaderError(undefined)
@@ -183,7 +183,7 @@ export class AdminRequests implements ClusterPorts {
    * @throws (rejects) {UnreachableAddressError}; {ForbiddenError} if the machine lacks the secret that this member dials with.
    */
   async assignId(address: Address): Promise<MemberId> {
-    await this.established()
+    await this.waitUntilEstablished()
 
     const connection = await this.options.transport.connect(address, { timeout: dialBackTimeout }).catch((cause: unknown) => {
       const message = `member ${this.memberId} cannot connect to ${formatAddress(address)}: ${(cause as Error).message}`
@@ -192,7 +192,7 @@ export class AdminRequests implements ClusterPorts {
     })
     connection.close()
 
-    const target = await this.established()
+    const target = await this.waitUntilEstablished()
     return target.settings.assignId(address, this.members())
   }
 
@@ -291,7 +291,7 @@ export class AdminRequests implements ClusterPorts {
    * Returns this member if it leads, and throws `NotLeaderError` otherwise. Waits until a new leader has applied the first entry
    * of its term.
    */
-  async established(): Promise<AdminTarget> {
+  async waitUntilEstablished(): Promise<AdminTarget> {
     const target = this.server.target()
     if (target?.core.role !== 'leader') throw new NotLeaderError(this.leader())
 

@@ -68,14 +68,14 @@ export class AdminService {
       return { index, size }
     },
     transferLeadership: async (to) => {
-      const leader = await this.requests.established()
+      const leader = await this.requests.waitUntilEstablished()
       return leader.transferLeadership(to)
     },
     setLimits: async (limits) => {
       checkOptions(limits, clusterLimitRules)
       const changed = definedOptions(limits)
 
-      const leader = await this.requests.established()
+      const leader = await this.requests.waitUntilEstablished()
       return leader.settings.setLimits(changed)
     },
     setClientLimits: async (client, limits) => {
@@ -83,11 +83,11 @@ export class AdminService {
         throw new ConfigurationError('client', client, 'must be a name of 1 to 256 characters')
       checkOptions(limits, clientLimitRules)
 
-      const leader = await this.requests.established()
+      const leader = await this.requests.waitUntilEstablished()
       return leader.settings.setClientLimits(client, definedOptions(limits))
     },
     upgrade: async () => {
-      const leader = await this.requests.established()
+      const leader = await this.requests.waitUntilEstablished()
       return leader.upgrade()
     },
     sessions: (options = {}) => {
@@ -112,7 +112,7 @@ export class AdminService {
       return found.map((resource) => this.requests.withOrigins(resource))
     },
     confirmLeader: async () => {
-      await this.requests.confirmedIndex()
+      await this.requests.confirmIndex()
     },
     assignId: async (address) => {
       const id = await this.requests.assignId(checkAddress(address))
@@ -138,7 +138,7 @@ export class AdminService {
   private readonly localHandlers: Handlers & Partial<Omit<Cluster, keyof Handlers>> = {
     ...this.handlers,
     setLeaseReads: async (isOn) => {
-      const leader = await this.requests.established()
+      const leader = await this.requests.waitUntilEstablished()
       return leader.settings.setLeaseReads(isOn)
     },
     backup: (file) => {

@@ -90,18 +90,18 @@ export class ServerHealth {
   }
 
   /** Called when the known leader changes. `undefined` means that there is none. */
-  leaderChanged(leader: MemberId | undefined): void {
+  handleLeaderChange(leader: MemberId | undefined): void {
     if (leader !== undefined) this.leaderlessSince = undefined
     else this.leaderlessSince ??= this.context.monotonic()
   }
 
   /** The server failed or was closed. */
-  ended(): void {
+  recordEnd(): void {
     this.endedAt ??= this.context.monotonic()
   }
 
   evaluate(facts: HealthFacts): Health {
-    const end = this.end(facts)
+    const end = this.fatalProblem(facts)
     if (end !== undefined) return { isLive: false, isReady: false, canWrite: false, problems: [end] }
 
     const blockers = this.blockers(facts)
@@ -117,7 +117,7 @@ export class ServerHealth {
     if (this.changingSince !== undefined)
       notes.push(this.problem('COPYCAT_MEMBERSHIP_CHANGING', `a membership change is in progress: ${change}`, this.changingSince))
 
-    const alarms = this.problemsOf(facts.alarms)
+    const alarms = this.trackAlarms(facts.alarms)
     notes.push(...alarms.filter(({ code }) => limitCodes.has(code)))
     const canWrite = canServe && !facts.alarms.some(({ refusesWrites }) => refusesWrites)
 
@@ -146,7 +146,7 @@ export class ServerHealth {
     return facts.revisions.length === 0 ? health : { ...health, revisions: facts.revisions }
   }
 
-  private problemsOf(alarms: readonly Alarm[]): HealthProblem[] {
+  private trackAlarms(alarms: readonly Alarm[]): HealthProblem[] {
     const before = this.firstSeen
     this.firstSeen = new Map()
 
@@ -159,12 +159,12 @@ export class ServerHealth {
     })
   }
 
-  private end({ failure, isClosed }: HealthFacts): HealthProblem | undefined {
-    const at = this.endedAt ?? this.context.monotonic()
+  private fatalProblem({ failure, isClosed }: HealthFacts): HealthProblem | undefined {
+    const time = this.endedAt ?? this.context.monotonic()
     if (failure !== undefined)
-      return this.problem(CopycatError.is(failure) ? failure.code : 'COPYCAT_FAILED', failure.message, at)
+      return this.problem(CopycatError.is(failure) ? failure.code : 'COPYCAT_FAILED', failure.message, time)
 
-    return isClosed ? this.problem('COPYCAT_CLOSED', 'the server was closed', at) : undefined
+    return isClosed ? this.problem('COPYCAT_CLOSED', 'the server was closed', time) : undefined
   }
 
   /** Reports a member that is unreachable or far behind. The cluster may still work, but it tolerates one failure less. */
@@ -224,10 +224,10 @@ export class ServerHealth {
     return found
   }
 
-  private problem(code: string, message: string, at: number): HealthProblem {
+  private problem(code: string, message: string, time: number): HealthProblem {
     const { context } = this
-    // `at` is -Infinity if, say, a member was never reached. Such a problem dates from the start of the server.
-    const began = Math.max(at, this.openedAt)
+    // `time` is -Infinity if, say, a member was never reached. Such a problem dates from the start of the server.
+    const began = Math.max(time, this.openedAt)
     return { code, message, since: Math.round(context.wall() - (context.monotonic() - began)) }
   }
 }

@@ -48,7 +48,7 @@ export interface DrainOptions {
 }
 
 /** Builds the report that operators get about a server. */
-export function reportOf(
+export function buildReport(
   server: {
     readonly status: ServerStatus
     readonly health: Health

@@ -15,7 +15,7 @@ export type NotificationHandler = (from: Incarnation, bytes: Uint8Array) => void
  * A subsystem of a member, such as snapshots or upgrades. It implements only the hooks that it needs. `server/create-features.ts`
  * lists all features, and `RaftNode` calls them in the order of that list.
  *
- * There is no method for applied entries. That is the hot path and its order matters, so `RaftNode.applied` calls each feature
+ * There is no method for applied entries. That is the hot path and its order matters, so `RaftNode.onApplied` calls each feature
  * explicitly.
  */
 export interface Feature {

@@ -22,7 +22,7 @@ type MetricPayload<M = MetricEvent> = M extends MetricEvent ? Omit<M, 'cluster' 
 interface Mark {
   readonly index: LogIndex
   /** Monotonic time. */
-  readonly at: number
+  readonly time: number
 }
 
 /**
@@ -52,30 +52,30 @@ export class MetricsRecorder {
   }
 
   /** Publishes the time from the monotonic time `start` until now. */
-  took(of: DurationMetrics, start: number): void {
+  recordDuration(of: DurationMetrics, start: number): void {
     if (this.areWanted) this.publish({ type: 'duration', of, milliseconds: Math.max(0, this.context.monotonic() - start) })
   }
 
   /** Notes when a leader appends blocks, to measure how long their commit takes. */
-  appending(blocks: readonly Block[]): void {
+  recordAppend(blocks: readonly Block[]): void {
     const last = blocks.at(-1)
     if (last === undefined || this.core.role !== 'leader' || !this.areWanted) return
 
-    this.appended.push({ index: last.firstIndex + last.count - 1, at: this.context.monotonic() })
+    this.appended.push({ index: last.firstIndex + last.count - 1, time: this.context.monotonic() })
   }
 
   /** Entries up to `index` are committed, and about to be applied. */
-  committing(index: LogIndex): void {
-    this.passed(this.appended, index, 'commit')
-    if (this.areWanted) this.committed.push({ index, at: this.context.monotonic() })
+  recordCommit(index: LogIndex): void {
+    this.finishMarks(this.appended, index, 'commit')
+    if (this.areWanted) this.committed.push({ index, time: this.context.monotonic() })
   }
 
-  applied(index: LogIndex): void {
-    this.passed(this.committed, index, 'apply')
+  recordApplied(index: LogIndex): void {
+    this.finishMarks(this.committed, index, 'apply')
   }
 
   /** @param leader undefined if no leader is known. */
-  roleChanged(leader: MemberId | undefined, term: Term): void {
+  handleRoleChange(leader: MemberId | undefined, term: Term): void {
     this.appended.length = 0
     if (leader === undefined || term === this.knownTerm) return
 
@@ -88,13 +88,13 @@ export class MetricsRecorder {
     if (!this.areWanted) return respond
 
     return (parts) => {
-      this.answered(parts)
+      this.recordRefusal(parts)
       respond(parts)
     }
   }
 
   /** Publishes a refusal if this answer to a client is an error. */
-  private answered(parts: readonly Uint8Array[]): void {
+  private recordRefusal(parts: readonly Uint8Array[]): void {
     if (isOk(parts)) return
 
     try {
@@ -104,10 +104,10 @@ export class MetricsRecorder {
     }
   }
 
-  private passed(marks: Mark[], index: LogIndex, of: DurationMetrics): void {
+  private finishMarks(marks: Mark[], index: LogIndex, of: DurationMetrics): void {
     while (marks.length > 0 && marks[0]!.index <= index) {
       const mark = marks.shift()!
-      this.took(of, mark.at)
+      this.recordDuration(of, mark.time)
     }
   }
 

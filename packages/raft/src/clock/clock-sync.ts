@@ -71,7 +71,7 @@ export class ClockSync {
   }
 
   /** Records the wall clock reading `wall` that came with a follower's AppendEntries response. */
-  heard(follower: Incarnation, wall: number): void {
+  recordReading(follower: Incarnation, wall: number): void {
     if (this.driver.core.role !== 'leader' || isUnsetClock(wall)) return
 
     const best = this.readings.get(follower)

@@ -56,7 +56,7 @@ export class IdleTicks {
   private tickAt = Infinity
   /** The index of the tick that is logged but not applied yet, or Infinity. */
   private tickIndex: LogIndex = Infinity
-  /** The monotonic times of the last two calls of {@link applied}. */
+  /** The monotonic times of the last two calls of {@link handleApplied}. */
   private appliedAt = -Infinity
   private appliedBeforeAt = -Infinity
   private appliedIndex: LogIndex = 0
@@ -90,7 +90,7 @@ export class IdleTicks {
   }
 
   /** Entries up to `index` were applied here. */
-  applied(index: LogIndex): void {
+  handleApplied(index: LogIndex): void {
     // A hash entry follows every change, so it does not show that the log is busy.
     if (index !== this.state.hashes.entryAt || index > this.appliedIndex + 1) {
       this.appliedBeforeAt = this.appliedAt
@@ -114,7 +114,7 @@ export class IdleTicks {
   }
 
   /** Called after the state's memory was measured. Appends the tick that was waiting for the measurement, if any. */
-  memoryCounted(): void {
+  handleMemoryCounted(): void {
     if (this.awaitsCount) this.tick()
   }
 
@@ -126,12 +126,12 @@ export class IdleTicks {
     const { context, driver, state } = this
     const { lastTime, nextDelayDue } = state
     const interval = Math.min(Math.max((nextDelayDue - lastTime) / 100, tickInterval.min), tickInterval.max)
-    const at = lastTime + interval
-    if (nextDelayDue === Infinity || at >= this.intervalAt) return
+    const due = lastTime + interval
+    if (nextDelayDue === Infinity || due >= this.intervalAt) return
 
     this.intervalTimer?.cancel()
-    this.intervalAt = at
-    this.intervalTimer = context.timer(context.monotonic() + at - driver.clock.now(), () => {
+    this.intervalAt = due
+    this.intervalTimer = context.timer(context.monotonic() + due - driver.clock.now(), () => {
       this.intervalAt = Infinity
       if (state.lastTime > lastTime) this.armInterval()
       // Only an applied entry sets the timer again, so ticks do not pile up while nothing is committed.

@@ -40,14 +40,14 @@ export class LostWritesCheck {
   }
 
   /** Stores the known acknowledgements on disk. Called every second, and when the server stops. */
-  keep(): void {
+  storeAcknowledged(): void {
     this.storage.storeAcknowledged(this.core.acknowledged)
   }
 
   /** Called after each batch of inputs. A newly found loss is stored at once, so that a restart does not hide it. */
-  settled(): void {
+  storeIfNewlyLost(): void {
     const hasLostWrites = this.core.lostWrite !== undefined
-    if (hasLostWrites && !this.hasLostWrites) this.keep()
+    if (hasLostWrites && !this.hasLostWrites) this.storeAcknowledged()
     this.hasLostWrites = hasLostWrites
   }
 }

@@ -56,7 +56,7 @@ export class SplitBrainWarnings {
   }
 
   /** Logs a warning at bootstrap. A second such warning means that a data directory was lost. */
-  bootstrapped(bootstrap: BootstrapRecord): void {
+  reportBootstrap(bootstrap: BootstrapRecord): void {
     const { logger, bootstrap: option, hasStoredMembers } = this.options
     const id = uniqueIdOf(bootstrap)
     const initialMembers = membersText(bootstrap.members.map((member) => member.id))
@@ -69,7 +69,7 @@ export class SplitBrainWarnings {
   }
 
   /** Called for each committed configuration. Warns if the options could lead to a second cluster beside this one. */
-  configured({ servers }: Configuration): void {
+  checkConfiguration({ servers }: Configuration): void {
     const risk = this.options.hasStoredMembers ? this.riskOfBootstrap(servers) : this.riskOfList(servers)
     if (risk === undefined) this.warnings.delete('COPYCAT_UNSAFE_BOOTSTRAP')
     else this.warn('COPYCAT_UNSAFE_BOOTSTRAP', risk, Infinity)
@@ -128,7 +128,7 @@ export class SplitBrainWarnings {
   }
 
   /** Warns that another cluster lists this server, which stays in its own cluster. */
-  conflictFound({ own, theirs }: ClusterConflict): void {
+  reportConflict({ own, theirs }: ClusterConflict): void {
     const message =
       `there are two clusters: member ${this.options.memberId} belongs to cluster ${own.clusterId}, `
       + `but cluster ${theirs.clusterId} lists it too. Stop the members of the wrong one. `

@@ -12,13 +12,13 @@ export interface MembershipFeature extends Feature {
 }
 
 export function createMembership(
-  { core, driver, state, peers, options, configurations, failed }: FeatureDependencies,
+  { core, driver, state, peers, options, configurations, fail }: FeatureDependencies,
   { disk, upgrades }: Pick<MembershipView, 'disk' | 'upgrades'>,
 ): MembershipFeature {
   const settings = new SettingsChanges(driver, options)
   const changes = new MembershipChanges(driver, { core, state, disk, peers, upgrades }, options)
-  const own = new OwnMembership(core, peers, options, configurations[0].configuration, failed)
-  for (const configuration of configurations) own.configured(configuration)
+  const own = new OwnMembership(core, peers, options, configurations[0].configuration, fail)
+  for (const configuration of configurations) own.handleConfiguration(configuration)
 
   return {
     own,
@@ -35,9 +35,9 @@ export function createMembership(
       settings.stop()
       changes.stop()
     },
-    configurationChanged: (configuration) => own.configured({ index: core.configurationIndex, configuration }),
-    peerConnected: () => own.connected(),
-    settled: () => own.settled(),
+    configurationChanged: (configuration) => own.handleConfiguration({ index: core.configurationIndex, configuration }),
+    peerConnected: () => own.handlePeerConnected(),
+    settled: () => own.handleSettled(),
     everySecond: () => changes.maintainMembers(),
   }
 }

@@ -36,7 +36,7 @@ export class MemberListeners {
   }
 
   /** Reports how a committed configuration differs from the previous one. The first call only sets the starting point. */
-  committed(configuration: Configuration): void {
+  handleCommitted(configuration: Configuration): void {
     if (isChanging(configuration)) return
 
     const before = this.servers
@@ -56,7 +56,7 @@ export class MemberListeners {
   }
 
   /** Called when another server becomes reachable or unreachable. */
-  reached(incarnation: Incarnation, isReached: boolean): void {
+  setReached(incarnation: Incarnation, isReached: boolean): void {
     if (this.available.has(incarnation) === isReached) return
 
     if (isReached) this.available.add(incarnation)
@@ -67,8 +67,8 @@ export class MemberListeners {
   }
 
   /** This server has closed its connections to all others. */
-  disconnected(): void {
-    for (const incarnation of [...this.available]) this.reached(incarnation, false)
+  markAllUnreached(): void {
+    for (const incarnation of [...this.available]) this.setReached(incarnation, false)
   }
 
   private notify(type: MemberChange['type'], { id, host, port }: Server): void {

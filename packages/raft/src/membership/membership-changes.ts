@@ -115,7 +115,7 @@ export class MembershipChanges {
 
     const now = context.monotonic()
     for (const each of [...this.waiting]) {
-      const answer = this.answerTo(each.request)
+      const answer = this.tryAdvance(each.request)
       if (!CopycatError.is(answer) && !answer.isDone && now < each.until) continue
 
       // Advancing the request may have made this leader step down. Then `stop` has answered it already.
@@ -162,7 +162,7 @@ export class MembershipChanges {
       const { host, port } = isKnown ? peers.addressOf(server) : server
       return host === server.host && port === server.port ? server : { ...server, host, port }
     })
-    if (moved.every((server, at) => server === configuration.servers[at])) return
+    if (moved.every((server, index) => server === configuration.servers[index])) return
 
     cover('membership-changes.address-logged')
     this.change(moved)
@@ -179,7 +179,7 @@ export class MembershipChanges {
     })
   }
 
-  private answerTo(request: MembershipRequest): MembershipAnswer | CopycatError {
+  private tryAdvance(request: MembershipRequest): MembershipAnswer | CopycatError {
     try {
       return this.advance(request)
     } catch (error) {
@@ -192,7 +192,7 @@ export class MembershipChanges {
   private advance(request: MembershipRequest): MembershipAnswer {
     const { configuration } = this.view.core
     const servers = finishedServers(configuration)
-    const goal = this.goalOf(servers, request)
+    const goal = this.planGoal(servers, request)
     if (typeof goal === 'string') return { isDone: false, reason: goal }
 
     if (!areSame(goal, servers)) {
@@ -207,7 +207,7 @@ export class MembershipChanges {
   }
 
   /** @returns the servers that the request asks for, or why it has to wait. */
-  private goalOf(servers: readonly Server[], request: MembershipRequest): readonly Server[] | string {
+  private planGoal(servers: readonly Server[], request: MembershipRequest): readonly Server[] | string {
     if (request.type === 'join') return this.withJoiningMember(servers, request)
     if (request.role !== 'removed') return withRole(servers, request)
 

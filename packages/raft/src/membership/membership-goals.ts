@@ -94,7 +94,7 @@ export function isCandidate({ role, targetRole }: Server): boolean {
  */
 export function withPromotionDeferred({ servers }: Configuration): readonly Server[] {
   return servers
-    .filter((server) => !isCandidate(server) || servers.every(({ id }, at) => id !== server.id || servers[at] === server))
+    .filter((server) => !isCandidate(server) || servers.every(({ id }, index) => id !== server.id || servers[index] === server))
     .map((server) => {
       const { targetRole: _, ...present } = server
       return isCandidate(server) ? { ...present, isPromotionDeferred: true } : present

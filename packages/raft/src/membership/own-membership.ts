@@ -34,7 +34,7 @@ export class OwnMembership {
   private readonly peers: Peers
   private readonly own: Member
   private readonly options: OwnMembershipOptions
-  private readonly refused: (error: CopycatError) => void
+  private readonly onRefused: (error: CopycatError) => void
   private readonly isInitialMember: boolean
   private timer: Timer | undefined
   /** For how many election timeouts in a row this server has not heard a leader. */
@@ -49,19 +49,19 @@ export class OwnMembership {
   /** Whether this server has been removed from its cluster. */
   isRemoved = false
 
-  /** @param refused called when this server is no member any more, and must stop. */
+  /** @param onRefused called when this server is no member any more, and must stop. */
   constructor(
     core: RaftCore,
     peers: Peers,
     options: OwnMembershipOptions,
     bootstrap: Configuration,
-    refused: (error: CopycatError) => void,
+    onRefused: (error: CopycatError) => void,
   ) {
     this.core = core
     this.peers = peers
     this.own = peers.own
     this.options = options
-    this.refused = refused
+    this.onRefused = onRefused
     this.isInitialMember = this.listedBy(bootstrap) !== undefined
   }
 
@@ -93,22 +93,22 @@ export class OwnMembership {
   }
 
   /** Called when a connection to another member opens. If this server is not a member yet, it can now ask to join. */
-  connected(): void {
+  handlePeerConnected(): void {
     if (this.listed === undefined) this.check()
   }
 
   /** Called after each batch of inputs. */
-  settled(): void {
+  handleSettled(): void {
     this.hasTakenPart ||= this.core.leader !== undefined
   }
 
   /** Asks the leader now whether this server is a member. */
   check(): void {
-    this.ask(this.peers.connected)
+    this.ask(this.peers.onConnected)
   }
 
   /** Called for each configuration entry, in log order. Remembers the newest entry that lists this server. */
-  configured({ index, configuration }: LoggedConfiguration): void {
+  handleConfiguration({ index, configuration }: LoggedConfiguration): void {
     const { core } = this
     if (this.listedBy(configuration) === undefined) return
 
@@ -189,7 +189,7 @@ export class OwnMembership {
 
     const asked = servers[options.context.random('standing').integer(servers.length)]!
     this.peers
-      .requestOf(asked, ServerMessageType.membership, [request])
+      .requestFrom(asked, ServerMessageType.membership, [request])
       .then((bytes) => {
         const answer = decodeMembershipAnswer(decodeResponse(bytes))
         this.reason = answer.isDone ? '' : answer.reason
@@ -200,7 +200,7 @@ export class OwnMembership {
 
         cover('own-membership.removed')
         this.isRemoved = true
-        this.refused(error)
+        this.onRefused(error)
       })
       .finally(() => {
         this.isAsking = false

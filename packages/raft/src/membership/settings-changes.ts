@@ -41,10 +41,10 @@ export class SettingsChanges {
   }
 
   /** Entries up to `index` were applied here. */
-  applied(index: LogIndex): void {
-    for (const [at, settle] of this.waiting) {
-      if (at > index) break
-      this.waiting.delete(at)
+  handleApplied(index: LogIndex): void {
+    for (const [entryIndex, settle] of this.waiting) {
+      if (entryIndex > index) break
+      this.waiting.delete(entryIndex)
       settle()
     }
   }

@@ -20,7 +20,7 @@ export interface BootstrapPorts {
   store(bootstrap: BootstrapRecord, done: () => void): void
   /** Starts the Raft node, and announces the bootstrap record to other servers. Called once. */
   complete(bootstrap: BootstrapRecord): void
-  refused(error: CopycatError): void
+  onRefused(error: CopycatError): void
 }
 
 /** Completes the bootstrap. A single member first listens for an existing cluster; a restore first stores its start index. */
@@ -47,12 +47,12 @@ export class BootstrapSteps {
       `must be 'single' to start a new cluster with member ${memberId} only, at an address that other machines can reach. `
       + 'If this member already belongs to a cluster, add the other members to the members option instead'
 
-    this.after(discoveryMillis, () => {
+    this.runAfter(discoveryMillis, () => {
       const { refusal } = formerPeers
-      if (refusal !== undefined) return this.ports.refused(refusal)
+      if (refusal !== undefined) return this.ports.onRefused(refusal)
 
       if (option === 'single' || option === 'local' || restore !== undefined) this.begin(bootstrap)
-      else this.ports.refused(new ConfigurationError('bootstrap', option, rule))
+      else this.ports.onRefused(new ConfigurationError('bootstrap', option, rule))
     })
   }
 
@@ -61,7 +61,7 @@ export class BootstrapSteps {
     if (this.isComplete || this.isStoring || this.timer !== undefined) return
     if (bootstrap.restoredAtIndex === undefined) return this.complete(bootstrap)
 
-    this.after(restoreTime, () => {
+    this.runAfter(restoreTime, () => {
       // Persist the restored cluster's start index before announcing it: after a crash, this server would compute another.
       this.isStoring = true
       this.ports.store(bootstrap, () => this.complete(bootstrap))
@@ -89,7 +89,7 @@ export class BootstrapSteps {
     this.ports.complete(bootstrap)
   }
 
-  private after(millis: number, step: () => void): void {
+  private runAfter(millis: number, step: () => void): void {
     const { context } = this.options
     this.timer = context.timer(context.monotonic() + millis, () => {
       this.timer = undefined

@@ -7,11 +7,11 @@ export class ConnectionCounts {
   private readonly counts = new Map<Incarnation, number>()
   /** Inbound connections, each with the server that opened it. */
   private readonly accepted = new Map<Connection, Incarnation>()
-  private readonly ended: (server: Incarnation) => void
+  private readonly onLastClosed: (server: Incarnation) => void
 
-  /** @param ended called when the last connection with a server has closed. */
-  constructor(ended: (server: Incarnation) => void) {
-    this.ended = ended
+  /** @param onLastClosed called when the last connection with a server has closed. */
+  constructor(onLastClosed: (server: Incarnation) => void) {
+    this.onLastClosed = onLastClosed
   }
 
   /** The server that opened this inbound connection. Undefined if no server has sent a hello on it, as for a client. */
@@ -32,23 +32,23 @@ export class ConnectionCounts {
   }
 
   /** Called when `server` has completed the handshake on an inbound connection. */
-  inboundOpened(connection: Connection, server: Incarnation): void {
-    if (!this.accepted.has(connection)) this.opened(server)
+  addInbound(connection: Connection, server: Incarnation): void {
+    if (!this.accepted.has(connection)) this.countOpened(server)
     this.accepted.set(connection, server)
   }
 
   /** Called when an inbound connection has closed. */
-  inboundClosed(connection: Connection): void {
+  removeInbound(connection: Connection): void {
     const server = this.accepted.get(connection)
     this.accepted.delete(connection)
-    if (server !== undefined) this.closed(server)
+    if (server !== undefined) this.countClosed(server)
   }
 
-  opened(server: Incarnation): void {
+  countOpened(server: Incarnation): void {
     this.counts.set(server, (this.counts.get(server) ?? 0) + 1)
   }
 
-  closed(server: Incarnation): void {
+  countClosed(server: Incarnation): void {
     const left = this.counts.get(server)! - 1
     if (left > 0) {
       cover('connection-counts.another-connection-is-left')
@@ -57,6 +57,6 @@ export class ConnectionCounts {
     }
 
     this.counts.delete(server)
-    this.ended(server)
+    this.onLastClosed(server)
   }
 }

@@ -8,11 +8,11 @@ import type { Peers } from './peers.ts'
  */
 export function createPeers(peers: Peers, core: RaftCore): Feature {
   return {
-    roleChanged: ({ leader }) => peers.leaderChanged(leader),
+    roleChanged: ({ leader }) => peers.handleLeaderChange(leader),
     configurationChanged(configuration) {
       // A committed entry may have been compacted, so the term of the last committed one stands in for its own.
       const index = core.configurationIndex
-      peers.configured(configuration, { index, term: core.term(Math.max(index, core.commitIndex)) })
+      peers.setConfiguration(configuration, { index, term: core.term(Math.max(index, core.commitIndex)) })
     },
     problems: () => peers.otherClusters,
   }

@@ -68,7 +68,7 @@ export class FormerPeers {
 
   private get evidence(): string | undefined {
     const { context, memberId } = this.options
-    const hosts = [...this.dialedAt].filter(([, at]) => context.monotonic() < at + dialTtl).map(([host]) => host)
+    const hosts = [...this.dialedAt].filter(([, time]) => context.monotonic() < time + dialTtl).map(([host]) => host)
     if (hosts.length === 0) return undefined
 
     return `${hosts.sort().join(' and ')} tried to reach member ${memberId} here with another secret`

@@ -49,7 +49,7 @@ export class Forwarding {
       const forwarded: Forwarded = { to, reject }
       this.inFlight.add(forwarded)
       this.quota.add(1, length)
-      const isOver = (): void => {
+      const release = (): void => {
         this.inFlight.delete(forwarded)
         this.quota.release(1, length)
       }
@@ -57,18 +57,18 @@ export class Forwarding {
       this.peers.request(to, type, parts).then(
         (response) => {
           resolve(response)
-          isOver()
+          release()
         },
         (error: Error) => {
           reject(error)
-          isOver()
+          release()
         },
       )
     })
   }
 
   /** Fails the requests that went to an earlier leader, which may never answer. Their clients send them again. */
-  leaderIs(leader: MemberId): void {
+  handleLeaderChange(leader: MemberId): void {
     for (const { to, reject } of this.inFlight) {
       if (to === leader) continue
       cover('forwarding.given-up')

@@ -16,7 +16,7 @@ const indexesPerSecond = 2 ** 20
  * The bootstrap record for these initial members. Each of them computes the same one.
  * @param backup the id of the backup that the cluster is restored from, or empty.
  */
-export function bootstrapOf(members: readonly InitialMember[], backup: string = ''): BootstrapRecord {
+export function createBootstrap(members: readonly InitialMember[], backup: string = ''): BootstrapRecord {
   const ascending = [...members].sort((a, b) => a.id - b.id)
   // With `bootstrap: 'majority'`, initial members may each have reached a different majority, but must compute the same cluster
   // id. So incarnations go into the id only if all are known.
@@ -104,8 +104,8 @@ function isOneCluster(own: BootstrapRecord, theirs: BootstrapRecord): boolean {
   return (
     areNamed
     && own.members.length === theirs.members.length
-    && own.members.every(({ id, incarnation }, at) => {
-      const other = theirs.members[at]!
+    && own.members.every(({ id, incarnation }, index) => {
+      const other = theirs.members[index]!
       return id === other.id && (incarnation === other.incarnation || incarnation === '' || other.incarnation === '')
     })
   )
@@ -175,7 +175,7 @@ export class Bootstrapper {
     if (this.heard.size < this.needed) return undefined
 
     const members = this.members.map(({ id }) => ({ id, incarnation: this.heard.get(id) ?? '' }))
-    const bootstrap = { ...bootstrapOf(members, this.backup), bootstrappedAt: Math.max(this.latestWall, this.wall) }
+    const bootstrap = { ...createBootstrap(members, this.backup), bootstrappedAt: Math.max(this.latestWall, this.wall) }
     if (this.backup === '') return bootstrap
 
     // In a restore, each initial member would compute a different start index. So only the member with the lowest id creates the
@@ -188,7 +188,7 @@ export class Bootstrapper {
    * Records a hello that has passed the checks.
    * @returns the bootstrap record, if it is complete now.
    */
-  heardOf(hello: Hello): BootstrapRecord | undefined {
+  recordHello(hello: Hello): BootstrapRecord | undefined {
     this.heard.set(hello.memberId, hello.incarnation)
     this.latestWall = Math.max(this.latestWall, hello.wall)
 

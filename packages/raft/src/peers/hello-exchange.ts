@@ -31,7 +31,7 @@ export class HelloExchange {
     this.bootstrapper = bootstrapper
     this.identity = bootstrapper.identity
     this.own = own
-    if (this.identity.bootstrap !== undefined) this.bootstrapped(this.identity.bootstrap)
+    if (this.identity.bootstrap !== undefined) this.setBootstrap(this.identity.bootstrap)
     this.capabilities = capabilities
   }
 
@@ -53,13 +53,13 @@ export class HelloExchange {
   }
 
   /** Called when the cluster is bootstrapped, and when further incarnations are added to its record. */
-  bootstrapped(bootstrap: BootstrapRecord): void {
+  setBootstrap(bootstrap: BootstrapRecord): void {
     this.identity = { ...this.identity, bootstrap }
     this.clusterId = uniqueIdOf(bootstrap)
   }
 
   /** Called when the current configuration changes. */
-  configured({ servers }: Configuration, position: LogPosition): void {
+  setConfiguration({ servers }: Configuration, position: LogPosition): void {
     this.servers = servers
     this.configuredAt = position
   }
@@ -125,7 +125,7 @@ export class HelloExchange {
     this.hellos.set(hello.memberId, hello)
     this.stops.delete(hello.memberId)
 
-    return this.isBootstrapped ? undefined : this.bootstrapper.heardOf(hello)
+    return this.isBootstrapped ? undefined : this.bootstrapper.recordHello(hello)
   }
 
   /** The incarnation in the member's latest hello. */
@@ -165,7 +165,7 @@ export class HelloExchange {
   }
 
   /** Records why a member has stopped. The reason is kept until that member's next hello. */
-  stopped(server: Incarnation, notice: StopNotification): void {
+  recordStop(server: Incarnation, notice: StopNotification): void {
     for (const { memberId, incarnation } of this.hellos.values()) {
       if (incarnation === server) this.stops.set(memberId, notice)
     }

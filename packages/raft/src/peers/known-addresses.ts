@@ -25,7 +25,7 @@ export class KnownAddresses {
   }
 
   /** Called when dialing `address` has succeeded. It is tried first from now on. */
-  worked(address: Address): void {
+  recordSuccess(address: Address): void {
     this.failures.clear()
     this.keep([address, ...this.addresses.filter((known) => known !== address)])
   }
@@ -34,7 +34,7 @@ export class KnownAddresses {
    * Called when dialing `address` has failed.
    * @returns true if another address can be tried at once, false if all have failed.
    */
-  failed(address: Address): boolean {
+  recordFailure(address: Address): boolean {
     this.failures.add(address)
 
     const hasAnother = this.addresses.some((known) => !this.failures.has(known))

@@ -30,11 +30,11 @@ export interface PeerLinkPorts {
    * Checks the member's hello.
    * @throws when another server answers.
    */
-  helloReceived(bytes: Uint8Array): void
-  opened(): void
-  closed(): void
+  onHello(bytes: Uint8Array): void
+  onOpen(): void
+  onClose(): void
   /** Called when an attempt to connect to the member has failed. */
-  failed(error: unknown): void
+  onDialFailed(error: unknown): void
 }
 
 /** What a link needs of its server's options. */
@@ -123,11 +123,11 @@ export class PeerLink {
 
     try {
       const response = await this.sendHello(connection)
-      this.ports.helloReceived(decodeResponse(response))
+      this.ports.onHello(decodeResponse(response))
       return true
     } catch {
       connection.close()
-      this.lost(connection)
+      this.handleLoss(connection)
       return false
     }
   }
@@ -182,7 +182,7 @@ export class PeerLink {
     this.dialing = false
     this.hasDialed = true
     this.failures = 0
-    this.addresses.worked(address)
+    this.addresses.recordSuccess(address)
 
     if (this.stopped) {
       connection.close()
@@ -194,8 +194,8 @@ export class PeerLink {
     }
 
     this.connection = connection
-    connection.onClose(() => this.lost(connection))
-    this.ports.opened()
+    connection.onClose(() => this.handleLoss(connection))
+    this.ports.onOpen()
     if (this.needsNewHello) this.resendHello()
   }
 
@@ -211,8 +211,8 @@ export class PeerLink {
       return
     }
 
-    const hasAnother = this.addresses.failed(address)
-    this.ports.failed(error)
+    const hasAnother = this.addresses.recordFailure(address)
+    this.ports.onDialFailed(error)
     if (hasAnother) this.dial()
     else this.retryLater()
   }
@@ -240,7 +240,7 @@ export class PeerLink {
       }
 
       const response = await this.sendHello(connection)
-      this.ports.helloReceived(decodeResponse(response))
+      this.ports.onHello(decodeResponse(response))
       return connection
     } catch (error) {
       connection.close()
@@ -254,14 +254,14 @@ export class PeerLink {
     return connection.request(ServerMessageType.hello, [this.ports.hello()], { timeout: this.options.connectTimeout })
   }
 
-  private lost(connection: Connection): void {
+  private handleLoss(connection: Connection): void {
     if (this.connection !== connection) return
     this.connection = undefined
     if (this.stopped) return
 
     cover('peer-link.lost')
     this.options.logger.debug(`the connection to member ${this.member} closed`)
-    this.ports.closed()
+    this.ports.onClose()
     this.retryLater()
   }
 

@@ -25,26 +25,26 @@ const maxRejections = 32
 /** What a server learns from its {@link Peers}. */
 export interface PeerEvents {
   /** Called once when the cluster is bootstrapped, before any other event. Not called after a restart. */
-  bootstrapped(bootstrap: BootstrapRecord): void
-  /** Writes the bootstrap record to disk ahead of {@link bootstrapped}, and calls `done` unless the server fails or stops. */
+  onBootstrapped(bootstrap: BootstrapRecord): void
+  /** Writes the bootstrap record to disk ahead of {@link onBootstrapped}, and calls `done` unless the server fails or stops. */
   store(bootstrap: BootstrapRecord, done: () => void): void
   /** Called when the handshake with a member of another cluster was refused. */
-  metOtherCluster(hello: Hello): void
+  onOtherCluster(hello: Hello): void
   /** Called when a peer's hello shows that this server's directory is from before the cluster had other voters. */
-  foundOldCopy(): void
+  onOldCopy(): void
   /**
    * Called for initial members that were missing at bootstrap.
    * @returns the record with them added, once it is durable.
    */
-  met(members: readonly InitialMember[]): Promise<BootstrapRecord>
+  storeInitialMembers(members: readonly InitialMember[]): Promise<BootstrapRecord>
   /** Called when a stream to the server has been opened, for the first time or again. */
-  connected(server: Incarnation): void
+  onConnected(server: Incarnation): void
   /** The last connection with the server has closed, and this server did not close it. */
-  disconnected(server: Incarnation): void
+  onDisconnected(server: Incarnation): void
   /** Called when this server cannot be part of the cluster, for example because handshakes with most members are refused. */
-  refused(error: CopycatError): void
+  onRefused(error: CopycatError): void
   /** Called repeatedly while a majority of the voters reject this server's secret. Their answers are not authenticated. */
-  secretRejected(error: CopycatError): void
+  onSecretRejected(error: CopycatError): void
 }
 
 /**
@@ -88,10 +88,10 @@ export class Peers {
     this.bootstrapSteps = new BootstrapSteps(options, {
       store: (bootstrap, done) => events.store(bootstrap, done),
       complete: (bootstrap) => this.complete(bootstrap),
-      refused: (error) => events.refused(error),
+      onRefused: (error) => events.onRefused(error),
     })
     this.connections = new ConnectionCounts((server) => {
-      if (this.isRunning) events.disconnected(server)
+      if (this.isRunning) events.onDisconnected(server)
     })
   }
 
@@ -185,8 +185,8 @@ export class Peers {
   }
 
   /** Called when the current configuration changes. */
-  configured(configuration: Configuration, position: LogPosition): void {
-    this.hellos.configured(configuration, position)
+  setConfiguration(configuration: Configuration, position: LogPosition): void {
+    this.hellos.setConfiguration(configuration, position)
 
     // While a wiped member rejoins, its id is listed twice. Skip the old incarnation.
     const servers = configuration.servers.filter(
@@ -245,7 +245,7 @@ export class Peers {
   }
 
   /** Every server to which this one has an open outbound connection. */
-  get connected(): readonly Incarnation[] {
+  get onConnected(): readonly Incarnation[] {
     return [...this.linkTo].filter(([, link]) => link.isOpen).map(([incarnation]) => incarnation)
   }
 
@@ -273,14 +273,14 @@ export class Peers {
   }
 
   /** As {@link request}, to a server that need not be a member. */
-  requestOf(server: Incarnation, type: number, parts: Parts): Promise<Uint8Array> {
+  requestFrom(server: Incarnation, type: number, parts: Parts): Promise<Uint8Array> {
     return this.linkTo.get(server)!.request(type, parts)
   }
 
   /** The server has learned of another leader; undefined: no leader is known. */
-  leaderChanged(leader: MemberId | undefined): void {
+  handleLeaderChange(leader: MemberId | undefined): void {
     this.currentLeader = leader
-    if (leader !== undefined) this.forwarding.leaderIs(leader)
+    if (leader !== undefined) this.forwarding.handleLeaderChange(leader)
   }
 
   /** @throws (rejects) {NotLeaderError} when no other member is known to lead, or there is no connection to it. */
@@ -314,7 +314,7 @@ export class Peers {
   }
 
   /** Called when a machine has asked for this member, and the transport has rejected its secret. */
-  dialedWithWrongSecret(host: string): void {
+  handleWrongSecret(host: string): void {
     const { bootstrap, incarnation } = this.hellos.identity
     if (bootstrap === undefined) {
       if (this.options.members.length === 1) this.formerPeers.record(host)
@@ -348,8 +348,8 @@ export class Peers {
   }
 
   /** Called when an inbound connection has closed. */
-  inboundClosed(connection: Connection): void {
-    this.connections.inboundClosed(connection)
+  handleInboundClosed(connection: Connection): void {
+    this.connections.removeInbound(connection)
   }
 
   /** Opens a stream to every wanted member, and stops dialing those that are no longer wanted. */
@@ -404,10 +404,10 @@ export class Peers {
     const configured = this.options.members.find((member) => member.id === id) ?? { host, port }
     const link = new PeerLink(id, { host: configured.host, port: configured.port }, this.options, {
       hello: () => this.hellos.hello(id),
-      helloReceived: (bytes) => {
+      onHello: (bytes) => {
         const hello = decodeHello(bytes)
         this.check(hello, id)
-        if (!this.isStored(hello))
+        if (!this.ensureStored(hello))
           throw new ClosedError(
             `member ${id} connected for the first time, and will be admitted once its incarnation is stored`,
             {
@@ -420,20 +420,20 @@ export class Peers {
         incarnation = hello.incarnation
         this.linkTo.set(incarnation, link)
       },
-      opened: () => {
+      onOpen: () => {
         this.failures.delete(id)
         this.refusals.delete(id)
         this.foreign.delete(id)
         this.withOtherSecret.delete(id)
 
-        this.connections.opened(incarnation)
-        this.events.connected(incarnation)
+        this.connections.countOpened(incarnation)
+        this.events.onConnected(incarnation)
       },
-      closed: () => {
+      onClose: () => {
         this.lostAt.set(id, this.options.context.monotonic())
-        this.connections.closed(incarnation)
+        this.connections.countClosed(incarnation)
       },
-      failed: (error) => this.failed(id, error),
+      onDialFailed: (error) => this.handleDialFailure(id, error),
     })
 
     link.learn({ host, port })
@@ -452,7 +452,7 @@ export class Peers {
     for (const [incarnation, other] of this.linkTo) {
       if (other !== link) continue
       this.linkTo.delete(incarnation)
-      if (isOpen) this.connections.closed(incarnation)
+      if (isOpen) this.connections.countClosed(incarnation)
     }
   }
 
@@ -463,14 +463,14 @@ export class Peers {
       // Before the bootstrap, a hello that was meant for this server and fails the check counts as a refusal. Afterwards this
       // server counts only the answers of the members that it dials itself.
       if (hello.to === this.hellos.own.id && !this.hellos.isBootstrapped && CopycatError.is(error))
-        this.refused(hello.memberId, error)
-      if (this.hellos.isBootstrapped && CopycatError.is(error, 'COPYCAT_IDENTITY')) this.events.metOtherCluster(hello)
+        this.countRefusal(hello.memberId, error)
+      if (this.hellos.isBootstrapped && CopycatError.is(error, 'COPYCAT_IDENTITY')) this.events.onOtherCluster(hello)
       throw error
     }
 
     // A sole voter elects itself without asking anybody. As a second leader, it must not get a connection to the real members.
     if (!this.hellos.showsOldCopy(hello)) return
-    this.events.foundOldCopy()
+    this.events.onOldCopy()
     throw oldCopyError(this.own.id)
   }
 
@@ -521,10 +521,10 @@ export class Peers {
 
   private admit(connection: Connection, hello: Hello, respond: Respond): void {
     // In the last two cases, the sender is admitted when it dials again.
-    if (!connection.isOpen || !this.isStored(hello) || this.mayBeClone(hello)) return connection.close()
+    if (!connection.isOpen || !this.ensureStored(hello) || this.mayBeClone(hello)) return connection.close()
 
     respond(encodeOk(this.hellos.hello(hello.memberId)))
-    this.connections.inboundOpened(connection, hello.incarnation)
+    this.connections.addInbound(connection, hello.incarnation)
     this.take(hello, connection)
     this.links.get(hello.memberId)?.dialNow()
   }
@@ -543,14 +543,14 @@ export class Peers {
    * is stored at its first hello, and admitted at the next. Otherwise it could return with a wiped directory after a restart of
    * this server, and vote a second time.
    */
-  private isStored(hello: Hello): boolean {
+  private ensureStored(hello: Hello): boolean {
     const unmetMembers = this.hellos.unknownInitialMembers(hello)
     if (unmetMembers.length === 0) return true
     if (!this.isRunning) return false
 
-    this.events.met(unmetMembers).then(
+    this.events.storeInitialMembers(unmetMembers).then(
       (stored) => {
-        this.hellos.bootstrapped(stored)
+        this.hellos.setBootstrap(stored)
         if (this.isRunning) this.links.get(hello.memberId)?.dialNow()
       },
       (error: unknown) => this.options.logger.warn(`member ${hello.memberId} cannot be admitted yet`, error),
@@ -578,8 +578,8 @@ export class Peers {
   }
 
   private complete(bootstrap: BootstrapRecord): void {
-    this.hellos.bootstrapped(bootstrap)
-    this.events.bootstrapped(bootstrap)
+    this.hellos.setBootstrap(bootstrap)
+    this.events.onBootstrapped(bootstrap)
 
     // If all members are connected, each bootstraps by itself. Otherwise, and in a restore, some need this server's record.
     if (bootstrap.restoredAtIndex !== undefined || bootstrap.members.some(({ incarnation }) => incarnation === '')) {
@@ -587,15 +587,15 @@ export class Peers {
     }
   }
 
-  private failed(id: MemberId, error: unknown): void {
+  private handleDialFailure(id: MemberId, error: unknown): void {
     this.failures.set(id, error instanceof Error ? error.message : String(error))
     this.noteOtherCluster(id, error)
     if (CopycatError.is(error, 'COPYCAT_TRANSPORT_AUTHENTICATION')) this.noteOtherSecret(id)
     else this.withOtherSecret.delete(id)
 
-    if (CopycatError.is(error, 'COPYCAT_IDENTITY') || CopycatError.is(error, 'COPYCAT_FORBIDDEN')) this.refused(id, error)
+    if (CopycatError.is(error, 'COPYCAT_IDENTITY') || CopycatError.is(error, 'COPYCAT_FORBIDDEN')) this.countRefusal(id, error)
     // The options of the transport are wrong, so no retry and no other member can help.
-    if (CopycatError.is(error, 'COPYCAT_CONFIGURATION')) this.events.refused(error)
+    if (CopycatError.is(error, 'COPYCAT_CONFIGURATION')) this.events.onRefused(error)
 
     if (!this.isWanted(id)) this.unlink(id)
   }
@@ -612,7 +612,7 @@ export class Peers {
 
     const { voters } = this
     const rejecting = voters.filter((voter) => this.rejectsSecret(voter.id))
-    if (2 * rejecting.length > voters.length) this.events.secretRejected(wrongSecretError(rejecting))
+    if (2 * rejecting.length > voters.length) this.events.onSecretRejected(wrongSecretError(rejecting))
   }
 
   private noteOtherCluster(id: MemberId, error: unknown): void {
@@ -627,7 +627,7 @@ export class Peers {
     this.foreign.set(id, alarm)
   }
 
-  private refused(id: MemberId, error: CopycatError): void {
+  private countRefusal(id: MemberId, error: CopycatError): void {
     // Not fatal: `members` options differ for a while as a cluster grows, and the others may still bootstrap a cluster that this
     // server can join.
     if (error.code === 'COPYCAT_BOOTSTRAP_MISMATCH') return
@@ -641,7 +641,7 @@ export class Peers {
     this.refusals.set(id, error)
     // A single member that refuses this server may itself be misconfigured. If a majority refuses, this server is at fault.
     if (2 * this.refusals.size > this.listed.length) {
-      this.events.refused(new IdentityError(`this server was rejected by its cluster: ${error.message}`, { cause: error }))
+      this.events.onRefused(new IdentityError(`this server was rejected by its cluster: ${error.message}`, { cause: error }))
     }
   }
 

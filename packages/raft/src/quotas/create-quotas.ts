@@ -24,18 +24,21 @@ export interface QuotaPorts {
   /** Transfers leadership to a member with more disk space. */
   readonly transferTo: (member: MemberId) => Promise<unknown>
   /** Called after the state's memory was measured, when waiting commands and ticks may proceed. */
-  readonly counted: () => void
+  readonly onCounted: () => void
 }
 
-export function createQuotas(dependencies: FeatureDependencies, { snapshotter, transferTo, counted }: QuotaPorts): QuotasFeature {
+export function createQuotas(
+  dependencies: FeatureDependencies,
+  { snapshotter, transferTo, onCounted }: QuotaPorts,
+): QuotasFeature {
   const { core, driver, log, state, storage, peers, options } = dependencies
 
   const memory: MemoryQuota = new MemoryQuota(state, snapshotter, options, {
     smallest: () => peers.hellos.smallestMemory,
     isLeader: () => alarms.isDeciding,
-    counted() {
+    onCounted() {
       alarms.update()
-      counted()
+      onCounted()
     },
   })
 
@@ -53,7 +56,7 @@ export function createQuotas(dependencies: FeatureDependencies, { snapshotter, t
       growthCheck: (onlyReads) => alarms.growthCheck(onlyReads),
       allowsMore: (loggedBytes) => memory.allowsMore(loggedBytes),
     },
-    notifications: { [ServerMessageType.diskPressure]: (from, bytes) => reports.heard(from, bytes) },
+    notifications: { [ServerMessageType.diskPressure]: (from, bytes) => reports.receive(from, bytes) },
     start: () => disk.start(),
     stop() {
       disk.stop()
@@ -61,11 +64,11 @@ export function createQuotas(dependencies: FeatureDependencies, { snapshotter, t
     },
     leadershipStarted: () => alarms.start(),
     leadershipEnded: () => alarms.stop(),
-    roleChanged: () => reports.listenersChanged(),
+    roleChanged: () => reports.reportNow(),
     configurationChanged: () => memory.check(),
     peerConnected() {
       memory.check()
-      reports.listenersChanged()
+      reports.reportNow()
     },
     everySecond() {
       memory.check()

@@ -41,7 +41,7 @@ export class DiskSpaceReports {
   private readonly peers: Peers
   private readonly context: Pick<Context, 'monotonic'>
   /** The latest shortage that each member has reported: a follower for its own disk, a leader for those of a majority. */
-  private readonly reports = new Map<Incarnation, DiskReport & { readonly at: number }>()
+  private readonly reports = new Map<Incarnation, DiskReport & { readonly receivedAt: number }>()
   private reported: DiskPressure = 'none'
   private reportedAt = -Infinity
   private reportedSpare = ampleBytes
@@ -71,15 +71,15 @@ export class DiskSpaceReports {
    * Reports at once when there is a new leader or connection. A leader that does not know of a full disk accepts growth. Within
    * a second the state could become too large for a snapshot to fit, and then nothing could free the log.
    */
-  listenersChanged(): void {
+  reportNow(): void {
     this.report(this.toReport(this.storage.disk))
   }
 
   /** Records another member's report: about its own disk or, if it leads, about the disks of a majority. */
-  heard(from: Incarnation, bytes: Uint8Array): void {
+  receive(from: Incarnation, bytes: Uint8Array): void {
     const report = decodeDiskReport(bytes)
     if (report === undefined || (report.pressure === 'none' && spareOf(report) === ampleBytes)) this.reports.delete(from)
-    else this.reports.set(from, { ...report, at: this.context.monotonic() })
+    else this.reports.set(from, { ...report, receivedAt: this.context.monotonic() })
 
     if (this.core.role === 'leader') this.check()
   }
@@ -115,7 +115,7 @@ export class DiskSpaceReports {
     if (core.role === 'leader') return this.ofMajority
 
     const leader = core.configuration.servers.find(({ id }) => id === core.leader)
-    return leader === undefined ? 'none' : (this.reportOf(leader.incarnation)?.pressure ?? 'none')
+    return leader === undefined ? 'none' : (this.findFreshReport(leader.incarnation)?.pressure ?? 'none')
   }
 
   /** The members' disks that are low on space. A follower knows only its own; a leader also knows those of its followers. */
@@ -138,7 +138,7 @@ export class DiskSpaceReports {
    * take space twice: in the log, and in the next snapshot. Returns undefined if the follower has ample space.
    */
   private diskOf(follower: Incarnation): Disk | undefined {
-    const report = this.reportOf(follower)
+    const report = this.findFreshReport(follower)
     if (report?.pressure !== 'none' || report.lastIndex >= this.log.lastIndex) return report
 
     const { freeBytes } = report
@@ -147,9 +147,9 @@ export class DiskSpaceReports {
     return { pressure: freeBytes >= neededBytes ? 'none' : 'low-space', freeBytes, neededBytes }
   }
 
-  private reportOf(incarnation: Incarnation): DiskReport | undefined {
+  private findFreshReport(incarnation: Incarnation): DiskReport | undefined {
     const report = this.reports.get(incarnation)
-    if (report === undefined || this.context.monotonic() - report.at <= reportValidity) return report
+    if (report === undefined || this.context.monotonic() - report.receivedAt <= reportValidity) return report
 
     this.reports.delete(incarnation)
     return undefined

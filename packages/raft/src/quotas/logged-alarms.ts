@@ -61,7 +61,7 @@ export class LoggedAlarms {
   stop(): void {
     this.decided = undefined
     this.isEntryLost = false
-    this.memory.sizes.leadershipEnded()
+    this.memory.sizes.handleLeadershipEnd()
   }
 
   /** On the leader, decides the alarms anew, and logs them if they have changed. */

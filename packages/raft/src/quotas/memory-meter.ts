@@ -32,7 +32,7 @@ export class MemoryMeter {
   private readonly state: ReplicatedState
   private readonly snapshotter: Snapshotter
   private readonly options: MemoryMeterOptions
-  private readonly counted: () => void
+  private readonly onCounted: () => void
   private running: RunningCount | undefined
   private stateBytes = 0
   /** While a snapshot is being written: the peak size of the state, and the size of the data deleted meanwhile, in bytes. */
@@ -41,12 +41,12 @@ export class MemoryMeter {
   private cooldownUntil = -Infinity
   private hasWarned = false
 
-  /** @param counted called after each memory measurement. */
-  constructor(state: ReplicatedState, snapshotter: Snapshotter, options: MemoryMeterOptions, counted: () => void) {
+  /** @param onCounted called after each memory measurement. */
+  constructor(state: ReplicatedState, snapshotter: Snapshotter, options: MemoryMeterOptions, onCounted: () => void) {
     this.state = state
     this.snapshotter = snapshotter
     this.options = options
-    this.counted = counted
+    this.onCounted = onCounted
   }
 
   /**
@@ -151,7 +151,7 @@ export class MemoryMeter {
     this.cooldownUntil = this.options.context.monotonic() + cooldownFactor * millis
     this.running = undefined
 
-    this.snapshotter.counted(bytes)
-    this.counted()
+    this.snapshotter.handleMemoryCounted(bytes)
+    this.onCounted()
   }
 }

@@ -18,7 +18,7 @@ export interface MemoryQuotaPorts {
   /** Whether this member leads, and has applied the entries of earlier leaders. */
   isLeader(): boolean
   /** Called after the state's memory was measured. The alarms may change now, and waiting commands may be admitted. */
-  counted(): void
+  onCounted(): void
 }
 
 /**
@@ -45,7 +45,7 @@ export class MemoryQuota implements MemoryUsage {
       // all resources, although the state itself fits.
       this.meter.keepBelow(thresholds.full * this.quotaBytes)
       this.sizeCount!.finish(this.usedBytes)
-      ports.counted()
+      ports.onCounted()
       this.countIf(false)
     })
   }
@@ -81,7 +81,7 @@ export class MemoryQuota implements MemoryUsage {
   allowsMore(loggedBytes: number): boolean {
     if (this.meter.uncountedBytes + loggedBytes <= this.maxUncountedBytes || !this.isLimited) return true
 
-    // Queries can load passivated resources without a log entry, so `applied` may not have started a measurement.
+    // Queries can load passivated resources without a log entry, so `handleApplied` may not have started a measurement.
     this.countIf(false)
     return false
   }
@@ -93,7 +93,7 @@ export class MemoryQuota implements MemoryUsage {
   }
 
   /** Called after applying entries. While an alarm is active, measures again, because the entries may have freed memory. */
-  applied(): void {
+  handleApplied(): void {
     this.countIf(hasAlarms(this.state.control.alarms) && this.meter.isCooledDown)
   }
 

@@ -75,7 +75,7 @@ export class ResourceSizes {
     return this.last.wasLeader
   }
 
-  leadershipEnded(): void {
+  handleLeadershipEnd(): void {
     this.last = { ...this.last, wasLeader: false }
   }
 

@@ -2,7 +2,7 @@ import { ReplicatedState } from '@copycat/replicated-state'
 import { Storage } from '@copycat/storage'
 import { checkOptions, type LogIndex, silentLogger, SystemContext } from '@copycat/utils'
 import { readChunks } from '../snapshots/load-snapshot.ts'
-import { runtimeOf, type RecoverOptions } from './recover-backup.ts'
+import { toRuntime, type RecoverOptions } from './recover-backup.ts'
 
 /** What a backup holds. */
 export interface BackupContents {
@@ -28,7 +28,7 @@ export async function readBackup(options: Pick<RecoverOptions, 'file' | 'stateMa
 
   const backup = await new Storage({ level: 'MEMORY' }).openBackup(file, context)
   try {
-    const state = new ReplicatedState(runtimeOf(stateMachine, silentLogger), { memberId: 1, context, logger: silentLogger })
+    const state = new ReplicatedState(toRuntime(stateMachine, silentLogger), { memberId: 1, context, logger: silentLogger })
     state.install(await readChunks(backup))
 
     const { lastApplied: index, lastTime: time, clockOffset, sessions } = state

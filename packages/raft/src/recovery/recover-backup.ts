@@ -92,7 +92,7 @@ export async function recoverBackup(options: RecoverOptions): Promise<BackupStat
       throw new ConfigurationError('directory', directory, 'must be the directory of a member with entries')
     warnOfMissingEntries(member.acknowledged, log, logger)
 
-    const runtime = runtimeOf(options.stateMachine, logger)
+    const runtime = toRuntime(options.stateMachine, logger)
     const state = new ReplicatedState(runtime, { memberId, context, logger, ignoreHashesBefore }, log.lastIndex)
     await loadNewestSnapshot(state, member.snapshots.stored, log, logger)
     await applyAll(state, log)
@@ -123,7 +123,7 @@ function warnOfMissingEntries(acknowledged: readonly LogPosition[], { lastIndex,
 }
 
 /** Runs a state machine outside of a server. */
-export function runtimeOf(stateMachine: StateMachine | StateMachineRuntime, logger: Pick<Logger, 'error'>): StateMachineRuntime {
+export function toRuntime(stateMachine: StateMachine | StateMachineRuntime, logger: Pick<Logger, 'error'>): StateMachineRuntime {
   if (!(stateMachine instanceof StateMachine)) {
     if (typeof (stateMachine as Partial<StateMachineRuntime> | undefined)?.attach === 'function') return stateMachine
     const rule = 'must be a StateMachine or, for replicas, `new ResourceManager(resources)`'

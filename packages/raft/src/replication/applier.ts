@@ -18,11 +18,11 @@ const largeCommandBytes = 32 * 1024
 /** What an {@link Applier} reports. `RaftNode` implements it. */
 export interface ApplierEvents {
   /** Called one turn before a large command is applied, so that messages can be sent before the event loop blocks. */
-  largeCommandIsNext(): void
+  onLargeCommand(): void
   /** Called when the entries up to `index` have been applied. */
-  applied(index: LogIndex): void
+  onApplied(index: LogIndex): void
   /** Called when applying fails. The server must stop, because its state would be wrong. */
-  failed(error: Error): void
+  fail(error: Error): void
 }
 
 /**
@@ -114,7 +114,7 @@ export class Applier {
       return
     }
 
-    if (state.lastApplied > before) this.events.applied(state.lastApplied)
+    if (state.lastApplied > before) this.events.onApplied(state.lastApplied)
   }
 
   /** The last entry that is committed and in the log. */
@@ -161,7 +161,7 @@ export class Applier {
           return
         }
 
-        if (state.lastApplied > before) this.events.applied(state.lastApplied)
+        if (state.lastApplied > before) this.events.onApplied(state.lastApplied)
         // If this turn has used up its time, continue in the next one.
         if (this.isTurnOver()) this.context.nextTurn(() => this.resume())
         else this.resume()
@@ -178,7 +178,7 @@ export class Applier {
     if (this.stopped) return
 
     this.stopped = true
-    this.events.failed(error instanceof Error ? error : new Error(String(error)))
+    this.events.fail(error instanceof Error ? error : new Error(String(error)))
   }
 
   /** Applies blocks until the turn is over. A later turn reads the remaining ones from the log again. */
@@ -186,7 +186,7 @@ export class Applier {
     for (const block of blocks) {
       if (block !== this.open && hasLargeCommand(block)) {
         this.open = block
-        return this.events.largeCommandIsNext()
+        return this.events.onLargeCommand()
       }
 
       const isWhole = this.state.apply(block) === block.firstIndex + block.count - 1
@@ -202,8 +202,8 @@ function hasLargeCommand({ kind, body }: Block): boolean {
   if (body.length < largeCommandBytes) return false
 
   const view = new DataView(body.buffer, body.byteOffset, body.length)
-  for (let at = 0; at < body.length; at = recordEnd(view, at)) {
-    if (recordEnd(view, at) - at >= largeCommandBytes) return true
+  for (let offset = 0; offset < body.length; offset = recordEnd(view, offset)) {
+    if (recordEnd(view, offset) - offset >= largeCommandBytes) return true
   }
   return false
 }

@@ -25,7 +25,7 @@ export interface FeatureDependencies extends RecoveredMember {
   /** The configurations that were known at the start, oldest first. The first is the one with which the cluster began. */
   readonly configurations: readonly [LoggedConfiguration, ...LoggedConfiguration[]]
   /** Stops the server with a fatal error. */
-  readonly failed: (error: unknown) => void
+  readonly fail: (error: unknown) => void
 }
 
 /** The consensus core, and the components that persist, replicate and apply its entries. */
@@ -98,7 +98,7 @@ export function createReplication(
     },
     roleChanged({ leader, term }) {
       state.leaderWarnings.isLeader = leader === core.id
-      metrics.roleChanged(leader, term)
+      metrics.handleRoleChange(leader, term)
     },
     problems() {
       const problems: Alarm[] = []

@@ -10,7 +10,7 @@ const reportMillis = 60_000
 
 interface ReadFailure {
   readonly message: string
-  readonly at: number
+  readonly time: number
 }
 
 /** Tracks whether this member can read its log and its snapshots. All times are monotonic. */
@@ -63,9 +63,9 @@ export class DiskReads {
   problemSince(from: number): string | undefined {
     const now = this.context.monotonic()
 
-    for (const [follower, { message, at }] of this.failures) {
-      if (now - at > reportMillis) this.failures.delete(follower)
-      else if (at >= from) return message
+    for (const [follower, { message, time }] of this.failures) {
+      if (now - time > reportMillis) this.failures.delete(follower)
+      else if (time >= from) return message
     }
 
     const [oldest] = this.running
@@ -82,6 +82,6 @@ export class DiskReads {
     const reason = error instanceof Error ? error.message : String(error)
     const message = `a follower needs data that this member failed to read: ${reason}`
     if (!this.failures.has(follower)) this.logger.warn(message, error)
-    this.failures.set(follower, { message, at: this.context.monotonic() })
+    this.failures.set(follower, { message, time: this.context.monotonic() })
   }
 }

@@ -41,7 +41,10 @@ import { PendingReads } from './pending-reads.ts'
 /** The estimated memory of an unanswered AppendEntries request, in addition to its entries. */
 const requestOverheadBytes = 512
 
-/** Carries out the core's persist effects, and reports back with {@link Driver.promised} and {@link Driver.persisted}. */
+/**
+ * Carries out the core's persist effects, and reports back with {@link Driver.handleHardStateStored} and
+ * {@link Driver.handlePersisted}.
+ */
 interface DiskWriter {
   persist(effect: PersistEffect, blocks: readonly Block[]): void
 }
@@ -53,18 +56,18 @@ export interface EffectHandlers {
   /** @param isWriting whether this step has also started to write the leader's entries, which should not wait for the apply. */
   apply(through: LogIndex, isWriting: boolean): void
   /** The member that leadership is being transferred to; undefined: there is no transfer any more. */
-  transferChanged(to: MemberId | undefined): void
-  roleChanged(effect: RoleEffect): void
+  onTransferChanged(to: MemberId | undefined): void
+  onRoleChanged(effect: RoleEffect): void
   /** Send a chunk of a stored snapshot. */
   sendSnapshot(effect: SendSnapshotEffect): void
   /** Store a chunk of a snapshot. */
   receiveSnapshot(effect: ReceiveSnapshotEffect): void
   /** This server has lost acknowledged entries, and must reset and rejoin. */
-  writesLost(): void
+  onWritesLost(): void
   /** Called when the driver has processed all queued inputs. */
-  settled(): void
+  onSettled(): void
   /** Stops the server with a fatal error. */
-  failed(error: Error): void
+  fail(error: Error): void
 }
 
 /** What the driver needs of its server. */
@@ -94,7 +97,7 @@ interface Step {
    * reported as refused.
    */
   proposed?: ClosedBlock | undefined
-  configured?: Configured | undefined
+  onConfigured?: Configured | undefined
 }
 
 /**
@@ -175,12 +178,12 @@ export class Driver {
   }
 
   /** Changes settings or members of the cluster, if this server leads. */
-  configure(input: ConfigureInput, configured: Configured): void {
-    this.enqueue({ input, configured })
+  configure(input: ConfigureInput, onConfigured: Configured): void {
+    this.enqueue({ input, onConfigured })
   }
 
   /** Called when the term and vote of the effect are durable. Sends the votes that waited, since they need no entries on disk. */
-  promised({ id }: PersistEffect): void {
+  handleHardStateStored({ id }: PersistEffect): void {
     this.promisedId = id
 
     const waiting = this.afterPersist.get(id) ?? []
@@ -188,7 +191,7 @@ export class Driver {
     for (const effect of waiting) this.send(effect)
   }
 
-  persisted(effect: PersistEffect): void {
+  handlePersisted(effect: PersistEffect): void {
     const messages = this.afterPersist.get(effect.id)
     this.afterPersist.delete(effect.id)
     for (const { to, message } of messages ?? []) {
@@ -203,7 +206,7 @@ export class Driver {
   /** Stops the driver at once. The state may be wrong, so no input is processed while the server closes. */
   private fail(error: Error): void {
     this.stopped = true
-    this.handlers.failed(error)
+    this.handlers.fail(error)
   }
 
   private enqueue(step: Step): void {
@@ -219,8 +222,8 @@ export class Driver {
   private drive(): void {
     this.running = true
     try {
-      for (let at = 0; at < this.steps.length; at++) {
-        this.carryOut(this.steps[at]!)
+      for (let position = 0; position < this.steps.length; position++) {
+        this.carryOut(this.steps[position]!)
         if (this.stopped) break
       }
     } catch (error) {
@@ -237,7 +240,7 @@ export class Driver {
 
     if (this.stopped) return
     this.armTimer()
-    this.handlers.settled()
+    this.handlers.onSettled()
   }
 
   private carryOut(step: Step): void {
@@ -263,7 +266,7 @@ export class Driver {
     // A leader that steps down must fail its waiting requests before anything is applied. The entries at their indexes may now
     // be those of another leader.
     for (const effect of effects) {
-      if (effect.type === 'role') this.handlers.roleChanged(effect)
+      if (effect.type === 'role') this.handlers.onRoleChanged(effect)
     }
     for (const effect of effects) this.settle(effect, step)
 
@@ -274,8 +277,8 @@ export class Driver {
   }
 
   /** Why this proposal or configuration change is refused now, or undefined if the core may take it. */
-  private refusalOf({ input, proposed, configured }: Step): ChangeRefusal | undefined {
-    if (proposed === undefined && configured === undefined) return undefined
+  private refusalOf({ input, proposed, onConfigured }: Step): ChangeRefusal | undefined {
+    if (proposed === undefined && onConfigured === undefined) return undefined
     if (this.core.role !== 'leader') return 'not-leader'
 
     return input.type === 'configure' && input.servers !== undefined ? this.core.refusalOf(input.servers) : undefined
@@ -287,7 +290,7 @@ export class Driver {
         this.handlers.apply(effect.through, blocks !== undefined && blocks.length > 0)
         break
       case 'readReady':
-        this.reads.ready(effect.through)
+        this.reads.serveThrough(effect.through)
         break
       case 'sendSnapshot':
         this.handlers.sendSnapshot(effect)
@@ -296,10 +299,10 @@ export class Driver {
         this.handlers.receiveSnapshot(effect)
         break
       case 'transfer':
-        this.handlers.transferChanged(effect.to)
+        this.handlers.onTransferChanged(effect.to)
         break
       case 'lostWrites':
-        this.handlers.writesLost()
+        this.handlers.onWritesLost()
         break
       default:
     }
@@ -307,13 +310,13 @@ export class Driver {
 
   private persist(effect: PersistEffect, step: Step): void {
     const blocks: Block[] = []
-    let at = 0
+    let position = 0
     for (const range of effect.blocks) {
-      if (step.blocks === undefined) blocks.push(this.own(range, step.proposed))
+      if (step.blocks === undefined) blocks.push(this.createOwnBlock(range, step.proposed))
       else {
         // Blocks and ranges are both sorted by index, so one pass finds the block of each range.
-        while (step.blocks[at]!.firstIndex + step.blocks[at]!.count <= range.firstIndex) at += 1
-        blocks.push(this.received(step.blocks[at]!, range.firstIndex, range.firstIndex + range.count - 1))
+        while (step.blocks[position]!.firstIndex + step.blocks[position]!.count <= range.firstIndex) position += 1
+        blocks.push(this.cutReceivedBlock(step.blocks[position]!, range.firstIndex, range.firstIndex + range.count - 1))
       }
     }
 
@@ -321,7 +324,7 @@ export class Driver {
     this.persister!.persist(effect, blocks)
   }
 
-  private received(block: Block, fromIndex: LogIndex, throughIndex: LogIndex): Block {
+  private cutReceivedBlock(block: Block, fromIndex: LogIndex, throughIndex: LogIndex): Block {
     assert(
       block.firstIndex <= fromIndex && throughIndex < block.firstIndex + block.count,
       'the core stores what the message holds',
@@ -330,7 +333,7 @@ export class Driver {
   }
 
   /** Builds a block that this leader appends: the proposed one, or a no-op or configuration that the core has added. */
-  private own({ kind, firstIndex, term, configuration }: BlockRange, proposed: ClosedBlock | undefined): Block {
+  private createOwnBlock({ kind, firstIndex, term, configuration }: BlockRange, proposed: ClosedBlock | undefined): Block {
     // A new leader starts its clock (logged time) with the no-op entry that opens its term.
     if (kind === 'noop') this.clock.start(this.handlers.lastTime)
     else if (kind !== 'configuration') return placeBlock(proposed!, firstIndex, term, this.configuredAt)
@@ -425,17 +428,17 @@ export class Driver {
   }
 
   private armTimer(): void {
-    const at = this.core.nextTick
-    if (at === this.timerAt) return
+    const due = this.core.nextTick
+    if (due === this.timerAt) return
     // Leave an earlier timer alone: firing early costs one idle tick, which is cheaper than resetting it for every message.
-    if (this.timer !== undefined && this.timerAt <= at) return
+    if (this.timer !== undefined && this.timerAt <= due) return
 
     this.timer?.cancel()
     this.timer = undefined
-    this.timerAt = at
-    if (at === Infinity) return
+    this.timerAt = due
+    if (due === Infinity) return
 
-    this.timer = this.context.timer(at, () => {
+    this.timer = this.context.timer(due, () => {
       this.timer = undefined
       this.timerAt = Infinity
       this.step({ type: 'tick' })
@@ -445,13 +448,13 @@ export class Driver {
 
 /** Notifies the caller of a step, once, of the index at which its entries were logged, or of why they were not. */
 function answer(step: Step, outcome: LogIndex | ChangeRefusal): void {
-  const { proposed, configured } = step
-  if (proposed === undefined && configured === undefined) return
+  const { proposed, onConfigured } = step
+  if (proposed === undefined && onConfigured === undefined) return
 
   step.proposed = undefined
-  step.configured = undefined
-  proposed?.placed(typeof outcome === 'number' ? outcome : undefined)
-  configured?.(outcome)
+  step.onConfigured = undefined
+  proposed?.onPlaced(typeof outcome === 'number' ? outcome : undefined)
+  onConfigured?.(outcome)
 }
 
 /** Returns the request with its configuration entries decoded, because the core does not parse bytes. */

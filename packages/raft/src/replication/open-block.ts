@@ -23,7 +23,7 @@ export interface ClosedBlock {
   readonly body: Uint8Array
   readonly bodyCrc: number
   /** Called with the block's first index, or with undefined if this server no longer leads. */
-  readonly placed: (firstIndex: LogIndex | undefined) => void
+  readonly onPlaced: (firstIndex: LogIndex | undefined) => void
 }
 
 /** Called with the index of the first added entry, or with undefined if the entries were not logged. */
@@ -33,7 +33,7 @@ export type Placed = (firstIndex: LogIndex | undefined) => void
 interface Waiting {
   readonly start: number
   readonly end: number
-  readonly placed: Placed
+  readonly onPlaced: Placed
 }
 
 /**
@@ -67,12 +67,12 @@ export class OpenBlock {
    * Adds `count` entries, which stay together in one block. The caller must split entries that exceed the size of a block.
    * @param body the caller must not write to it again.
    */
-  add(kind: ProposedKind, body: Uint8Array, count: number, placed: Placed): void {
+  add(kind: ProposedKind, body: Uint8Array, count: number, onPlaced: Placed): void {
     const needsOwnBlock = kind !== this.kind || kind === 'tick' || kind === 'control'
     if (this.count > 0 && (needsOwnBlock || this.bytes + body.length > maxBlockBytes)) this.close()
 
     this.kind = kind
-    this.waiting.push({ start: this.count, end: this.count + count, placed })
+    this.waiting.push({ start: this.count, end: this.count + count, onPlaced })
     this.pieces.push(body)
     this.bytes += body.length
     this.count += count
@@ -95,7 +95,7 @@ export class OpenBlock {
     if (waiting === undefined) done(true)
     else {
       const { end } = waiting.at(-1)!
-      waiting.push({ start: end, end, placed: (firstIndex) => done(firstIndex !== undefined) })
+      waiting.push({ start: end, end, onPlaced: (firstIndex) => done(firstIndex !== undefined) })
     }
   }
 
@@ -117,11 +117,11 @@ export class OpenBlock {
       body,
       time: this.clock.now(),
       bodyCrc: this.context.checksum(body),
-      placed: (firstIndex) => {
+      onPlaced: (firstIndex) => {
         if (this.proposed === waiting) this.proposed = undefined
-        for (const { start, end, placed } of waiting) {
+        for (const { start, end, onPlaced } of waiting) {
           if (firstIndex !== undefined) this.lastPlaced = firstIndex + end - 1
-          placed(firstIndex === undefined ? undefined : firstIndex + start)
+          onPlaced(firstIndex === undefined ? undefined : firstIndex + start)
         }
       },
     })

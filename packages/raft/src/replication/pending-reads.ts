@@ -50,7 +50,7 @@ export class PendingReads {
   }
 
   /** Serves the reads whose request number is at most `through`. */
-  ready(through: number): void {
+  serveThrough(through: number): void {
     let count = 0
     while (count < this.waiting.length && this.waiting[count]!.request <= through) count += 1
 

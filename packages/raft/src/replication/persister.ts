@@ -64,7 +64,7 @@ export class Persister {
 
   persist(effect: PersistEffect, blocks: readonly Block[]): void {
     this.starts.push(this.context.monotonic())
-    this.metrics.appending(blocks)
+    this.metrics.recordAppend(blocks)
 
     const { hardState } = effect
     if (hardState !== undefined) this.log.wait(() => this.store(effect, hardState))
@@ -73,7 +73,7 @@ export class Persister {
     if (effect.resetTo !== undefined) this.log.reset(effect.resetTo)
     if (effect.truncateFrom !== undefined) this.log.truncate(effect.truncateFrom)
     for (const block of blocks) this.log.append(block)
-    this.log.sync((error) => this.synced(effect, error))
+    this.log.sync((error) => this.handleSynced(effect, error))
 
     // The applier may be waiting for these blocks, if they were known to be committed before they reached the log.
     if (blocks.length > 0) this.applier.proceed()
@@ -84,7 +84,7 @@ export class Persister {
       this.storage.storeHardState(hardState, (error) => {
         if (error === undefined) {
           resolve()
-          this.driver.promised(effect)
+          this.driver.handleHardStateStored(effect)
           return
         }
 
@@ -94,7 +94,7 @@ export class Persister {
     })
   }
 
-  private synced(effect: PersistEffect, error: Error | undefined): void {
+  private handleSynced(effect: PersistEffect, error: Error | undefined): void {
     // The log has reported the error to the server already.
     if (error !== undefined) {
       cover('persister.sync-failed')
@@ -102,9 +102,9 @@ export class Persister {
     }
 
     const start = this.starts.shift()!
-    this.metrics.took('sync', start)
+    this.metrics.recordDuration('sync', start)
     this.measure(start, this.context.monotonic())
-    this.driver.persisted(effect)
+    this.driver.handlePersisted(effect)
   }
 
   /** Overlapping writes count once, because one stall of the disk or the event loop delays them all. */

@@ -62,7 +62,7 @@ export class Watchdog {
     const applied = this.options.applyingMillis()
 
     this.timer = this.context.timer(due, () => {
-      this.metrics.took('eventLoopDelay', due)
+      this.metrics.recordDuration('eventLoopDelay', due)
       this.check(this.context.monotonic() - due, this.options.applyingMillis() - applied)
       this.start()
     })

@@ -61,7 +61,7 @@ export class Inbound {
       this.connections.delete(connection)
       client.closed()
       const phase = this.phase()
-      if (phase.kind !== 'recovering') phase.peers.inboundClosed(connection)
+      if (phase.kind !== 'recovering') phase.peers.handleInboundClosed(connection)
     })
 
     connection.handle(

@@ -15,7 +15,7 @@ import { HelloExchange } from '../peers/hello-exchange.ts'
 import { Peers } from '../peers/peers.ts'
 import { installInSlices } from '../snapshots/install-in-slices.ts'
 import { loadNewestSnapshot } from '../snapshots/load-snapshot.ts'
-import { restoreBackup, settled } from '../snapshots/restore-backup.ts'
+import { restoreBackup, awaitCallback } from '../snapshots/restore-backup.ts'
 import type { Hello } from '../wire/hello.ts'
 import { type NodeEvents, RaftNode } from './raft-node.ts'
 import type { ServerPhase } from './server-phase.ts'
@@ -37,22 +37,22 @@ export interface BootstrapSetup {
 }
 
 /** What a {@link NodeBootstrap} reports to its server. */
-export interface BootstrapEvents extends Omit<NodeEvents, 'configured'> {
+export interface BootstrapEvents extends Omit<NodeEvents, 'onConfigured'> {
   /**
    * As in {@link NodeEvents}.
    * @param bootstrap the record of an older cluster, if the server abandons its own for that one.
    */
   resetAndRejoin(reason: Error, bootstrap?: BootstrapRecord): void
   /** Called when a configuration is committed. */
-  configured(configuration: Configuration, peers: Peers): void
+  onConfigured(configuration: Configuration, peers: Peers): void
   /** Called repeatedly while a majority of the voters reject this server's secret. */
-  secretRejected(error: Error): void
+  onSecretRejected(error: Error): void
   /** Called when the server enters its next phase. */
-  phaseChanged(phase: ServerPhase): void
+  onPhaseChanged(phase: ServerPhase): void
   /** Reports the progress of recovery: the log has been read and verified up to this entry. */
-  verified(index: LogIndex): void
+  onVerified(index: LogIndex): void
   /** Called when another server becomes reachable or unreachable. */
-  reached(server: Incarnation, isReached: boolean): void
+  onReached(server: Incarnation, isReached: boolean): void
 }
 
 /**
@@ -98,49 +98,49 @@ export class NodeBootstrap {
     const processId = options.context.random('process-id').integer(2 ** 31)
     const hellos = new HelloExchange(bootstrapper, address, capabilitiesOf(runtime), options.maxMemoryBytes, processId)
     const members: Peers = new Peers(hellos, options, {
-      bootstrapped: (bootstrap) => {
+      onBootstrapped: (bootstrap) => {
         this.recover(async () => {
           await storage.storeBootstrap(bootstrap)
-          if (this.isInitialMemberOf(bootstrap)) this.warnings.bootstrapped(bootstrap)
+          if (this.isInitialMemberOf(bootstrap)) this.warnings.reportBootstrap(bootstrap)
           await this.run(bootstrap, members, false)
-        }).catch((error: unknown) => this.failed(error))
+        }).catch((error: unknown) => this.fail(error))
       },
       store: (bootstrap, done) => {
         this.recover(() => storage.storeBootstrap(bootstrap))
           .then(() => {
             if (!this.isStopped) done()
           })
-          .catch((error: unknown) => this.failed(error))
+          .catch((error: unknown) => this.fail(error))
       },
-      metOtherCluster: (hello) => this.metOtherCluster(hello),
-      foundOldCopy: () => {
+      onOtherCluster: (hello) => this.handleOtherCluster(hello),
+      onOldCopy: () => {
         this.permanentStop ??= this.stopPermanently(hellos.identity.bootstrap!.clusterId)
       },
       // The bootstrap record must be on disk before late initial members are added to it.
-      met: async (unmetMembers) => {
+      storeInitialMembers: async (unmetMembers) => {
         await this.recovering
         const bootstrap = await storage.storeInitialMembers(unmetMembers)
         this.node?.step({ type: 'met', members: bootstrap.members })
         return bootstrap
       },
-      connected: (server) => {
-        this.node?.peerConnected(server)
-        this.events.reached(server, true)
+      onConnected: (server) => {
+        this.node?.handlePeerConnected(server)
+        this.events.onReached(server, true)
       },
-      disconnected: (server) => {
+      onDisconnected: (server) => {
         this.node?.step({ type: 'disconnected', server })
-        this.node?.peerDisconnected(server)
-        this.events.reached(server, false)
+        this.node?.handlePeerDisconnected(server)
+        this.events.onReached(server, false)
       },
-      refused: (error) => this.failed(error),
-      secretRejected: (error) => this.events.secretRejected(error),
+      onRefused: (error) => this.fail(error),
+      onSecretRejected: (error) => this.events.onSecretRejected(error),
     })
 
     if (wasBootstrapped !== undefined) await this.recover(() => this.run(wasBootstrapped, members, true))
     if (this.isStopped) return
 
     this.peers = members
-    if (this.node === undefined) this.events.phaseChanged({ kind: 'bootstrapping', peers: members })
+    if (this.node === undefined) this.events.onPhaseChanged({ kind: 'bootstrapping', peers: members })
     members.start(isOnNetwork)
   }
 
@@ -195,8 +195,8 @@ export class NodeBootstrap {
     return recovered
   }
 
-  private failed(error: unknown): void {
-    if (!this.isStopped) this.events.failed(error)
+  private fail(error: unknown): void {
+    if (!this.isStopped) this.events.fail(error)
   }
 
   /**
@@ -208,8 +208,8 @@ export class NodeBootstrap {
     const { options, runtime, clientService, isClosing } = this.setup
 
     const log = await storage.openLog({
-      failed: (error) => this.failed(error),
-      verified: (index) => events.verified(index),
+      failed: (error) => this.fail(error),
+      verified: (index) => events.onVerified(index),
     })
 
     const state = new ReplicatedState(runtime, options, log.lastIndex)
@@ -227,32 +227,32 @@ export class NodeBootstrap {
 
     const setup = { options, storage, log, bootstrap, isRestart, state, peers: members, clientService }
     this.node = new RaftNode(setup, {
-      roleChanged: (effect) => events.roleChanged(effect),
-      applied: () => events.applied(),
-      caughtUp: () => events.caughtUp(),
-      configured: (configuration) => {
+      onRoleChanged: (effect) => events.onRoleChanged(effect),
+      onApplied: () => events.onApplied(),
+      onCaughtUp: () => events.onCaughtUp(),
+      onConfigured: (configuration) => {
         this.recordOtherVoters(configuration)
-        this.warnings.configured(configuration)
-        events.configured(configuration, members)
+        this.warnings.checkConfiguration(configuration)
+        events.onConfigured(configuration, members)
       },
-      failed: (error) => this.failed(error),
+      fail: (error) => this.fail(error),
       resetAndRejoin: (reason) => {
         if (!this.isStopped) events.resetAndRejoin(reason)
       },
     })
 
-    events.phaseChanged({ kind: 'running', peers: members, node: this.node })
+    events.onPhaseChanged({ kind: 'running', peers: members, node: this.node })
     this.node.start()
 
     // Tell the core about the peer connections that opened while the log was being recovered.
-    for (const server of members.connected) this.node.peerConnected(server)
+    for (const server of members.onConnected) this.node.handlePeerConnected(server)
   }
 
   private isInitialMemberOf({ members }: BootstrapRecord): boolean {
     return members.some(({ incarnation }) => incarnation === this.storage.identity.incarnation)
   }
 
-  private metOtherCluster({ bootstrap: theirs, listsReceiver }: Hello): void {
+  private handleOtherCluster({ bootstrap: theirs, listsReceiver }: Hello): void {
     const { node, storage } = this
     const { memberId, bootstrap: own } = storage.identity
     // Whether clients have written is known only once the whole log is applied. Until then, wait for the next hello.
@@ -266,7 +266,7 @@ export class NodeBootstrap {
     const resolution = this.setup.options.clusterId === undefined ? resolveConflict(conflict) : 'report'
     switch (resolution) {
       case 'report':
-        return this.warnings.conflictFound(conflict)
+        return this.warnings.reportConflict(conflict)
       case 'return': {
         // This stops consensus at once, so that no command is acknowledged after the decision.
         const reason = `member ${memberId} is leaving its unused cluster ${clusters.own} for the older cluster ${clusters.older}`
@@ -286,7 +286,7 @@ export class NodeBootstrap {
     await this.storage
       .storeConflict(older)
       .catch((error: unknown) => logger.error('cannot record why this server is stopping', error))
-    this.failed(this.conflictWith(older))
+    this.fail(this.conflictWith(older))
   }
 
   /** If the cluster that claims this server has its own id, then it has gone on without this copy of the directory. */
@@ -363,5 +363,5 @@ async function recoverTerm(storage: MemberStorage, { lastIndex, lastTerm }: Log)
     throw new StorageCorruptionError(`${location}/meta`, 0, 0, `${problem}, so this member has lost its votes`)
   }
 
-  await settled((done) => storage.storeHardState({ currentTerm: lastTerm, votedFor: undefined }, done))
+  await awaitCallback((done) => storage.storeHardState({ currentTerm: lastTerm, votedFor: undefined }, done))
 }

@@ -103,7 +103,7 @@ export class PeerInbound {
         const isAnswered = request === 'readIndex' && answerWithoutRound(node, peers.serverOf(connection), frame, respond)
         const isServed = isAnswered || node.leadership.serve(request, frame, respond, caller)
         if (!isServed) respond(encodeFailure(new NotLeaderError(peers.leader)))
-        else if (clientWaitingRequests.has(request)) node.clientWaiting(peers.serverOf(connection))
+        else if (clientWaitingRequests.has(request)) node.noteClientWaiting(peers.serverOf(connection))
       }),
     )
   }

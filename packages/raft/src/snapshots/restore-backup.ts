@@ -26,12 +26,12 @@ export async function restoreBackup(
   for (const chunk of state.snapshot()) writer.append(chunk)
   await writer.publish()
 
-  await settled((done) => storage.storeHardState({ currentTerm: termOfBackup, votedFor: undefined }, done))
+  await awaitCallback((done) => storage.storeHardState({ currentTerm: termOfBackup, votedFor: undefined }, done))
   log.reset(position)
-  await settled((done) => log.sync(done))
+  await awaitCallback((done) => log.sync(done))
 }
 
 /** Promisifies a function that takes an error-first callback. */
-export function settled(begin: (done: (error: Error | undefined) => void) => void): Promise<void> {
+export function awaitCallback(begin: (done: (error: Error | undefined) => void) => void): Promise<void> {
   return new Promise((resolve, reject) => begin((error) => (error === undefined ? resolve() : reject(error))))
 }

@@ -10,7 +10,7 @@ import type { Driver } from '../replication/driver.ts'
 export interface SnapshotInstaller {
   /** @throws (rejects) when the server must stop, because its state would be wrong. */
   install(snapshot: StoredSnapshot): Promise<void>
-  failed(error: Error): void
+  fail(error: Error): void
 }
 
 /** Milliseconds until the leader is asked again for a chunk that could not be stored: the disk may be full. */
@@ -63,7 +63,7 @@ export class SnapshotReceiver {
    * @returns the byte offset that the leader should send next.
    */
   private async take({ lastIndex, lastTerm, size, offset, chunk }: FilledInstallSnapshot): Promise<number> {
-    const file = await this.fileOf({ index: lastIndex, term: lastTerm }, size)
+    const file = await this.openFile({ index: lastIndex, term: lastTerm }, size)
     if (offset === file.received) file.append(offset, chunk)
     else cover('snapshot-receiver.resumes-elsewhere')
     if (file.received < size) return file.received
@@ -75,13 +75,13 @@ export class SnapshotReceiver {
     try {
       await this.installer.install(stored)
     } catch (error) {
-      this.installer.failed(error instanceof Error ? error : new Error(String(error)))
+      this.installer.fail(error instanceof Error ? error : new Error(String(error)))
       throw error
     }
     return size
   }
 
-  private async fileOf(position: LogPosition, size: number): Promise<SnapshotFile> {
+  private async openFile(position: LogPosition, size: number): Promise<SnapshotFile> {
     const { current } = this
     // Compare the size too: another leader's snapshot at the same index may be a file of a different size.
     const isSame = current?.position.index === position.index && current.position.term === position.term && current.size === size

@@ -35,7 +35,7 @@ export class SnapshotSender {
     const { stored } = this.snapshots
     const same = stored.find(({ index }) => index === asked.lastIndex)
     const snapshot = same ?? stored[0]
-    if (snapshot === undefined) return this.sent(to, undefined)
+    if (snapshot === undefined) return this.reportSent(to, undefined)
 
     const { index: lastIndex, term: lastTerm, size } = snapshot
     const offset = same === undefined ? 0 : asked.offset
@@ -45,7 +45,7 @@ export class SnapshotSender {
       const length = buggify('snapshot-sender.small-chunk') ? 25 : maxChunkBytes
       const chunk = await this.driver.diskReads.watch(snapshot.read(offset, length), to)
       // This server may have lost leadership during the disk read.
-      if (this.core.currentTerm !== term || this.core.role !== 'leader') return this.sent(to, undefined)
+      if (this.core.currentTerm !== term || this.core.role !== 'leader') return this.reportSent(to, undefined)
 
       const message: FilledInstallSnapshot = {
         type: 'InstallSnapshotRequest',
@@ -58,7 +58,7 @@ export class SnapshotSender {
         chunk,
       }
       this.driver.sendNow(to, message)
-      this.sent(to, { index: lastIndex, term: lastTerm, size })
+      this.reportSent(to, { index: lastIndex, term: lastTerm, size })
     } catch (error) {
       cover('snapshot-sender.unreadable')
       if (CopycatError.is(error, 'COPYCAT_STORAGE_CORRUPTION')) {
@@ -67,11 +67,11 @@ export class SnapshotSender {
         await this.renewal.renew()
       }
 
-      this.sent(to, undefined)
+      this.reportSent(to, undefined)
     }
   }
 
-  private sent(to: Incarnation, snapshot: { index: number; term: number; size: number } | undefined): void {
+  private reportSent(to: Incarnation, snapshot: { index: number; term: number; size: number } | undefined): void {
     this.driver.step({ type: 'snapshotSent', to, snapshot })
   }
 }

@@ -148,20 +148,20 @@ export class Snapshotter {
   }
 
   /** Entries were applied: takes a snapshot if the log has grown enough since the last one. */
-  applied(): void {
+  takeIfDue(): void {
     if (!this.isBusy && !this.isStopped && this.isDue()) void this.take()
   }
 
   /** Retries the snapshot that is due after `ignoreHashesBefore` took effect, because an idle cluster applies no entry. */
   coverIgnoredHashes(): void {
-    if (this.hasIgnoredHashes) this.applied()
+    if (this.hasIgnoredHashes) this.takeIfDue()
   }
 
   /** Called after the state's memory was measured, with its size in bytes. A state that has shrunk may make a snapshot due. */
-  counted(bytes: number): void {
+  handleMemoryCounted(bytes: number): void {
     this.memory.latest = bytes
     this.memory.most = Math.max(this.memory.most, bytes)
-    this.applied()
+    this.takeIfDue()
   }
 
   /**
@@ -177,7 +177,7 @@ export class Snapshotter {
 
     // Remove older snapshots and log files first, because the next snapshot may not fit on the disk otherwise.
     if (this.source.snapshots.stored[0] !== this.lastLeft && this.isNewestApplied) void this.releaseSpare()
-    else this.applied()
+    else this.takeIfDue()
   }
 
   /** Signals that the next snapshot will free space. If space is low, it then waits only for the minimum cooldown. */
@@ -213,7 +213,7 @@ export class Snapshotter {
    * Resolves with a snapshot that includes the entry at `index`, and takes one if necessary.
    * @throws (rejects) the error that prevented the snapshot.
    */
-  async covering(index: LogIndex): Promise<StoredSnapshot> {
+  async ensureCovering(index: LogIndex): Promise<StoredSnapshot> {
     const { state, snapshots } = this.source
     for (;;) {
       const [newest] = snapshots.stored
@@ -331,7 +331,7 @@ export class Snapshotter {
       this.isBusy = false
     }
 
-    this.applied()
+    this.takeIfDue()
   }
 
   /** Simulations may use less than `snapshotThresholdBytes`, because their runs write too little to reach it. */
@@ -361,7 +361,7 @@ export class Snapshotter {
       return true
     }
 
-    const { usual } = this
+    const { usualLogBytes } = this
     const bytes = log.spaceFrom(covered + 1)
     if (this.isSpaceTight && bytes > tightLogBytes && (isCooledDown || bytes > (newest?.size ?? 0))) return true
 
@@ -370,17 +370,17 @@ export class Snapshotter {
     const isReplaySlow = state.turn.totalMillis - this.coveredMillis > maxReplayMillis
     const hasShrunk = most - latest > Math.max(latest, minShrunkBytes)
     const slowsRestart = isReplaySlow || hasShrunk
-    if (bytes <= usual && !this.mustFinish && !slowsRestart) return false
+    if (bytes <= usualLogBytes && !this.mustFinish && !slowsRestart) return false
 
     // Postpone the snapshot while a follower catches up, because it still needs the current snapshot and the log after it.
-    return this.core.neededFrom === Infinity || bytes > this.catchUpFactor * usual
+    return this.core.neededFrom === Infinity || bytes > this.catchUpFactor * usualLogBytes
   }
 
   /**
    * Bytes of log growth after which a snapshot is normally due: the size of the last snapshot, and at least `minLogBytes`. That
    * keeps write amplification at about two.
    */
-  private get usual(): number {
+  private get usualLogBytes(): number {
     return Math.max(this.minLogBytes, this.source.snapshots.stored[0]?.size ?? 0)
   }
 
@@ -396,7 +396,7 @@ export class Snapshotter {
     const { neededFrom } = this.core
     if (neededFrom === Infinity) return neededFrom
 
-    const isTooMuch = this.isSpaceShort || this.source.log.spaceFrom(neededFrom) > this.catchUpFactor * this.usual
+    const isTooMuch = this.isSpaceShort || this.source.log.spaceFrom(neededFrom) > this.catchUpFactor * this.usualLogBytes
     if (isTooMuch) cover('snapshotter.gives-up-on-a-follower')
     return isTooMuch ? Infinity : neededFrom
   }

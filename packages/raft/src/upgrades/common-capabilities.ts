@@ -85,7 +85,7 @@ export function nextActive(
 }
 
 /** For each resource type or operation that some member has but the cluster cannot use yet: the reason, as text. */
-export function unavailableReasonsOf(active: Capabilities, members: readonly MemberCode[]): UnavailableReasons {
+export function findUnavailableReasons(active: Capabilities, members: readonly MemberCode[]): UnavailableReasons {
   const counted = members.filter(({ isOutdated }) => !isOutdated)
   const unavailableReasons = new Map<string, string>()
 
@@ -112,7 +112,7 @@ export function unavailableReasonsOf(active: Capabilities, members: readonly Mem
 }
 
 /** Describes the resource types that some members lack. Types that the same members lack share one sentence. */
-export function missingTypesOf(members: readonly MemberCode[]): string[] {
+export function describeMissingTypes(members: readonly MemberCode[]): string[] {
   const counted = members.filter(({ isOutdated }) => !isOutdated)
 
   const typesByMembers = new Map<string, string[]>()

@@ -20,7 +20,7 @@ export function createUpgrades({ core, driver, state, peers, options }: FeatureD
     upgrades,
     notifications: {
       [ServerMessageType.stopped](from, bytes) {
-        peers.hellos.stopped(from, decodeStopNotification(bytes))
+        peers.hellos.recordStop(from, decodeStopNotification(bytes))
         upgrades.check()
       },
     },

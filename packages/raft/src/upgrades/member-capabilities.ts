@@ -8,8 +8,8 @@ import type { Context, LogIndex } from '@copycat/utils'
 import type { Peers } from '../peers/peers.ts'
 import {
   type MemberCode,
-  missingTypesOf,
-  unavailableReasonsOf,
+  describeMissingTypes,
+  findUnavailableReasons,
   type PendingRevision,
   pendingRevisions,
 } from './common-capabilities.ts'
@@ -61,14 +61,14 @@ export class MemberCapabilities {
   /** The pending upgrades with the members that they wait for, and the members that have stopped with an error. */
   get problems(): Alarm[] {
     const revisions = this.pending.map((pending) => {
-      if (pending.waitingFor !== '') return waitOf(pending)
+      if (pending.waitingFor !== '') return describeWait(pending)
 
       const { upgradeAfter } = this.options
       const time = upgradeAfter === Infinity ? '' : `, or until all members have had it for ${upgradeAfter / 1_000} seconds`
       return `${nameOf(pending)} is waiting for \`copycat upgrade\`${time}; until then you can still roll back`
     })
 
-    const types = missingTypesOf(this.codes).map((text) => `${text}; ${noRollbackNote}`)
+    const types = describeMissingTypes(this.codes).map((text) => `${text}; ${noRollbackNote}`)
     const since = this.changedAt
     const stopped = this.core.configuration.servers.flatMap(({ id }) => {
       const stop = this.peers.hellos.stopOf(id)
@@ -130,7 +130,7 @@ export class MemberCapabilities {
     const announced = this.pending.filter(({ isAnnounced }) => isAnnounced).map(nameOf)
     this.announcedAt = new Map(announced.map((name) => [name, this.announcedAt.get(name) ?? this.changedAt]))
 
-    state.unavailableReasons = unavailableReasonsOf(active, codes)
+    state.unavailableReasons = findUnavailableReasons(active, codes)
   }
 
   /**
@@ -159,13 +159,13 @@ function nameOf({ type, revision }: PendingRevision): string {
 }
 
 /** Such as "order: revision 3 waits for member 2, which has an older release". */
-export function waitOf({ type, revision, waitingFor }: PendingRevision): string {
+export function describeWait({ type, revision, waitingFor }: PendingRevision): string {
   return `${type}: revision ${revision} is waiting for ${waitingFor}`
 }
 
 function areSame(a: readonly MemberCode[], b: readonly MemberCode[]): boolean {
   const fields = ['id', 'code', 'isConnected', 'isOutdated'] as const
-  return a.length === b.length && a.every((member, at) => fields.every((field) => member[field] === b[at]![field]))
+  return a.length === b.length && a.every((member, index) => fields.every((field) => member[field] === b[index]![field]))
 }
 
 /** The version of a defined type that a member has announced, or 0 if it has none. */

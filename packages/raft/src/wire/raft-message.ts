@@ -51,22 +51,27 @@ const blockHeaderBytes = 37
 export function encodeRaftMessage(message: RaftMessage, wall: number = 0): EncodedMessage {
   switch (message.type) {
     case 'PreVoteRequest':
-      return fixed(ServerMessageType.preVoteRequest, [message.term, message.lastLogIndex, message.lastLogTerm, message.round])
+      return encodeFixed(ServerMessageType.preVoteRequest, [
+        message.term,
+        message.lastLogIndex,
+        message.lastLogTerm,
+        message.round,
+      ])
     case 'PreVoteResponse':
-      return fixed(ServerMessageType.preVoteResponse, [message.term, Number(message.granted), message.round])
+      return encodeFixed(ServerMessageType.preVoteResponse, [message.term, Number(message.granted), message.round])
     case 'RequestVoteRequest':
-      return fixed(ServerMessageType.requestVoteRequest, [
+      return encodeFixed(ServerMessageType.requestVoteRequest, [
         message.term,
         message.lastLogIndex,
         message.lastLogTerm,
         Number(message.transfer === true),
       ])
     case 'RequestVoteResponse':
-      return fixed(ServerMessageType.requestVoteResponse, [message.term, Number(message.granted)])
+      return encodeFixed(ServerMessageType.requestVoteResponse, [message.term, Number(message.granted)])
     case 'AppendEntriesRequest':
       return encodeAppendEntries(message as FilledAppendEntries)
     case 'AppendEntriesResponse':
-      return fixed(ServerMessageType.appendEntriesResponse, [
+      return encodeFixed(ServerMessageType.appendEntriesResponse, [
         message.term,
         Number(message.success),
         message.matchIndex,
@@ -77,7 +82,7 @@ export function encodeRaftMessage(message: RaftMessage, wall: number = 0): Encod
         Math.max(0, Math.floor(wall)),
       ])
     case 'InstallSnapshotRequest': {
-      const { type, parts } = fixed(ServerMessageType.installSnapshotRequest, [
+      const { type, parts } = encodeFixed(ServerMessageType.installSnapshotRequest, [
         message.term,
         message.lastIndex,
         message.lastTerm,
@@ -88,11 +93,16 @@ export function encodeRaftMessage(message: RaftMessage, wall: number = 0): Encod
       return { type, parts: [...parts, (message as FilledInstallSnapshot).chunk] }
     }
     case 'InstallSnapshotResponse':
-      return fixed(ServerMessageType.installSnapshotResponse, [message.term, message.lastIndex, message.offset, message.round])
+      return encodeFixed(ServerMessageType.installSnapshotResponse, [
+        message.term,
+        message.lastIndex,
+        message.offset,
+        message.round,
+      ])
     case 'TimeoutNowRequest':
-      return fixed(ServerMessageType.timeoutNowRequest, [message.term])
+      return encodeFixed(ServerMessageType.timeoutNowRequest, [message.term])
     case 'ReceivingReport':
-      return fixed(ServerMessageType.receivingReport, [message.term])
+      return encodeFixed(ServerMessageType.receivingReport, [message.term])
     case 'AckReport':
       return { type: ServerMessageType.ackReport, parts: [encodeAckReport(message)] }
   }
@@ -106,7 +116,7 @@ export function encodeRaftMessage(message: RaftMessage, wall: number = 0): Encod
 export function decodeRaftMessage(type: number, bytes: Uint8Array, checksum: (bytes: Uint8Array) => number): RaftMessage {
   if (type === ServerMessageType.appendEntriesRequest) return decodeAppendEntries(bytes, checksum)
 
-  const field = (at: number): number => takeSafeInteger(bytes, 8 * at)
+  const field = (index: number): number => takeSafeInteger(bytes, 8 * index)
   const expect = (fields: number): void => {
     if (bytes.length !== 8 * fields) throw new ProtocolError(`a message of type ${type} has ${bytes.length} bytes`)
   }
@@ -165,9 +175,9 @@ export function wallClockOf(bytes: Uint8Array): number {
   return takeSafeInteger(bytes, bytes.length - 8)
 }
 
-function fixed(type: number, fields: readonly number[]): EncodedMessage {
+function encodeFixed(type: number, fields: readonly number[]): EncodedMessage {
   const bytes = new Uint8Array(8 * fields.length)
-  for (let at = 0; at < fields.length; at++) putSafeInteger(bytes, 8 * at, fields[at]!)
+  for (let index = 0; index < fields.length; index++) putSafeInteger(bytes, 8 * index, fields[index]!)
   return { type, parts: [bytes] }
 }
 
@@ -184,17 +194,17 @@ function encodeAppendEntries(message: FilledAppendEntries): EncodedMessage {
   header[42] = blocks.length >>> 8
 
   const parts: Uint8Array[] = [header]
-  let at = appendHeaderBytes
+  let offset = appendHeaderBytes
   for (const block of blocks) {
-    header[at] = kinds.indexOf(block.kind)
-    putSafeInteger(header, at + 1, block.firstIndex)
-    putUint32(header, at + 9, block.count)
-    putSafeInteger(header, at + 13, block.term)
-    putSafeInteger(header, at + 21, block.time)
-    putUint32(header, at + 29, block.body.length)
-    putUint32(header, at + 33, block.bodyCrc)
+    header[offset] = kinds.indexOf(block.kind)
+    putSafeInteger(header, offset + 1, block.firstIndex)
+    putUint32(header, offset + 9, block.count)
+    putSafeInteger(header, offset + 13, block.term)
+    putSafeInteger(header, offset + 21, block.time)
+    putUint32(header, offset + 29, block.body.length)
+    putUint32(header, offset + 33, block.bodyCrc)
     if (block.body.length > 0) parts.push(block.body)
-    at += blockHeaderBytes
+    offset += blockHeaderBytes
   }
 
   return { type: ServerMessageType.appendEntriesRequest, parts }
@@ -209,19 +219,19 @@ function decodeAppendEntries(bytes: Uint8Array, checksum: (bytes: Uint8Array) =>
   let nextIndex = prevLogIndex + 1
   const blocks: Block[] = []
   for (let block = 0; block < count; block++) {
-    const at = appendHeaderBytes + block * blockHeaderBytes
-    const bodyEnd = bodyStart + takeUint32(bytes, at + 29)
-    const kind = kinds[bytes[at]!]
+    const offset = appendHeaderBytes + block * blockHeaderBytes
+    const bodyEnd = bodyStart + takeUint32(bytes, offset + 29)
+    const kind = kinds[bytes[offset]!]
     if (kind === undefined || bodyEnd > bytes.length) throw new ProtocolError('a block of an AppendEntriesRequest is malformed')
 
     const decoded: Block = {
       kind,
-      firstIndex: takeSafeInteger(bytes, at + 1),
-      count: takeUint32(bytes, at + 9),
-      term: takeSafeInteger(bytes, at + 13),
-      time: takeSafeInteger(bytes, at + 21),
+      firstIndex: takeSafeInteger(bytes, offset + 1),
+      count: takeUint32(bytes, offset + 9),
+      term: takeSafeInteger(bytes, offset + 13),
+      time: takeSafeInteger(bytes, offset + 21),
       body: bytes.subarray(bodyStart, bodyEnd),
-      bodyCrc: takeUint32(bytes, at + 33),
+      bodyCrc: takeUint32(bytes, offset + 33),
     }
     if (decoded.firstIndex !== nextIndex || decoded.count === 0 || checksum(decoded.body) !== decoded.bodyCrc) {
       throw new ProtocolError('a block of an AppendEntriesRequest is corrupt')
@@ -248,7 +258,7 @@ function decodeAppendEntries(bytes: Uint8Array, checksum: (bytes: Uint8Array) =>
 function decodeInstallSnapshot(bytes: Uint8Array): FilledInstallSnapshot {
   if (bytes.length <= snapshotHeaderBytes) throw new ProtocolError('an InstallSnapshotRequest has no chunk')
 
-  const field = (at: number): number => takeSafeInteger(bytes, 8 * at)
+  const field = (index: number): number => takeSafeInteger(bytes, 8 * index)
   const chunk = bytes.subarray(snapshotHeaderBytes)
   const size = field(3)
   const offset = field(4)
@@ -268,28 +278,28 @@ function decodeInstallSnapshot(bytes: Uint8Array): FilledInstallSnapshot {
 
 // Writes byte by byte. A `DataView` would cost more than the rest of a small message, and make V8 move the array off its heap.
 
-function putSafeInteger(bytes: Uint8Array, at: number, value: number): void {
+function putSafeInteger(bytes: Uint8Array, offset: number, value: number): void {
   // The lazy message of `assert` would cost a closure for each field.
   if (!Number.isSafeInteger(value) || value < 0) throw new InvariantError(`${value} is not a non-negative safe integer`)
 
-  putUint32(bytes, at, value)
-  putUint32(bytes, at + 4, Math.floor(value / twoTo32))
+  putUint32(bytes, offset, value)
+  putUint32(bytes, offset + 4, Math.floor(value / twoTo32))
 }
 
-function putUint32(bytes: Uint8Array, at: number, value: number): void {
-  bytes[at] = value
-  bytes[at + 1] = value >>> 8
-  bytes[at + 2] = value >>> 16
-  bytes[at + 3] = value >>> 24
+function putUint32(bytes: Uint8Array, offset: number, value: number): void {
+  bytes[offset] = value
+  bytes[offset + 1] = value >>> 8
+  bytes[offset + 2] = value >>> 16
+  bytes[offset + 3] = value >>> 24
 }
 
 /** @throws {MalformedBytesError} when the number is above 2^53 - 1. */
-function takeSafeInteger(bytes: Uint8Array, at: number): number {
-  const high = takeUint32(bytes, at + 4)
-  if (high > 0x1f_ffff) throw new MalformedBytesError(`integer at ${at} is beyond 2^53 - 1`)
-  return high * twoTo32 + takeUint32(bytes, at)
+function takeSafeInteger(bytes: Uint8Array, offset: number): number {
+  const high = takeUint32(bytes, offset + 4)
+  if (high > 0x1f_ffff) throw new MalformedBytesError(`integer at ${offset} is beyond 2^53 - 1`)
+  return high * twoTo32 + takeUint32(bytes, offset)
 }
 
-function takeUint32(bytes: Uint8Array, at: number): number {
-  return (bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)) >>> 0
+function takeUint32(bytes: Uint8Array, offset: number): number {
+  return (bytes[offset]! | (bytes[offset + 1]! << 8) | (bytes[offset + 2]! << 16) | (bytes[offset + 3]! << 24)) >>> 0
 }

@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest'
 import { type HealthFacts, ServerHealth } from '../../src/admin/server-health.ts'
 
 /** A server that was opened at 1000 by its own clock, which is 1,000,000 by the wall clock, and its health at `now`. */
-function expiryApplied(now: number, changes: Partial<HealthFacts>, before: readonly [number, Partial<HealthFacts>][] = []) {
+function healthAt(now: number, changes: Partial<HealthFacts>, before: readonly [number, Partial<HealthFacts>][] = []) {
   const clock = { now: 1_000 }
   const health = new ServerHealth({ monotonic: () => clock.now, wall: () => 999_000 + clock.now }, 500)
-  health.leaderChanged(changes.leader)
+  health.handleLeaderChange(changes.leader)
   const evaluate = (at: number, facts: Partial<HealthFacts>) => {
     clock.now = at
     return health.evaluate({
@@ -37,16 +37,16 @@ describe('ServerHealth', () => {
   it('tells a member that is catching up from one whose leader is silent', () => {
     const stale = { role: 'follower', leader: 2, freshAt: 2_000 } as const
 
-    expect(expiryApplied(9_000, stale)).toMatchObject({
+    expect(healthAt(9_000, stale)).toMatchObject({
       isReady: false,
       problems: [{ code: 'COPYCAT_MEMBER_BEHIND', message: 'this member is catching up with the leader, member 2' }],
     })
-    expect(expiryApplied(9_000, { ...stale, leaderHeardAt: 8_000 }).problems).toMatchObject([{ code: 'COPYCAT_LEADER_SILENT' }])
+    expect(healthAt(9_000, { ...stale, leaderHeardAt: 8_000 }).problems).toMatchObject([{ code: 'COPYCAT_LEADER_SILENT' }])
   })
 
   it('names members that are missing, since when and why, and can write all the same', () => {
     const missingMembers = [{ id: 3, reason: 'connection refused', reachedAt: 5_000, behind: 0 }]
-    expect(expiryApplied(9_000, { leader: 1, missingMembers })).toEqual({
+    expect(healthAt(9_000, { leader: 1, missingMembers })).toEqual({
       isLive: true,
       isReady: true,
       canWrite: true,
@@ -56,8 +56,8 @@ describe('ServerHealth', () => {
 
   it('names followers that lack many entries, not those that lack what is in flight', () => {
     const behind = (entries: number) => [{ id: 2, reason: undefined, reachedAt: 0, behind: entries }]
-    expect(expiryApplied(9_000, { leader: 1, missingMembers: behind(900) }).problems).toEqual([])
-    expect(expiryApplied(9_000, { leader: 1, missingMembers: behind(90_000) }).problems).toMatchObject([
+    expect(healthAt(9_000, { leader: 1, missingMembers: behind(900) }).problems).toEqual([])
+    expect(healthAt(9_000, { leader: 1, missingMembers: behind(90_000) }).problems).toMatchObject([
       { code: 'COPYCAT_MEMBER_BEHIND', message: 'member 2 has yet to confirm that it has stored the last 90000 entries' },
     ])
   })
@@ -65,9 +65,9 @@ describe('ServerHealth', () => {
   it('names quotas that are used up, and cannot write while growth is refused for one of them', () => {
     const budget = { code: 'COPYCAT_QUOTA', message: 'the disk of member 1 is nearly full', since: 5_000, refusesWrites: false }
     const problems = [{ code: 'COPYCAT_QUOTA', message: budget.message, since: 1_004_000 }]
-    expect(expiryApplied(9_000, { leader: 1, alarms: [budget] })).toMatchObject({ canWrite: true, problems })
+    expect(healthAt(9_000, { leader: 1, alarms: [budget] })).toMatchObject({ canWrite: true, problems })
     const refusing = { ...budget, refusesWrites: true }
-    expect(expiryApplied(9_000, { leader: 1, alarms: [refusing] })).toMatchObject({ isReady: true, canWrite: false, problems })
+    expect(healthAt(9_000, { leader: 1, alarms: [refusing] })).toMatchObject({ isReady: true, canWrite: false, problems })
   })
 
   it('dates an alarm from the first of the consecutive reports that have its key', () => {
@@ -75,7 +75,7 @@ describe('ServerHealth', () => {
       leader: 1,
       alarms: keys.map((key) => ({ code: 'COPYCAT_QUOTA', key, message: key })),
     })
-    const { problems } = expiryApplied(9_000, having('disk', 'memory'), [
+    const { problems } = healthAt(9_000, having('disk', 'memory'), [
       [3_000, having('disk', 'memory')],
       [5_000, having('disk')],
     ])
@@ -83,7 +83,7 @@ describe('ServerHealth', () => {
   })
 
   it('is not ready as long as the cluster cannot count on it, but can write', () => {
-    expect(expiryApplied(9_000, { leader: 1, notReadyReason: 'it has not caught up' })).toMatchObject({
+    expect(healthAt(9_000, { leader: 1, notReadyReason: 'it has not caught up' })).toMatchObject({
       isReady: false,
       canWrite: true,
       problems: [{ code: 'COPYCAT_STARTING', message: 'this server is not ready yet: it has not caught up' }],
@@ -91,7 +91,7 @@ describe('ServerHealth', () => {
   })
 
   it('names the change of members that is in progress', () => {
-    expect(expiryApplied(9_000, { leader: 1, change: 'member 4 is becoming a voter' })).toMatchObject({
+    expect(healthAt(9_000, { leader: 1, change: 'member 4 is becoming a voter' })).toMatchObject({
       isReady: true,
       problems: [
         {
@@ -105,9 +105,9 @@ describe('ServerHealth', () => {
 
   it('reports a certificate from 14 days before it expires, and stays ready for the connections that it has', () => {
     const notice = 14 * 86_400_000
-    expect(expiryApplied(9_000, { leader: 1, certificateEnd: 1_009_000 + notice }).problems).toEqual([])
-    expect(expiryApplied(9_000, { leader: 1, certificateEnd: 1_007_000 + notice }).problems[0]!.message).toContain('expires at')
-    expect(expiryApplied(9_000, { leader: 1, certificateEnd: 1_007_000 })).toMatchObject({
+    expect(healthAt(9_000, { leader: 1, certificateEnd: 1_009_000 + notice }).problems).toEqual([])
+    expect(healthAt(9_000, { leader: 1, certificateEnd: 1_007_000 + notice }).problems[0]!.message).toContain('expires at')
+    expect(healthAt(9_000, { leader: 1, certificateEnd: 1_007_000 })).toMatchObject({
       isReady: true,
       problems: [{ code: 'COPYCAT_CERTIFICATE', since: 1_007_000 }],
     })
@@ -115,7 +115,7 @@ describe('ServerHealth', () => {
 
   it('says why no snapshot can be taken', () => {
     const snapshotFailure = { error: new Error('Board.socket holds a Socket'), since: 5_000 }
-    expect(expiryApplied(9_000, { leader: 1, snapshotFailure })).toMatchObject({
+    expect(healthAt(9_000, { leader: 1, snapshotFailure })).toMatchObject({
       canWrite: true,
       problems: [
         { code: 'COPYCAT_NO_SNAPSHOT', message: expect.stringContaining('Board.socket holds a Socket'), since: 1_004_000 },
@@ -125,11 +125,11 @@ describe('ServerHealth', () => {
 
   it('says what an opening server waits for, and since when it opens', () => {
     const waitingFor = 'member 1 is waiting for member 2 to bootstrap the cluster'
-    expect(expiryApplied(9_000, { role: undefined, waitingFor })).toMatchObject({
+    expect(healthAt(9_000, { role: undefined, waitingFor })).toMatchObject({
       isLive: true,
       isReady: false,
       problems: [{ code: 'COPYCAT_STARTING', message: expect.stringContaining(waitingFor) as unknown, since: 1_000_000 }],
     })
-    expect(expiryApplied(9_000, { waitingFor }).problems).toMatchObject([{ code: 'COPYCAT_NO_LEADER', since: 1_000_000 }])
+    expect(healthAt(9_000, { waitingFor }).problems).toMatchObject([{ code: 'COPYCAT_NO_LEADER', since: 1_000_000 }])
   })
 })

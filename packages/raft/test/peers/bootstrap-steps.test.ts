@@ -2,9 +2,9 @@ import type { BootstrapRecord } from '@copycat/storage'
 import { expect, it } from 'vitest'
 import type { ResolvedRaftServerOptions } from '../../src/base/options.ts'
 import { BootstrapSteps } from '../../src/peers/bootstrap-steps.ts'
-import { bootstrapOf } from '../../src/peers/handshake.ts'
+import { createBootstrap } from '../../src/peers/handshake.ts'
 
-const record = bootstrapOf([{ id: 1, incarnation: 'a' }])
+const record = createBootstrap([{ id: 1, incarnation: 'a' }])
 
 it.each([
   ['begin', 'begin'],
@@ -15,7 +15,7 @@ it.each([
   const completed: BootstrapRecord[] = []
   const steps = new BootstrapSteps({} as ResolvedRaftServerOptions, {
     store: () => expect.unreachable(),
-    refused: () => expect.unreachable(),
+    onRefused: () => expect.unreachable(),
     complete: (bootstrap) => {
       if (completed.push(bootstrap) === 1) steps[second](record)
     },

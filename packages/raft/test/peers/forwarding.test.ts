@@ -15,7 +15,7 @@ describe('Forwarding', () => {
     const { forwarding, answers } = scripted()
     const toOld = forwarding.forward(1, 7, [new Uint8Array(9)])
     const toNew = forwarding.forward(2, 7, [new Uint8Array(9)])
-    forwarding.leaderIs(2)
+    forwarding.handleLeaderChange(2)
     await expect(toOld).rejects.toMatchObject({ code: 'COPYCAT_NOT_LEADER', outcome: 'unknown', leader: 2 })
     for (const answer of answers) answer(new Uint8Array([5]))
     expect(await toNew).toEqual(new Uint8Array([5]))
@@ -32,7 +32,7 @@ describe('Forwarding', () => {
     })
     const control = forwarding.forward(1, MessageType.keepAlive + forwardedOffset, [new Uint8Array(512)])
     // The bytes are on their way until the member answers, whoever leads.
-    forwarding.leaderIs(2)
+    forwarding.handleLeaderChange(2)
     await Promise.allSettled([first, control])
     await expect(forwarding.forward(2, commands, large)).rejects.toMatchObject({ code: 'COPYCAT_OVERLOADED' })
     for (const answer of answers) answer(new Uint8Array(0))

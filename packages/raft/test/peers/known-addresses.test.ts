@@ -10,7 +10,7 @@ function round(addresses: KnownAddresses): string[] {
   for (;;) {
     const { next } = addresses
     tried.push(`${next.host}:${next.port}`)
-    if (!addresses.failed(next)) return tried
+    if (!addresses.recordFailure(next)) return tried
   }
 }
 
@@ -31,8 +31,8 @@ describe('KnownAddresses', () => {
   it('begins with the address that has worked last', () => {
     const addresses = new KnownAddresses(configured)
     addresses.learn(at(2), false)
-    expect(addresses.failed(addresses.next)).toBe(true)
-    addresses.worked(addresses.next)
+    expect(addresses.recordFailure(addresses.next)).toBe(true)
+    addresses.recordSuccess(addresses.next)
     expect(round(addresses)).toEqual(['published:1', 'inside:2'])
   })
 

@@ -52,10 +52,10 @@ class Bench {
       { transport, context, logger: silentLogger, connectTimeout: 1_000, maxEntrySize: 1_000 },
       {
         hello: () => new Uint8Array(1),
-        helloReceived: () => {},
-        opened: () => void (this.opened += 1),
-        closed: () => void (this.closed += 1),
-        failed: (error) => this.failures.push(error),
+        onHello: () => {},
+        onOpen: () => void (this.opened += 1),
+        onClose: () => void (this.closed += 1),
+        onDialFailed: (error) => this.failures.push(error),
       },
     )
     this.link.start()

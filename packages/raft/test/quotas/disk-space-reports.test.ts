@@ -76,7 +76,7 @@ class Bench {
       }
       const sendNotification = (to: number, _type: number, [bytes]: readonly Uint8Array[]): void => {
         this.sent += 1
-        if (!this.isLossy) this.diskSpace.get(to)!.heard(`i${id}`, bytes!)
+        if (!this.isLossy) this.diskSpace.get(to)!.receive(`i${id}`, bytes!)
       }
       const context = { monotonic: () => this.now }
       const diskSpace = new DiskSpaceReports(
@@ -152,7 +152,7 @@ describe('DiskSpaceReports', () => {
     for (const id of [2, 3]) bench.disks.get(id)!.pressure = 'low-space'
     bench.pass(2_000)
     bench.leader = 3
-    for (const id of [1, 2, 3]) bench.diskSpace.get(id)!.listenersChanged()
+    for (const id of [1, 2, 3]) bench.diskSpace.get(id)!.reportNow()
     expect(bench.diskSpace.get(3)!.ofMajority).toBe('low-space')
     expect(bench.diskSpace.get(3)!.lacking.map(({ id }) => id)).toEqual([2, 3])
   })
@@ -184,8 +184,8 @@ describe('DiskSpaceReports', () => {
 
   it('treats a report that it does not understand as enough space', () => {
     const bench = new Bench()
-    bench.diskSpace.get(1)!.heard('i2', new Uint8Array(25).fill(pressureLevels.length, 0, 1))
-    bench.diskSpace.get(1)!.heard('i3', new Uint8Array(0))
+    bench.diskSpace.get(1)!.receive('i2', new Uint8Array(25).fill(pressureLevels.length, 0, 1))
+    bench.diskSpace.get(1)!.receive('i3', new Uint8Array(0))
     expect(bench.diskSpace.get(1)!.lacking).toEqual([])
   })
 })

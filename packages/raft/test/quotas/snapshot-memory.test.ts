@@ -11,15 +11,15 @@ function measure(sizes: readonly number[], mayAbandon: boolean): { isWriting: bo
   const left = [...sizes]
   const memory = { isCountable: true, backgroundBytes: 0, count: () => ({ next: () => ({ done: true, value: left.shift() }) }) }
   const state = { memory, appliedBytes: 0, limits: defaultLimits, control: { alarms: noAlarms } }
-  const snapshotter = { isWriting: true, counted() {}, freeMemory: () => !(snapshotter.isWriting = !mayAbandon) }
+  const snapshotter = { isWriting: true, handleMemoryCounted() {}, freeMemory: () => !(snapshotter.isWriting = !mayAbandon) }
   const context = { monotonic: () => 0, nextTurn: (turn: () => void) => turns.push(turn) }
   let usedBytes: number | undefined
   const quota: MemoryQuota = new MemoryQuota(
     fake(state as object),
     fake(snapshotter),
     { context: fake(context), logger: silentLogger },
-    // The alarms are decided in `counted`, so only what is used by then matters.
-    { smallest: () => ({ member: 1, bytes: 1_000 }), isLeader: () => true, counted: () => void (usedBytes = quota.usedBytes) },
+    // The alarms are decided in `onCounted`, so only what is used by then matters.
+    { smallest: () => ({ member: 1, bytes: 1_000 }), isLeader: () => true, onCounted: () => void (usedBytes = quota.usedBytes) },
   )
   while (left.length > 0) {
     quota.check()

@@ -105,9 +105,9 @@ function start(
     read: (from: LogIndex) => new Promise((resolve) => reads.push(() => resolve(blocksFrom(from)))),
   }
   const applier = new Applier(log as unknown as Log, state, context, new DiskReads({ monotonic: () => 0 }, silentLogger), {
-    largeCommandIsNext: () => announced.push(turn),
-    applied: (index) => applied.push([turn, index]),
-    failed: (error) => {
+    onLargeCommand: () => announced.push(turn),
+    onApplied: (index) => applied.push([turn, index]),
+    fail: (error) => {
       throw error
     },
   })

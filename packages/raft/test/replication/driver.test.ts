@@ -50,13 +50,13 @@ function drive(decide: (input: Input) => Effect[]) {
     {
       lastTime: 0,
       apply: (through) => done.push(`apply ${through}`),
-      transferChanged: (to) => done.push(`transfer ${to ?? 'over'}`),
-      writesLost: () => done.push('lostWrites'),
-      roleChanged: ({ role }) => done.push(role),
+      onTransferChanged: (to) => done.push(`transfer ${to ?? 'over'}`),
+      onWritesLost: () => done.push('lostWrites'),
+      onRoleChanged: ({ role }) => done.push(role),
       sendSnapshot: ({ to }) => done.push(`snapshot to ${to}`),
       receiveSnapshot: ({ from }) => done.push(`snapshot from ${from}`),
-      settled() {},
-      failed: (error) => done.push(error.message),
+      onSettled() {},
+      fail: (error) => done.push(error.message),
     },
   )
   return { core, driver, read, done, context }
@@ -148,7 +148,7 @@ describe('Driver', () => {
     driver.start({ persist: () => {} })
     expect(done).toEqual([])
     core.currentTerm = currentTerm
-    driver.persisted(persist)
+    driver.handlePersisted(persist)
     expect(done).toEqual(sent)
   })
 
@@ -187,7 +187,7 @@ describe('OpenBlock', () => {
     const context = Object.assign(new SystemContext(), { nextTurn: (callback: () => void) => turns.push(callback) })
     const told: string[] = []
     let place: ((index: number | undefined) => void) | undefined
-    const open = new OpenBlock(context, fake({ now: () => 0 }), { propose: ({ placed }) => void (place = placed) })
+    const open = new OpenBlock(context, fake({ now: () => 0 }), { propose: ({ onPlaced }) => void (place = onPlaced) })
     open.add('commands', body, 1, (index) => told.push(`placed at ${index}`))
     open.whenPlaced((isLogged) => told.push(`same turn: ${isLogged}`))
     turns.shift()!()
@@ -202,7 +202,7 @@ describe('OpenBlock', () => {
     const turns: (() => void)[] = []
     const context = Object.assign(new SystemContext(), { nextTurn: (callback: () => void) => turns.push(callback) })
     const told: (boolean | number | undefined)[] = []
-    const open = new OpenBlock(context, fake({ now: () => 0 }), { propose: ({ placed }) => placed(undefined) })
+    const open = new OpenBlock(context, fake({ now: () => 0 }), { propose: ({ onPlaced }) => onPlaced(undefined) })
     open.add('commands', body, 1, (index) => told.push(index))
     open.whenPlaced((isLogged) => told.push(isLogged))
     turns.shift()!()

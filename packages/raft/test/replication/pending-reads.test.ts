@@ -21,9 +21,9 @@ describe('PendingReads', () => {
       turns.at(-1)!()
     }
     expect(requests).toEqual(['1 patient', '2 urgent', '3 patient'])
-    reads.ready(2)
+    reads.serveThrough(2)
     expect(served).toHaveLength(4)
-    reads.ready(3)
+    reads.serveThrough(3)
     expect(served).toHaveLength(5)
   })
 })

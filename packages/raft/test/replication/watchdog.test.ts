@@ -43,7 +43,7 @@ class Bench {
       nextTurn: (turn: () => void) => void this.turns.push(turn),
     }
     const driver = { step: ({ type }: Input): void => void (this.unfit += Number(type === 'unfit')) }
-    this.watchdog = new Watchdog(fake(this.core), fake(driver), fake(this.disk), fake({ took: () => {} }), {
+    this.watchdog = new Watchdog(fake(this.core), fake(driver), fake(this.disk), fake({ recordDuration: () => {} }), {
       context,
       logger: { warn: (line) => void this.lines.push(line), debug: (line) => void this.details.push(line) },
       electionTimeout: 400,

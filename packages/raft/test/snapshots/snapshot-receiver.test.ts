@@ -37,7 +37,7 @@ function receiving() {
   const driver = { step: (input: Input) => void answers.push((input as Input & { type: 'snapshotReceived' }).offset) }
   const installer = {
     install: ({ index }: StoredSnapshot) => Promise.resolve(void installed.push(index)),
-    failed: (error: Error) => {
+    fail: (error: Error) => {
       throw error
     },
   }

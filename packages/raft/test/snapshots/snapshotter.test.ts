@@ -102,7 +102,7 @@ class Bench {
     this.state.lastApplied += entries
     this.log.lastIndex = Math.max(this.log.lastIndex, this.state.lastApplied)
     this.commitIndex = Math.max(this.commitIndex, this.state.lastApplied)
-    this.snapshotter.applied()
+    this.snapshotter.takeIfDue()
     await this.settle()
   }
 
@@ -198,7 +198,7 @@ describe('Snapshotter', () => {
     const bench = new Bench()
     for (const mebibytes of [100, 60, 40, 30, 10, 1]) {
       await bench.apply(1)
-      bench.snapshotter.counted(mebibytes * mebibyte)
+      bench.snapshotter.handleMemoryCounted(mebibytes * mebibyte)
       await bench.settle()
     }
     expect(bench.stored).toMatchObject([{ index: 5 }, { index: 3 }])

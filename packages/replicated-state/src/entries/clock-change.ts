@@ -16,7 +16,7 @@ export function encodeClockChange({ from, to }: ClockChange): Uint8Array {
 }
 
 /** The change of the clock offset that a `tick` block carries, or undefined if it carries none. */
-export function clockChangeOf({ kind, body }: Block): ClockChange | undefined {
+export function decodeClockChange({ kind, body }: Block): ClockChange | undefined {
   if (kind !== 'tick' || body.length !== changeBytes) return undefined
 
   const input = HeapBuffer.wrap(body)

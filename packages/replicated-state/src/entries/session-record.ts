@@ -88,35 +88,35 @@ export function encodeSessionRecord(record: SessionRecord): Uint8Array {
 }
 
 /**
- * Decodes the session record at the offset `at` of a committed block.
+ * Decodes the session record at `offset` of a committed block.
  * @throws {InvariantError} for an unknown kind. That is a bug, because only leaders write these records.
  */
-export function decodeSessionRecord(bytes: Uint8Array, view: DataView, at: number): SessionRecord {
-  const kind = kinds[bytes[at + 4]!]
+export function decodeSessionRecord(bytes: Uint8Array, view: DataView, offset: number): SessionRecord {
+  const kind = kinds[bytes[offset + 4]!]
   switch (kind) {
     case 'register':
       return {
         kind: 'register',
-        client: bytes.slice(at + 5, at + 5 + sessionKeyBytes),
-        timeout: view.getUint32(at + 5 + sessionKeyBytes, true),
-        replaces: readSafeInteger(view, at + 9 + sessionKeyBytes),
-        origin: readOrigin(HeapBuffer.wrap(bytes.subarray(at + 5 + fieldBytes.register, recordEnd(view, at)))),
+        client: bytes.slice(offset + 5, offset + 5 + sessionKeyBytes),
+        timeout: view.getUint32(offset + 5 + sessionKeyBytes, true),
+        replaces: readSafeInteger(view, offset + 9 + sessionKeyBytes),
+        origin: readOrigin(HeapBuffer.wrap(bytes.subarray(offset + 5 + fieldBytes.register, recordEnd(view, offset)))),
       }
     case 'keepAlive':
       return {
         kind: 'keepAlive',
-        session: readSafeInteger(view, at + 5),
-        acknowledgedSequence: readSafeInteger(view, at + 13),
-        eventIndex: readSafeInteger(view, at + 21),
+        session: readSafeInteger(view, offset + 5),
+        acknowledgedSequence: readSafeInteger(view, offset + 13),
+        eventIndex: readSafeInteger(view, offset + 21),
       }
     case 'expire':
-      return { kind: 'expire', session: readSafeInteger(view, at + 5), lastRenewal: readSafeInteger(view, at + 13) }
+      return { kind: 'expire', session: readSafeInteger(view, offset + 5), lastRenewal: readSafeInteger(view, offset + 13) }
     case 'unregister':
     case 'end':
     case 'disconnect':
     case 'reconnect':
-      return { kind, session: readSafeInteger(view, at + 5) }
+      return { kind, session: readSafeInteger(view, offset + 5) }
     default:
-      throw new InvariantError(`a session record has unknown kind ${bytes[at + 4]}`)
+      throw new InvariantError(`a session record has unknown kind ${bytes[offset + 4]}`)
   }
 }

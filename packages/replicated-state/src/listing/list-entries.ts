@@ -3,7 +3,7 @@ import { originText } from '@copycat/protocol/internal'
 import { decodeError, isRefused, payloadStart, recordEnd, recordSequence, recordSession } from '@copycat/protocol/wire'
 import type { Block, BlockKind, Configuration } from '@copycat/raft-types'
 import type { LogIndex, SessionId, Term } from '@copycat/utils'
-import { clockChangeOf } from '../entries/clock-change.ts'
+import { decodeClockChange } from '../entries/clock-change.ts'
 import { decodeConfiguration } from '../entries/configuration.ts'
 import { decodeControlRecord } from '../entries/control-record.ts'
 import { hasAlarms } from '../entries/quota-alarms.ts'
@@ -34,17 +34,17 @@ export function* listEntries(block: Block, describe: DescribeCommand = () => '')
   const { kind, firstIndex, count, term, time, body } = block
   const view = new DataView(body.buffer, body.byteOffset, body.length)
 
-  let at = 0
+  let offset = 0
   for (let index = firstIndex; index < firstIndex + count; index++) {
     const entry = { index, term, time, kind }
     if (kind === 'commands' || kind === 'session') {
-      const end = recordEnd(view, at)
+      const end = recordEnd(view, offset)
       const described =
         kind === 'commands'
-          ? commandAt(body, view, at, end, (command) => describe(command, index))
-          : sessionChange(decodeSessionRecord(body, view, at), index)
-      yield { ...entry, ...described, bytes: end - at }
-      at = end
+          ? commandAt(body, view, offset, end, (command) => describe(command, index))
+          : sessionChange(decodeSessionRecord(body, view, offset), index)
+      yield { ...entry, ...described, bytes: end - offset }
+      offset = end
     } else {
       yield { ...entry, bytes: body.length, text: blockText(block) }
     }
@@ -60,21 +60,21 @@ function blockText(block: Block): string {
 }
 
 function tickText(block: Block): string {
-  const change = clockChangeOf(block)
+  const change = decodeClockChange(block)
   return change === undefined ? 'timers' : `the time of day moves by ${((change.to - change.from) / 1_000).toFixed(1)} s`
 }
 
 function commandAt(
   body: Uint8Array,
   view: DataView,
-  at: number,
+  offset: number,
   end: number,
   describe: (command: Uint8Array) => string,
 ): Pick<ListedEntry, 'session' | 'text'> {
-  const session = recordSession(view, at)
-  const text = `command ${recordSequence(view, at)}`
-  const payload = body.subarray(payloadStart(body, at), end)
-  if (isRefused(body, at)) return { session, text: `${text}, rejected: ${decodeError(payload).message}` }
+  const session = recordSession(view, offset)
+  const text = `command ${recordSequence(view, offset)}`
+  const payload = body.subarray(payloadStart(body, offset), end)
+  if (isRefused(body, offset)) return { session, text: `${text}, rejected: ${decodeError(payload).message}` }
 
   const operation = describe(payload)
   return { session, text: operation === '' ? text : `${operation} (${text})` }

@@ -2,7 +2,7 @@ import { HeapBuffer } from '@copycat/buffer'
 import type { Block } from '@copycat/raft-types'
 import type { Position } from '@copycat/state-machine'
 import type { LogIndex } from '@copycat/utils'
-import { type ClockChange, clockChangeOf } from '../entries/clock-change.ts'
+import { type ClockChange, decodeClockChange } from '../entries/clock-change.ts'
 import { readHeader } from '../snapshot-format.ts'
 
 /** Finds the time of day of log entries without applying them, for tools that read the directory of a member. */
@@ -12,7 +12,7 @@ export class LogDates {
 
   /** Adds the next block of the log. */
   addBlock(block: Block): void {
-    const change = clockChangeOf(block)
+    const change = decodeClockChange(block)
     if (change !== undefined) this.changes.push({ ...change, index: block.firstIndex })
   }
 

@@ -104,7 +104,7 @@ export class SessionRegistry {
    * @param timeOfDay the date of the entry at `position`, in milliseconds since 1970.
    */
   apply(record: SessionRecord, position: Position, timeOfDay: number = position.time): void {
-    const result = record.kind === 'register' ? this.register(record, position, timeOfDay) : this.resultOf(record, position)
+    const result = record.kind === 'register' ? this.register(record, position, timeOfDay) : this.applyToSession(record, position)
     this.changes.push({ type: 'recorded', index: position.index, result })
   }
 
@@ -164,7 +164,7 @@ export class SessionRegistry {
     for (const [id, reason] of reasons) this.reasons.set(id, reason)
   }
 
-  private resultOf(record: Exclude<SessionRecord, Registration>, position: Position): SessionRecordResult {
+  private applyToSession(record: Exclude<SessionRecord, Registration>, position: Position): SessionRecordResult {
     switch (record.kind) {
       case 'keepAlive': {
         const session = this.forChange(record.session)

@@ -1,6 +1,6 @@
 import type { Block, Configuration } from '@copycat/raft-types'
 import { describeGolden, type Sample, sample } from '@copycat-tooling/vitest-config/golden'
-import { clockChangeOf, encodeClockChange } from '../../src/entries/clock-change.ts'
+import { decodeClockChange, encodeClockChange } from '../../src/entries/clock-change.ts'
 import { decodeConfiguration, encodeConfiguration } from '../../src/entries/configuration.ts'
 import { type ControlRecord, decodeControlRecord, encodeControlRecord } from '../../src/entries/control-record.ts'
 import { decodeSessionRecord, encodeSessionRecord, type SessionRecord } from '../../src/entries/session-record.ts'
@@ -44,7 +44,7 @@ describeGolden(new URL('../golden/formats.json', import.meta.url), {
   expire: session({ kind: 'expire', session: 300, lastRenewal: 301 }),
   'end by an operator': session({ kind: 'end', session: 300 }),
   'clock change': sample({ from: -1.5, to: 2_000 }, encodeClockChange, (body) =>
-    clockChangeOf(fake<Block>({ kind: 'tick', body })),
+    decodeClockChange(fake<Block>({ kind: 'tick', body })),
   ),
   capabilities: control({
     kind: 'capabilities',

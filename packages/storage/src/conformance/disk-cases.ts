@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { contentOf, type FileSystemCase, makeFile, pattern } from './file-system-setup.ts'
+import { readContent, type FileSystemCase, makeFile, pattern } from './file-system-setup.ts'
 
 /** Cases about power cuts and full disks. */
 export const diskCases: readonly FileSystemCase[] = [
@@ -10,7 +10,7 @@ export const diskCases: readonly FileSystemCase[] = [
       const file = await makeFile(setup, 'file', pattern(5_000))
       file.write(pattern(5_000, 2), 5_000)
 
-      const after = await contentOf(await setup.powerCut!(), `${setup.directory}/file`)
+      const after = await readContent(await setup.powerCut!(), `${setup.directory}/file`)
       assert.deepEqual([...after.subarray(0, 5_000)], [...pattern(5_000)])
     },
   },
@@ -25,7 +25,7 @@ export const diskCases: readonly FileSystemCase[] = [
       await file.truncate(8_120)
       await file.sync()
 
-      const after = await contentOf(await setup.powerCut!(), `${setup.directory}/file`)
+      const after = await readContent(await setup.powerCut!(), `${setup.directory}/file`)
       const expected = [...pattern(10), ...new Uint8Array(7_990), ...pattern(50, 2), ...pattern(70, 3)]
       assert.deepEqual([...after], expected)
     },
@@ -43,7 +43,7 @@ export const diskCases: readonly FileSystemCase[] = [
 
       const after = await setup.powerCut!()
       assert.deepEqual(await after.list(directory), ['replaced'])
-      assert.deepEqual([...(await contentOf(after, `${directory}/replaced`))], [...pattern(10, 4)])
+      assert.deepEqual([...(await readContent(after, `${directory}/replaced`))], [...pattern(10, 4)])
     },
   },
   {
@@ -56,7 +56,7 @@ export const diskCases: readonly FileSystemCase[] = [
       await fileSystem.rename(`${directory}/next`, `${directory}/file`)
 
       const after = await setup.powerCut!()
-      const content = await contentOf(after, `${directory}/file`)
+      const content = await readContent(after, `${directory}/file`)
       const found = [...content].join()
       assert.ok([1, 2].some((seed) => found === [...pattern(10, seed)].join()))
     },

@@ -66,13 +66,14 @@ export const fileCases: readonly FileSystemCase[] = [
   }),
   withFile('a file can be written while it is synced', async (file) => {
     const syncs: Promise<void>[] = []
-    for (let at = 0; at < 20; at++) {
-      file.write(pattern(500, at), at * 500)
+    for (let index = 0; index < 20; index++) {
+      file.write(pattern(500, index), index * 500)
       syncs.push(file.sync())
     }
     await Promise.all(syncs)
 
-    for (let at = 0; at < 20; at++) assert.deepEqual(bytesOf(await file.read(at * 500, 500)), bytesOf(pattern(500, at)))
+    for (let index = 0; index < 20; index++)
+      assert.deepEqual(bytesOf(await file.read(index * 500, 500)), bytesOf(pattern(500, index)))
   }),
 ]
 

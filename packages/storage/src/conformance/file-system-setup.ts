@@ -25,7 +25,7 @@ export type FileSystemCase = SuiteCase<FileSystemSetup, FileSystemCapability>
 
 /** Returns `length` bytes of test data that depend on their position and on `seed`. */
 export function pattern(length: number, seed = 1): Uint8Array {
-  return Uint8Array.from({ length }, (_, at) => 1 + ((at * 31 + seed * 97 + (at >> 8)) % 255))
+  return Uint8Array.from({ length }, (_, index) => 1 + ((index * 31 + seed * 97 + (index >> 8)) % 255))
 }
 
 /** Makes a file with this content. It is durable when the promise resolves. */
@@ -38,7 +38,7 @@ export async function makeFile({ fileSystem, directory }: FileSystemSetup, name:
 }
 
 /** The whole content of a file. */
-export async function contentOf(fileSystem: FileSystem, path: string): Promise<Uint8Array> {
+export async function readContent(fileSystem: FileSystem, path: string): Promise<Uint8Array> {
   const file = await fileSystem.open(path)
   try {
     return await file.read(0, await file.size())

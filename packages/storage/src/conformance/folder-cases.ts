@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { contentOf, type FileSystemCase, makeFile, pattern } from './file-system-setup.ts'
+import { readContent, type FileSystemCase, makeFile, pattern } from './file-system-setup.ts'
 
 /** Cases about names, folders and locks. */
 export const folderCases: readonly FileSystemCase[] = [
@@ -19,11 +19,11 @@ export const folderCases: readonly FileSystemCase[] = [
     run: async (setup) => {
       const { fileSystem, directory } = setup
       await (await makeFile(setup, 'file', pattern(100))).close()
-      assert.equal((await contentOf(fileSystem, `${directory}/file`)).length, 100)
+      assert.equal((await readContent(fileSystem, `${directory}/file`)).length, 100)
 
       const recreated = await fileSystem.open(`${directory}/file`, { create: true })
       await recreated.close()
-      assert.equal((await contentOf(fileSystem, `${directory}/file`)).length, 0)
+      assert.equal((await readContent(fileSystem, `${directory}/file`)).length, 0)
     },
   },
   {
@@ -52,10 +52,10 @@ export const folderCases: readonly FileSystemCase[] = [
 
       assert.deepEqual(await fileSystem.list(directory), ['old'])
       const expected = [...pattern(10, 2), ...pattern(10, 3)]
-      assert.deepEqual([...(await contentOf(fileSystem, `${directory}/old`))], expected)
+      assert.deepEqual([...(await readContent(fileSystem, `${directory}/old`))], expected)
 
       await assert.rejects(fileSystem.rename(`${directory}/new`, `${directory}/old`))
-      assert.deepEqual([...(await contentOf(fileSystem, `${directory}/old`))], expected)
+      assert.deepEqual([...(await readContent(fileSystem, `${directory}/old`))], expected)
     },
   },
   {

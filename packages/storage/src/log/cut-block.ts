@@ -24,12 +24,12 @@ export function cutBlock(
     throw new StorageError('COPYCAT_STORAGE_CORRUPTION', `the block at ${block.firstIndex} is corrupt in memory`)
 
   const view = new DataView(block.body.buffer, block.body.byteOffset, block.body.length)
-  let at = 0
-  for (let index = block.firstIndex; index < from; index++) at += 4 + view.getUint32(at, true)
+  let offset = 0
+  for (let index = block.firstIndex; index < from; index++) offset += 4 + view.getUint32(offset, true)
 
-  const start = at
-  for (let index = from; index <= through; index++) at += 4 + view.getUint32(at, true)
+  const start = offset
+  for (let index = from; index <= through; index++) offset += 4 + view.getUint32(offset, true)
 
-  const body = block.body.subarray(start, at)
+  const body = block.body.subarray(start, offset)
   return { ...block, firstIndex: from, count, body, bodyCrc: checksum(body) }
 }

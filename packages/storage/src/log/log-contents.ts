@@ -55,12 +55,12 @@ export class LogContents {
       index >= this.start.index && index <= this.lastIndex,
       () => `entry ${index} is not in the log, which goes from after ${this.start.index} to ${this.lastIndex}`,
     )
-    return this.terms.at(index)
+    return this.terms.termAt(index)
   }
 
   /** Whether the log has this entry. An entry before the start counts as held, because a snapshot covers it. */
   holds({ index, term }: LogPosition): boolean {
-    return index < this.start.index || (index <= this.lastIndex && this.terms.at(index) === term)
+    return index < this.start.index || (index <= this.lastIndex && this.terms.termAt(index) === term)
   }
 
   termRuns(): readonly TermRun[] {
@@ -91,7 +91,7 @@ export class LogContents {
     this.add(block)
   }
 
-  /** Removes the entries from `fromIndex` on. The files follow later: {@link filesTruncated}. */
+  /** Removes the entries from `fromIndex` on. The files follow later: {@link handleFilesTruncated}. */
   truncate(fromIndex: LogIndex): void {
     this.recentBlocks.truncate(fromIndex)
     this.terms.truncate(fromIndex)
@@ -114,7 +114,7 @@ export class LogContents {
     this.start = start
   }
 
-  /** Removes all entries, and goes on after `start`. The files follow later: {@link filesReset}. */
+  /** Removes all entries, and goes on after `start`. The files follow later: {@link handleFilesReset}. */
   reset(start: LogPosition): void {
     this.restart(start)
     this.filesAgreeThrough = start.index
@@ -124,19 +124,19 @@ export class LogContents {
   }
 
   /** Called when the oldest pending truncation has been carried out in the files. */
-  filesTruncated(): void {
+  handleFilesTruncated(): void {
     this.truncationsAhead -= 1
     if (this.truncationsAhead === 0) this.filesAgreeThrough = Infinity
   }
 
   /** Called when the oldest pending reset has been carried out in the files. */
-  filesReset(): void {
+  handleFilesReset(): void {
     this.resetsAhead -= 1
-    this.filesTruncated()
+    this.handleFilesTruncated()
   }
 
   /** Called when the files are synced up to `through`. Entries that were replaced meanwhile do not count as synced. */
-  filesSynced(through: LogIndex): void {
+  handleFilesSynced(through: LogIndex): void {
     this.syncedIndex = Math.max(this.syncedIndex, Math.min(through, this.filesAgreeThrough, this.lastIndex))
     this.recentBlocks.evict(this.syncedIndex)
   }

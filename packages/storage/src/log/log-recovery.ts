@@ -8,7 +8,7 @@ import type { File } from '../file-system.ts'
 import type { TornWrite } from './log.ts'
 import { Segment } from './segment.ts'
 import type { LogDirectory } from './segment-files.ts'
-import { blockHeaderBytes, blockMagic, blockOf, decodeBlockHeader, type StoredBlock } from './block-format.ts'
+import { blockHeaderBytes, blockMagic, toBlock, decodeBlockHeader, type StoredBlock } from './block-format.ts'
 import { decodeSegmentHeader, parseSegmentFileName, segmentHeaderBytes, segmentSeed } from './segment-format.ts'
 
 /** Bytes that are read at a time. */
@@ -37,14 +37,14 @@ export interface LogVisitor {
    * Called first, with the entry before the first block. It is called again if recovery finds an interrupted reset; the blocks
    * that came before must then be forgotten.
    */
-  start(start: LogPosition): void
+  onStart(start: LogPosition): void
   /** Called for every block, in order. */
-  block(block: Block): void
+  onBlock(block: Block): void
   /**
    * Called after the last block. Nothing on disk has changed yet.
    * @throws {StorageCorruptionError} when the log is not accepted.
    */
-  end(): void
+  onEnd(): void
 }
 
 interface Progress {
@@ -79,25 +79,25 @@ async function recover(
   const { fileSystem, checksum } = directory
   checkStart(opened[0], snapshots)
 
-  let progress = progressFrom(opened[0], visitor)
+  let progress = startProgress(opened[0], visitor)
   let torn: TornWrite | undefined
-  for (let at = 0; at < opened.length; at++) {
-    const segment = opened[at]!
+  for (let position = 0; position < opened.length; position++) {
+    const segment = opened[position]!
     segment.end = await scanSegment(segment, progress, checksum, visitor)
 
-    const next = opened[at + 1]
+    const next = opened[position + 1]
     if (next === undefined) torn = await evaluateTail(segment, progress, checksum)
     else if (next.firstIndex === progress.nextIndex && next.previousTerm === progress.lastTerm) continue
     else if (isInterruptedReset(segment, next, snapshots.newest)) {
       cover('log-recovery.interrupted-reset')
-      for (const superfluous of opened.splice(0, at + 1)) {
+      for (const superfluous of opened.splice(0, position + 1)) {
         await superfluous.file.close()
         leftovers.push(superfluous.path)
       }
 
       // Start over with `next`, which is the first segment now.
-      at = -1
-      progress = progressFrom(next, visitor)
+      position = -1
+      progress = startProgress(next, visitor)
     } else {
       // The log starts a new segment only when everything before is synced, so nothing in an older segment can be torn.
       cover('log-recovery.entries-missing')
@@ -109,7 +109,7 @@ async function recover(
       )
     }
   }
-  visitor.end()
+  visitor.onEnd()
 
   // The previous process may have crashed before a new segment's name was durable. Sync the folder before deleting the old files.
   if (leftovers.length > 0) await fileSystem.syncDirectory(directory.path)
@@ -140,9 +140,9 @@ function checkStart(first: Segment | undefined, { newest, corrupt }: SnapshotsOf
     throw new StorageCorruptionError(first.path, 0, first.firstIndex, 'the log does not belong to the newest snapshot')
 }
 
-function progressFrom(first: Segment | undefined, visitor: LogVisitor): Progress {
+function startProgress(first: Segment | undefined, visitor: LogVisitor): Progress {
   const { firstIndex, previousTerm } = first ?? { firstIndex: 1, previousTerm: 0 }
-  visitor.start({ index: firstIndex - 1, term: previousTerm })
+  visitor.onStart({ index: firstIndex - 1, term: previousTerm })
   return { nextIndex: firstIndex, lastTerm: previousTerm, lastTime: 0, mark: 0 }
 }
 
@@ -228,7 +228,7 @@ async function scanSegment(segment: Segment, progress: Progress, checksum: Check
       progress.nextIndex += stored.count
       progress.lastTerm = stored.term
       progress.lastTime = stored.time
-      visitor.block(blockOf(stored, body))
+      visitor.onBlock(toBlock(stored, body))
     }
 
     offset += blockHeaderBytes + stored.bodyBytes
@@ -305,8 +305,8 @@ function unmarkedFrom(segment: Segment, { mark, nextIndex }: Progress): number {
 
 function* headersIn(bytes: Uint8Array, seed: number, checksum: Checksum): Iterable<StoredBlock> {
   const firstByte = blockMagic & 0xff
-  for (let at = bytes.indexOf(firstByte); at !== -1; at = bytes.indexOf(firstByte, at + 1)) {
-    const stored = decodeBlockHeader(bytes, at, seed, checksum)
+  for (let offset = bytes.indexOf(firstByte); offset !== -1; offset = bytes.indexOf(firstByte, offset + 1)) {
+    const stored = decodeBlockHeader(bytes, offset, seed, checksum)
     if (stored !== undefined) yield stored
   }
 }
@@ -323,8 +323,10 @@ class SegmentReader {
 
   /** Returns these bytes if the last piece holds them. It usually does, which saves the caller an `await`. */
   view(offset: number, length: number): Uint8Array | undefined {
-    const at = offset - this.start
-    return at < 0 || at + length > this.piece.length ? undefined : this.piece.subarray(at, at + length)
+    const offsetInPiece = offset - this.start
+    return offsetInPiece < 0 || offsetInPiece + length > this.piece.length
+      ? undefined
+      : this.piece.subarray(offsetInPiece, offsetInPiece + length)
   }
 
   /**

@@ -16,7 +16,7 @@ export interface LogSpace {
    */
   lendReserve(): Promise<void>
   /** Call this after the log has allocated or deleted a file, so that the free space is measured again. */
-  changed(): void
+  handleChange(): void
   /**
    * Resolves when the disk may have space again.
    * @throws (rejects) with `ENOSPC` when the log must not wait, because it is being opened or closed.

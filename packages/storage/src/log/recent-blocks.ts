@@ -70,13 +70,13 @@ export class RecentBlocks {
 
   /** As `Log.recent`. `fromIndex` is in the log. */
   get(fromIndex: LogIndex, maxBytes: number, throughIndex: LogIndex): readonly Block[] | undefined {
-    let at = this.placeOf(fromIndex)
-    if (at === undefined) return undefined
+    let position = this.placeOf(fromIndex)
+    if (position === undefined) return undefined
 
     const result: Block[] = []
     let bytes = 0
-    for (; at < this.blocks.length; at++) {
-      const block = this.blocks[at]!
+    for (; position < this.blocks.length; position++) {
+      const block = this.blocks[position]!
       if (block.firstIndex > throughIndex || (result.length > 0 && bytes + storedBytes(block) > maxBytes)) break
       result.push(cutBlock(block, fromIndex, throughIndex, this.checksum))
       bytes += storedBytes(block)

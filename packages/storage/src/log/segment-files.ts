@@ -98,8 +98,8 @@ export class SegmentFiles {
   /** Bytes that the entries from `index` on take up in the segment files. The entry `index` must be in the files. */
   bytesFrom(index: LogIndex): number {
     let bytes = 0
-    for (let at = this.segments.length - 1; at >= 0; at--) {
-      const segment = this.segments[at]!
+    for (let position = this.segments.length - 1; position >= 0; position--) {
+      const segment = this.segments[position]!
       bytes += segment.bytesFrom(Math.max(index, segment.firstIndex))
       if (segment.firstIndex <= index) break
     }
@@ -113,8 +113,8 @@ export class SegmentFiles {
   emptyBytesFrom(index: LogIndex): number {
     const { segments } = this
     let bytes = 0
-    for (let at = segments.length - 1; at > 0 && segments[at]!.firstIndex > index; at--)
-      bytes += segments[at - 1]!.capacity - segments[at - 1]!.end
+    for (let position = segments.length - 1; position > 0 && segments[position]!.firstIndex > index; position--)
+      bytes += segments[position - 1]!.capacity - segments[position - 1]!.end
     return bytes
   }
 
@@ -157,7 +157,7 @@ export class SegmentFiles {
   /** Removes the file of a segment that is no longer in the list. Durable when the promise resolves. */
   async remove(segment: Segment): Promise<void> {
     const { fileSystem, path } = this.directory
-    await segment.readers.gone()
+    await segment.readers.waitUntilGone()
     await segment.file.close()
     await fileSystem.unlink(segment.path)
     await fileSystem.syncDirectory(path)

@@ -84,7 +84,7 @@ export function decodeSegmentHeader(
   }
 
   const expected = encodeSegmentHeader(header, owner, checksum)
-  return expected.every((byte, at) => byte === bytes[at]) ? header : undefined
+  return expected.every((byte, offset) => byte === bytes[offset]) ? header : undefined
 }
 
 /** The member that a segment's header names, or undefined if the header is corrupt. */

@@ -143,7 +143,7 @@ export class SegmentWriter {
     })
 
     this.isDirty = false
-    this.contents.filesTruncated()
+    this.contents.handleFilesTruncated()
     await files.remove(old)
   }
 
@@ -154,7 +154,7 @@ export class SegmentWriter {
 
     this.writtenIndex = start.index
     this.markedIndex = 0
-    this.contents.filesReset()
+    this.contents.handleFilesReset()
   }
 
   private encode(segment: Segment, block: Block): void {

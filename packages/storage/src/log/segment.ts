@@ -5,7 +5,7 @@ import { onDisk, StorageCorruptionError } from '../errors.ts'
 import type { File } from '../file-system.ts'
 import { Readers } from '../readers.ts'
 import { cutBlock } from './cut-block.ts'
-import { blockHeaderBytes, blockOf, decodeBlockHeader } from './block-format.ts'
+import { blockHeaderBytes, toBlock, decodeBlockHeader } from './block-format.ts'
 import { type SegmentHeader, segmentHeaderBytes } from './segment-format.ts'
 
 /** The file of a segment. */
@@ -100,7 +100,7 @@ export class Segment {
   async read(index: LogIndex, maxBytes: number, throughIndex: LogIndex, checksum: Checksum): Promise<readonly Block[]> {
     const { starts, end } = this.span(index, Math.min(maxBytes, maxReadBytes), throughIndex)
     const from = starts[0]!
-    const piece = await onDisk(this.path, 'cannot be read', () => this.readers.during(() => this.file.read(from, end - from)))
+    const piece = await onDisk(this.path, 'cannot be read', () => this.readers.track(() => this.file.read(from, end - from)))
 
     const blocks: Block[] = []
     let next = index
@@ -116,7 +116,7 @@ export class Segment {
         throw new StorageCorruptionError(this.path, start, next, 'the body of the block does not match its checksum')
       }
 
-      blocks.push(blockOf(stored, body))
+      blocks.push(toBlock(stored, body))
       next = stored.firstIndex + stored.count
     }
 

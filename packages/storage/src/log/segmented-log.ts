@@ -65,14 +65,14 @@ export class SegmentedLog implements Log {
     }
 
     const { segments, torn } = await recoverLog(directory, snapshots, {
-      start: restart,
-      block: (block) => {
+      onStart: restart,
+      onBlock: (block) => {
         contents.recover(block)
         options.events.verified?.(contents.lastIndex)
         // The body is copied, because it is a view of all the bytes that were read with it.
         if (block.kind === 'configuration') configurations.push({ ...block, body: block.body.slice() })
       },
-      end: () => {
+      onEnd: () => {
         // A corrupt snapshot can be ignored only if the log has its entries. A snapshot from a leader may be this member's only
         // copy.
         if (corrupt !== undefined && !contents.holds(corrupt)) throw corrupt.error

@@ -106,14 +106,14 @@ export class SpareFiles {
     const next = await this.take()
     if (next !== undefined) return next.capacity >= least ? next : this.fill({ ...next, capacity: least }, undefined)
 
-    if (isReplacement) return this.replacement(least, wanted)
+    if (isReplacement) return this.makeReplacement(least, wanted)
     if (this.used !== undefined && this.used.capacity >= least) return this.reuse(this.used)
 
     const bytes = await this.space.segmentBytes(least, wanted)
     return bytes === undefined ? undefined : this.make(bytes)
   }
 
-  private async replacement(least: number, wanted: number): Promise<SegmentFile> {
+  private async makeReplacement(least: number, wanted: number): Promise<SegmentFile> {
     try {
       // Filling a small new file is faster than zeroing a large recycled one.
       return await this.make(wanted)
@@ -142,7 +142,7 @@ export class SpareFiles {
     const path = this.newPath()
     const file = await this.fileSystem.open(path, { create: true })
     const spare = await this.fill({ path, file, capacity }, undefined)
-    this.space.changed()
+    this.space.handleChange()
     return spare
   }
 
@@ -157,12 +157,12 @@ export class SpareFiles {
    * durable when the promise resolves.
    */
   async recycle({ path, file, capacity, readers }: Segment): Promise<void> {
-    await readers.gone()
+    await readers.waitUntilGone()
     if (this.isClosed || this.used !== undefined || capacity !== this.space.segmentSize) {
       await file.close()
       await this.fileSystem.unlink(path)
       await this.fileSystem.syncDirectory(this.folder)
-      this.space.changed()
+      this.space.handleChange()
       return
     }
 
@@ -171,7 +171,7 @@ export class SpareFiles {
 
     // The file may be zeroed only now that the rename is durable. Otherwise a crash could leave a zeroed segment in the log.
     this.used = { path: newPath, file, capacity }
-    this.space.changed()
+    this.space.handleChange()
   }
 
   /** Closes and removes the files. */

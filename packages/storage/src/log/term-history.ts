@@ -31,13 +31,13 @@ export class TermHistory {
   /** Forgets the entries up to `start`, but keeps the term of the entry `start` itself. */
   compact(start: LogPosition, lastIndex: LogIndex): void {
     const firstIndex = start.index + 1
-    const kept = this.runs.filter((run, at) => (this.runs[at + 1]?.firstIndex ?? lastIndex + 1) > firstIndex)
+    const kept = this.runs.filter((run, position) => (this.runs[position + 1]?.firstIndex ?? lastIndex + 1) > firstIndex)
     this.runs = kept.map((run) => (run.firstIndex < firstIndex ? { firstIndex, term: run.term } : run))
     this.start = start
   }
 
   /** The term of an entry that is not before the start of the log. */
-  at(index: LogIndex): Term {
+  termAt(index: LogIndex): Term {
     let low = 0
     let high = this.runs.length
     while (low < high) {

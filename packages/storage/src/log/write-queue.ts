@@ -33,7 +33,7 @@ export class WriteQueue {
   private readonly context: Context
   private readonly contents: LogContents
   private readonly writer: SegmentWriter
-  private readonly failed: (error: StorageFailedError) => void
+  private readonly onFailed: (error: StorageFailedError) => void
   private readonly operations: WriteOperation[] = []
   /** The callers that wait for the next sync. A sync that is running already may not cover their writes. */
   private callbacks: SyncCallback[] = []
@@ -50,12 +50,12 @@ export class WriteQueue {
   private isClosed = false
   private markTimer: Timer | undefined
 
-  /** @param failed called once, when the first write or sync fails. */
-  constructor(context: Context, contents: LogContents, writer: SegmentWriter, failed: (error: StorageFailedError) => void) {
+  /** @param onFailed called once, when the first write or sync fails. */
+  constructor(context: Context, contents: LogContents, writer: SegmentWriter, onFailed: (error: StorageFailedError) => void) {
     this.context = context
     this.contents = contents
     this.writer = writer
-    this.failed = failed
+    this.onFailed = onFailed
   }
 
   add(operation: WriteOperation): void {
@@ -133,14 +133,14 @@ export class WriteQueue {
           this.writer.append(operation.block)
           return true
         }
-        if (this.isAllSynced()) this.roll(operation.block, operation.previousTerm)
+        if (this.flushAndCheckSynced()) this.roll(operation.block, operation.previousTerm)
         return false
       case 'truncate':
-        if (!this.isAllSynced()) return false
+        if (!this.flushAndCheckSynced()) return false
         this.block(this.writer.truncate(operation.fromIndex))
         return true
       case 'reset':
-        if (!this.isAllSynced()) return false
+        if (!this.flushAndCheckSynced()) return false
         this.block(this.writer.reset(operation.start))
         return true
     }
@@ -185,7 +185,7 @@ export class WriteQueue {
   }
 
   /** The log starts a new segment, or truncates, only when everything before is synced. */
-  private isAllSynced(): boolean {
+  private flushAndCheckSynced(): boolean {
     this.writer.flush()
     return !this.writer.isDirty && !this.isSyncing
   }
@@ -216,7 +216,7 @@ export class WriteQueue {
     this.callbacks = []
     const through = writer.writtenIndex
     if (!writer.isDirty) {
-      this.context.execute(() => this.synced(callbacks, through))
+      this.context.execute(() => this.handleSynced(callbacks, through))
       return
     }
 
@@ -225,21 +225,21 @@ export class WriteQueue {
     writer.sync().then(
       () => {
         this.isSyncing = false
-        this.synced(callbacks, through)
+        this.handleSynced(callbacks, through)
       },
-      (error: unknown) => this.syncFailed(error, callbacks),
+      (error: unknown) => this.handleSyncFailure(error, callbacks),
     )
   }
 
-  private synced(callbacks: readonly SyncCallback[], through: LogIndex): void {
-    if (this.failure === undefined) this.contents.filesSynced(through)
+  private handleSynced(callbacks: readonly SyncCallback[], through: LogIndex): void {
+    if (this.failure === undefined) this.contents.handleFilesSynced(through)
     for (const done of callbacks) done(this.failure)
 
     this.run()
     if (this.needsMark) this.scheduleMark()
   }
 
-  private syncFailed(error: unknown, callbacks: readonly SyncCallback[]): void {
+  private handleSyncFailure(error: unknown, callbacks: readonly SyncCallback[]): void {
     this.isSyncing = false
     this.callbacks.unshift(...callbacks)
 
@@ -295,7 +295,7 @@ export class WriteQueue {
         : new StorageFailedError(`the log could not be written: ${messageOf(error)}`, { cause: error })
 
     this.failure = failure
-    this.context.execute(() => this.failed(failure))
+    this.context.execute(() => this.onFailed(failure))
   }
 
   private failAll(): void {

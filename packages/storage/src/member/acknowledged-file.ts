@@ -43,7 +43,7 @@ export class AcknowledgedFile {
 
   store(entries: readonly AcknowledgedEntry[]): void {
     const bytes = encode(entries, this.context)
-    if (bytes.length === this.written.length && bytes.every((byte, at) => byte === this.written[at])) return
+    if (bytes.length === this.written.length && bytes.every((byte, offset) => byte === this.written[offset])) return
 
     this.written = bytes
     try {

@@ -89,7 +89,7 @@ export class DiskReserve {
     const left = await listReserve(this.fileSystem, this.directory)
     for (const name of left) {
       const path = `${this.directory}/${name}`
-      const bytes = await this.sizeOf(path)
+      const bytes = await this.readSize(path)
       const part = Number(name.at(-1))
 
       if (part < parts && !this.held.has(part) && bytes <= this.sizeOfPart(part)) {
@@ -140,7 +140,7 @@ export class DiskReserve {
     return `${this.directory}/reserve-${this.name}-${part}`
   }
 
-  private async sizeOf(path: string): Promise<number> {
+  private async readSize(path: string): Promise<number> {
     const file = await this.fileSystem.open(path)
     return file.size().finally(() => file.close())
   }

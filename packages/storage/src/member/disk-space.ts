@@ -153,7 +153,7 @@ export class DiskSpace implements LogSpace {
     }
   }
 
-  changed(): void {
+  handleChange(): void {
     // A measurement that is in progress may have missed the change.
     const running = this.checking ?? Promise.resolve()
     void running.then(() => (this.isClosed ? undefined : this.check()))

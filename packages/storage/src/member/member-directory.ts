@@ -190,7 +190,7 @@ export class MemberDirectory implements MemberStorage {
   }
 
   storeInitialMembers(members: readonly InitialMember[]): Promise<BootstrapRecord> {
-    return this.inTurn(async () => {
+    return this.runInTurn(async () => {
       const { bootstrap } = this.current
       assert(bootstrap !== undefined, 'members are met after the bootstrap')
 
@@ -201,13 +201,13 @@ export class MemberDirectory implements MemberStorage {
   }
 
   storeHasOthers(hasOtherVoters: boolean): Promise<void> {
-    return this.inTurn(async () => {
+    return this.runInTurn(async () => {
       if (hasOtherVoters !== this.current.hasOtherVoters) await this.storeIdentity({ ...this.current, hasOtherVoters })
     })
   }
 
   storeConflict(conflictingClusterId: string): Promise<void> {
-    return this.inTurn(() => this.storeIdentity({ ...this.current, conflictingClusterId }))
+    return this.runInTurn(() => this.storeIdentity({ ...this.current, conflictingClusterId }))
   }
 
   storeHardState(hardState: HardState, done: (error: Error | undefined) => void): void {
@@ -323,7 +323,7 @@ export class MemberDirectory implements MemberStorage {
   }
 
   /** Runs changes of the identity one after the other. Each writes the whole file, so overlapping ones would undo each other. */
-  private inTurn<T>(change: () => Promise<T>): Promise<T> {
+  private runInTurn<T>(change: () => Promise<T>): Promise<T> {
     const changed = this.storing.then(change)
     this.storing = changed.catch(() => undefined)
     return changed

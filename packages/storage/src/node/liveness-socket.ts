@@ -24,7 +24,7 @@ export class LivenessSocket {
   /** @throws (rejects) with `ENOSPC` or `EDQUOT` when the disk has no space for the socket. */
   static async listen(path: string): Promise<LivenessSocket> {
     const name = randomBytes(8).toString('hex')
-    const place = placeOf(path, name)
+    const place = openPlace(path, name)
     const server = createServer((connection) => connection.destroy())
     server.unref()
 
@@ -59,7 +59,7 @@ export type SocketAnswer = 'connected' | 'refused' | 'missing' | 'unclear'
 
 /** Connects to the socket `name` of the lock file at `path`, and hangs up. */
 export async function knock(path: string, name: string): Promise<SocketAnswer> {
-  const place = placeOf(path, name)
+  const place = openPlace(path, name)
   try {
     const code = await new Promise<string | undefined>((resolve) => {
       const connection = connect(place.address, () => {
@@ -90,7 +90,7 @@ interface Place {
 }
 
 /** A Unix socket path is limited to about 100 bytes. On Linux, the path is shortened via a file descriptor of its folder. */
-function placeOf(path: string, name: string): Place {
+function openPlace(path: string, name: string): Place {
   const nothing = (): void => {}
   if (process.platform === 'win32') return { address: `\\\\.\\pipe\\copycat-${name}`, leave: nothing }
   if (process.platform !== 'linux') return { address: `${path}.${name}`, leave: nothing }

@@ -56,7 +56,7 @@ export async function lockFile(
   let own: string
   let lease: LockLease
   try {
-    const viewpoint = system.viewpointOf(dirname(path))
+    const viewpoint = system.readViewpoint(dirname(path))
     own = encodeOwner(ownRecord(viewpoint, socket.name, socket.isListening))
     await contest.take(path, own)
     lease = new LockLease(path, own, system)
@@ -185,11 +185,13 @@ class LockContest {
 
   async judge({ owner }: Sighting): ReturnType<typeof judgeOwner> {
     const { path, system } = this
-    return owner === undefined ? 'gone' : judgeOwner(owner, system.viewpointOf(dirname(path)), () => system.knock(path, owner.id))
+    return owner === undefined
+      ? 'gone'
+      : judgeOwner(owner, system.readViewpoint(dirname(path)), () => system.knock(path, owner.id))
   }
 
   describe({ id, pid, host, kernel, networkNamespace }: OwnerRecord): LockOwner {
-    const here = this.system.viewpointOf(dirname(this.path))
+    const here = this.system.readViewpoint(dirname(this.path))
     // Outside of Linux, `kernel` changes with the host name, which a laptop may do whenever it joins a network.
     const sharesLoopback = networkNamespace === here.networkNamespace && (networkNamespace === '' || kernel === here.kernel)
     return { id, pid, host, sharesLoopback }

@@ -29,7 +29,7 @@ export interface OwnerRecord extends Viewpoint {
 }
 
 /** How this process sees `directory`. */
-export function viewpointOf(directory: string): Viewpoint {
+export function readViewpoint(directory: string): Viewpoint {
   const { dev, ino } = statSync(directory, { bigint: true })
   const bootId = orEmpty(() => readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim())
   return {
@@ -45,7 +45,7 @@ export function viewpointOf(directory: string): Viewpoint {
 /** The record with which the calling thread takes a lock. */
 export function ownRecord(viewpoint: Viewpoint, id: string, hasSocket: boolean): OwnerRecord {
   const thread = orEmpty(() => readlinkSync('/proc/thread-self'))
-  return { id, hasSocket, pid: process.pid, thread, start: startOf(thread) ?? '', ...viewpoint }
+  return { id, hasSocket, pid: process.pid, thread, start: readStartTime(thread) ?? '', ...viewpoint }
 }
 
 /** The text of a lock file: the record as JSON, a space, and the CRC-32 of the JSON in 8 hexadecimal digits. */
@@ -100,15 +100,15 @@ function threadState({ pid, thread, start }: OwnerRecord): 'alive' | 'gone' | 'u
   }
 
   if (start === '') return 'unknown'
-  const now = startOf(thread)
+  const now = readStartTime(thread)
   if (now !== undefined) return now === start ? 'alive' : 'gone'
 
   // If the process is visible but the thread is not, the thread has exited.
-  return startOf(String(pid)) === undefined ? 'unknown' : 'gone'
+  return readStartTime(String(pid)) === undefined ? 'unknown' : 'gone'
 }
 
 /** The start time of a process or thread, in ticks since the boot; 'exited' for a zombie; undefined if it cannot be read. */
-function startOf(task: string): string | undefined {
+function readStartTime(task: string): string | undefined {
   const stat = task === '' ? '' : orEmpty(() => readFileSync(`/proc/${task}/stat`, 'utf8'))
   // Field 2, the command, may contain spaces. The state and the start time are the 1st and 20th fields after it.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')

@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { knock, type SocketAnswer } from './liveness-socket.ts'
-import { type Viewpoint, viewpointOf } from './lock-owner.ts'
+import { type Viewpoint, readViewpoint } from './lock-owner.ts'
 
 /** What the rules of a lock file ask of the operating system. Tests replace it to play another mount, machine or clock. */
 export interface LockSystem {
-  viewpointOf(directory: string): Viewpoint
+  readViewpoint(directory: string): Viewpoint
   knock(path: string, name: string): Promise<SocketAnswer>
   /** Both clocks are in milliseconds, and are only ever compared with their own earlier readings. */
   monotonic(): number
@@ -14,7 +14,7 @@ export interface LockSystem {
 }
 
 export const nodeLockSystem: LockSystem = {
-  viewpointOf,
+  readViewpoint,
   knock,
   monotonic: () => performance.now(),
   wall: () => Date.now(),

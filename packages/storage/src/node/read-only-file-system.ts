@@ -38,7 +38,7 @@ export class ReadOnlyFileSystem implements FileSystem {
   private readonly locks = new Set<string>()
 
   async open(path: string, { create = false }: { readonly create?: boolean } = {}): Promise<File> {
-    const content = create ? new Content(undefined, 0) : await this.contentOf(path)
+    const content = create ? new Content(undefined, 0) : await this.loadContent(path)
     this.contents.set(path, content)
 
     const base = content.base === undefined ? undefined : await open(content.base, 'r')
@@ -63,7 +63,7 @@ export class ReadOnlyFileSystem implements FileSystem {
   }
 
   async rename(from: string, to: string): Promise<void> {
-    this.contents.set(to, await this.contentOf(from))
+    this.contents.set(to, await this.loadContent(from))
     this.contents.set(from, undefined)
   }
 
@@ -121,7 +121,7 @@ export class ReadOnlyFileSystem implements FileSystem {
     }
   }
 
-  private async contentOf(path: string): Promise<Content> {
+  private async loadContent(path: string): Promise<Content> {
     const content = this.contents.get(path)
     if (content !== undefined) return content
     if (this.contents.has(path)) throw Object.assign(new Error(`ENOENT: no such file, '${path}'`), { code: 'ENOENT' })

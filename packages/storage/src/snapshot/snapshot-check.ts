@@ -60,12 +60,12 @@ export class SnapshotCheck {
    * @throws {StorageMismatchError} when a newer version has written them.
    */
   add(bytes: Uint8Array): void {
-    for (let at = 0; at < bytes.length;) {
+    for (let offset = 0; offset < bytes.length;) {
       if (this.isComplete) throw this.corruption('there are bytes after the end')
 
-      const rest = bytes.subarray(at)
+      const rest = bytes.subarray(offset)
       const taken = this.chunk === undefined ? this.addHead(rest) : this.addData(rest, this.chunk)
-      at += taken
+      offset += taken
     }
   }
 

@@ -37,7 +37,7 @@ export class SnapshotFile implements StoredSnapshot {
   }
 
   async read(offset: number, length: number): Promise<Uint8Array> {
-    if (this.end !== undefined) throw this.ended(this.end)
+    if (this.end !== undefined) throw this.endedError(this.end)
 
     // A second read from offset 0 may mean that the receiver found this file corrupt. Verify it, or the transfer could repeat for
     // ever.
@@ -60,7 +60,7 @@ export class SnapshotFile implements StoredSnapshot {
   }
 
   async *chunks(): AsyncIterable<Uint8Array> {
-    if (this.end !== undefined) throw this.ended(this.end)
+    if (this.end !== undefined) throw this.endedError(this.end)
 
     this.runs.begin()
     try {
@@ -86,9 +86,9 @@ export class SnapshotFile implements StoredSnapshot {
   }
 
   /** Closes the file of a snapshot that was removed, as soon as nobody reads it. */
-  async removed(): Promise<void> {
+  async handleRemoval(): Promise<void> {
     this.end = 'removed'
-    await this.runs.gone()
+    await this.runs.waitUntilGone()
     await this.close()
   }
 
@@ -97,12 +97,12 @@ export class SnapshotFile implements StoredSnapshot {
     if (this.end === 'closed') return
 
     this.end = 'closed'
-    await this.reads.gone()
+    await this.reads.waitUntilGone()
     await this.file.close()
   }
 
   private async readNext(check: SnapshotCheck, offset: number, length: number): Promise<Uint8Array> {
-    if (this.end === 'closed') throw this.ended(this.end)
+    if (this.end === 'closed') throw this.endedError(this.end)
 
     const bytes = await this.readFile(offset, length)
     check.add(bytes)
@@ -111,10 +111,10 @@ export class SnapshotFile implements StoredSnapshot {
   }
 
   private readFile(offset: number, length: number): Promise<Uint8Array> {
-    return onDisk(this.path, 'cannot be read', () => this.reads.during(() => this.file.read(offset, length)))
+    return onDisk(this.path, 'cannot be read', () => this.reads.track(() => this.file.read(offset, length)))
   }
 
-  private ended(end: 'removed' | 'closed'): StorageFailedError {
+  private endedError(end: 'removed' | 'closed'): StorageFailedError {
     return new StorageFailedError(`${this.path} was ${end}`, { outcome: 'not-applied' })
   }
 }

@@ -185,7 +185,7 @@ export class SnapshotFolder implements SnapshotStore {
     if (!this.unfinished.has(target)) return
 
     this.forget(target)
-    await target.settled()
+    await target.waitForSync()
     await target.file.close()
     await onDisk(target.path, 'cannot be removed', () => this.directory.fileSystem.unlink(target.path))
   }
@@ -197,7 +197,7 @@ export class SnapshotFolder implements SnapshotStore {
 
     const files: File[] = []
     for (const target of this.unfinished) {
-      await target.settled()
+      await target.waitForSync()
       files.push(target.file)
     }
     this.unfinished.clear()
@@ -233,7 +233,7 @@ export class SnapshotFolder implements SnapshotStore {
 
   private leave(snapshot: SnapshotFile): void {
     this.leaving.add(snapshot)
-    void snapshot.removed().finally(() => this.leaving.delete(snapshot))
+    void snapshot.handleRemoval().finally(() => this.leaving.delete(snapshot))
   }
 
   private forget(target: UnfinishedSnapshot): void {

@@ -39,7 +39,7 @@ export class UnfinishedSnapshot {
     try {
       this.file.write(bytes, position)
     } catch (error) {
-      throw this.errorOf(error)
+      throw this.toWriteError(error)
     }
 
     this.size = Math.max(this.size, position + bytes.length)
@@ -59,7 +59,7 @@ export class UnfinishedSnapshot {
   }
 
   /** Resolves when nothing uses the file any more. */
-  async settled(): Promise<void> {
+  async waitForSync(): Promise<void> {
     await this.syncing
   }
 
@@ -71,12 +71,12 @@ export class UnfinishedSnapshot {
       },
       (error: unknown) => {
         this.syncing = undefined
-        this.failure ??= this.errorOf(error)
+        this.failure ??= this.toWriteError(error)
       },
     )
   }
 
-  private errorOf(error: unknown): StorageFailedError {
+  private toWriteError(error: unknown): StorageFailedError {
     const problem = error instanceof Error ? error.message : String(error)
     return new StorageFailedError(`${this.path} cannot be written: ${problem}`, { outcome: 'not-applied', cause: error })
   }

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import { NodeFileSystem } from '../../src/node/node-file-system.ts'
 import { expect, it, onTestFinished } from 'vitest'
-import { decodeOwner, encodeOwner, ownRecord, viewpointOf } from '../../src/node/lock-owner.ts'
+import { decodeOwner, encodeOwner, ownRecord, readViewpoint } from '../../src/node/lock-owner.ts'
 
 async function directory(): Promise<string> {
   const path = await mkdtemp(join(tmpdir(), 'copycat-lock-'))
@@ -16,7 +16,7 @@ async function directory(): Promise<string> {
 
 /** The lock file of a process that has exited. */
 function leftIn(folder: string, hasSocket: boolean): string {
-  return encodeOwner({ ...ownRecord(viewpointOf(folder), '0123456789abcdef', hasSocket), pid: 4_194_304 })
+  return encodeOwner({ ...ownRecord(readViewpoint(folder), '0123456789abcdef', hasSocket), pid: 4_194_304 })
 }
 
 it.each(['', '\0\0\0', false, true])(

@@ -7,7 +7,7 @@ import { type FileLock, Storage } from '../../src/index.ts'
 import { NodeFileSystem } from '../../src/node/node-file-system.ts'
 import type { SocketAnswer } from '../../src/node/liveness-socket.ts'
 import { lockFile } from '../../src/node/lock-file.ts'
-import { judgeOwner, type OwnerRecord, ownRecord, type Viewpoint, viewpointOf } from '../../src/node/lock-owner.ts'
+import { judgeOwner, type OwnerRecord, ownRecord, type Viewpoint, readViewpoint } from '../../src/node/lock-owner.ts'
 import type { LockSystem } from '../../src/node/lock-system.ts'
 
 const context = new SystemContext()
@@ -31,7 +31,7 @@ class Machine extends NodeFileSystem {
   constructor(viewpoint: Partial<Viewpoint>) {
     super()
     this.system = {
-      viewpointOf: (directory) => ({ ...viewpointOf(directory), ...viewpoint }),
+      readViewpoint: (directory) => ({ ...readViewpoint(directory), ...viewpoint }),
       knock: () => Promise.resolve('refused'),
       monotonic: () => this.monotonic,
       wall: () => this.wall,
@@ -162,7 +162,7 @@ it.each<[string, Partial<OwnerRecord>, SocketAnswer, string]>([
   ['used another mount', { ...exited, device: 'other' }, 'refused', 'unknown'],
   ['used another kernel', { ...exited, kernel: 'other' }, 'missing', 'unknown'],
 ])('the system is asked about an owner that %s (D19)', async (_name, differences, answer, verdict) => {
-  const here = viewpointOf(tmpdir())
+  const here = readViewpoint(tmpdir())
   const owner = { ...ownRecord(here, 'id', true), ...differences }
   expect(await judgeOwner(owner, here, () => Promise.resolve(answer))).toBe(verdict)
 })
