@@ -288,6 +288,7 @@ export function decodeAdminCall(bytes: Uint8Array): AdminCall {
   const [head, ...args] = Array.isArray(call) ? (call as unknown[]) : []
   const [method, name] = Array.isArray(head) ? (head as unknown[]) : [head]
   if (typeof method !== 'string') throw new ProtocolError('an admin call is malformed')
+
   return { method, args: args.map((arg) => arg ?? undefined), ...(typeof name === 'string' ? { name } : {}) }
 }
 
@@ -325,6 +326,7 @@ export function decodeSnapshotRead(bytes: Uint8Array): SnapshotRead {
   const [index, offset] = bytes.length === 16 ? [view.getBigUint64(0, true), view.getBigUint64(8, true)] : [-1n, -1n]
   if (index < 0n || index > Number.MAX_SAFE_INTEGER || offset > Number.MAX_SAFE_INTEGER)
     throw new ProtocolError('the request for a part of a snapshot is malformed')
+
   return { index: Number(index), offset: Number(offset) }
 }
 

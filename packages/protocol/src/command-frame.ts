@@ -31,9 +31,11 @@ export function encodeCommandFrameHeader(frame: CommandFrame): Uint8Array {
  */
 export function checkCommandFrame(bytes: Uint8Array, view: DataView): CommandFrame {
   if (bytes.length < commandFrameHeaderBytes) throw new ProtocolError('a command frame is truncated')
+
   const session = readSafeInteger(view, 0)
   const firstSequence = readSafeInteger(view, 8)
   const count = view.getUint32(16, true)
+
   let at = commandFrameHeaderBytes
   for (let record = 0; record < count; record++) {
     if (
@@ -45,6 +47,7 @@ export function checkCommandFrame(bytes: Uint8Array, view: DataView): CommandFra
     }
     at = recordEnd(view, at)
   }
+
   if (count === 0 || firstSequence === 0 || at !== bytes.length)
     throw new ProtocolError('a command frame does not match its header')
   return { session, firstSequence, count }

@@ -47,18 +47,21 @@ export function encodeEvents({ session, binding, batches }: EventsMessage): Uint
   const view = new DataView(bytes.buffer)
   writeSafeInteger(view, 0, session)
   view.setUint32(8, binding, true)
+
   let at = messageHeaderBytes
   for (const { index, previousIndex, events } of batches) {
     writeSafeInteger(view, at, index)
     writeSafeInteger(view, at + 8, previousIndex)
     view.setUint32(at + 16, events.length, true)
     at += batchHeaderBytes
+
     for (const event of events) {
       view.setUint32(at, event.length, true)
       bytes.set(event, at + 4)
       at += 4 + event.length
     }
   }
+
   return bytes
 }
 
@@ -75,13 +78,16 @@ export function eventsSession(bytes: Uint8Array): SessionId {
 export function decodeEvents(bytes: Uint8Array): EventsMessage {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   if (bytes.length < messageHeaderBytes) throw new ProtocolError('an event message is truncated')
+
   const batches: EventBatch[] = []
   for (let at = messageHeaderBytes; at < bytes.length;) {
     if (at + batchHeaderBytes > bytes.length) throw new ProtocolError('a batch of events is truncated')
+
     const index = readSafeInteger(view, at)
     const previousIndex = readSafeInteger(view, at + 8)
     const count = view.getUint32(at + 16, true)
     at += batchHeaderBytes
+
     const events: Uint8Array[] = []
     while (events.length < count) {
       const end = at + 4 > bytes.length ? Infinity : at + 4 + view.getUint32(at, true)
@@ -89,7 +95,9 @@ export function decodeEvents(bytes: Uint8Array): EventsMessage {
       events.push(bytes.subarray(at + 4, end))
       at = end
     }
+
     batches.push({ index, previousIndex, events })
   }
+
   return { session: readSafeInteger(view, 0), binding: view.getUint32(8, true), batches }
 }

@@ -26,6 +26,7 @@ export function parseAddress(
   if (typeof host !== 'string' || host === '' || !Number.isInteger(port) || port < 0 || port > 65_535) {
     throw new ConfigurationError(option, address, "must be 'host:port' or { host, port } with a port from 0 to 65535")
   }
+
   return { host, port }
 }
 

@@ -152,6 +152,7 @@ export function writeOperation<O extends Operation<unknown>>(operation: O, out: 
   const type = operationTypeOf(operation)
   out.writeUint8(type.operation.length)
   for (let at = 0; at < type.operation.length; at++) out.writeUint8(type.operation.charCodeAt(at))
+
   if (type.codec !== undefined) type.codec.write(operation, out)
   else serializer.writeOperation({ ...operation }, out)
 }
@@ -179,6 +180,7 @@ export function readOperation<O extends Operation<unknown>>(
   serializer: Serializer,
 ): O {
   if (type.codec !== undefined) return type.codec.read(bytes, start, end)
+
   const fields = serializer.readOperation(bytes, start, end)
   // Require a plain object: `Object.assign` would turn a string or byte array into one property per element, possibly millions.
   if (typeof fields !== 'object' || fields === null || Object.getPrototypeOf(fields) !== Object.prototype)
@@ -186,6 +188,7 @@ export function readOperation<O extends Operation<unknown>>(
   // A field named like a member of the prototype would call a setter, replace the prototype, or hide a method or the class.
   if (Object.keys(fields).some((name) => name in type.prototype))
     throw new TypeError('a field of an operation must not have the name of a method or accessor of its class')
+
   return Object.assign(Object.create(type.prototype as object) as O, fields)
 }
 
@@ -199,6 +202,7 @@ export function encodeResult<O extends Operation<unknown>>(
   serializer: Serializer,
 ): EncodedResult {
   if (type.codec === undefined) return result === undefined ? undefined : serializer.encode(result)
+
   const encoded: unknown = type.codec.encodeResult(result)
   if (encoded === undefined || typeof encoded === 'string' || encoded instanceof Uint8Array) return encoded
   throw new TypeError(`the codec of '${type.operation}' returned a result that is neither bytes nor a string`)

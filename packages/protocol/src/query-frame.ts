@@ -52,6 +52,7 @@ export function checkQueryFrame(bytes: Uint8Array, view: DataView): QueryFrame {
   if (bytes.length < queryFrameHeaderBytes) throw new ProtocolError('a query frame is truncated')
   const consistency = consistencyFromByte(view.getUint8(24))
   if (consistency === undefined) throw new ProtocolError(`a query frame has the unknown consistency level ${view.getUint8(24)}`)
+
   const count = view.getUint32(29, true)
   let at = queryFrameHeaderBytes
   for (let query = 0; query < count; query++) {
@@ -59,6 +60,7 @@ export function checkQueryFrame(bytes: Uint8Array, view: DataView): QueryFrame {
     at += 4 + view.getUint32(at, true)
   }
   if (count === 0 || at !== bytes.length) throw new ProtocolError('a query frame does not match its header')
+
   return {
     session: readSafeInteger(view, 0),
     index: readSafeInteger(view, 8),

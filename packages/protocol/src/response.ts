@@ -74,6 +74,7 @@ export class ResultsWriter {
   add(result: OperationResult): boolean {
     const size = resultBytesOf(result)
     if (this.count > 0 && (this.position + size > maxAnswerBytes || buggify('response.in-parts'))) return false
+
     this.count += 1
     this.write(
       size > maxResultBytes
@@ -98,12 +99,14 @@ export class ResultsWriter {
       this.bytes[this.position++] = resultNone
       return
     }
+
     if (typeof result === 'string') {
       this.start(resultBytes, result.length)
       writeLatin1(this.bytes, this.position, result)
       this.position += result.length
       return
     }
+
     const content = CopycatError.is(result) ? encodeError(result) : result
     this.start(content === result ? resultBytes : resultError, content.length)
     this.bytes.set(content, this.position)
@@ -119,6 +122,7 @@ export class ResultsWriter {
 
   private reserve(length: number): void {
     if (this.position + length <= this.bytes.length) return
+
     const larger = new Uint8Array(Math.max(2 * this.bytes.length, this.position + length))
     larger.set(this.bytes.subarray(0, this.position))
     this.bytes = larger
@@ -171,10 +175,12 @@ export function decodeResults(bytes: Uint8Array, expected: number, sink: ResultS
   if (bytes[0] !== ok) {
     decodeResponse(bytes)
   }
+
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   const count = bytes.length < resultsHeaderBytes ? 0 : view.getUint32(17, true)
   if (count === 0 || count > expected || !isSound(bytes, view, count))
     throw new ProtocolError('a result frame is malformed', { outcome: 'unknown' })
+
   let at = resultsHeaderBytes
   for (let position = 0; position < count; position++) {
     const kind = bytes[at]
@@ -183,12 +189,14 @@ export function decodeResults(bytes: Uint8Array, expected: number, sink: ResultS
       sink.value(position, undefined)
       continue
     }
+
     const start = at + 5
     at = start + view.getUint32(at + 1, true)
     const content = bytes.subarray(start, at)
     if (kind === resultError) sink.error(position, decodeError(content))
     else sink.value(position, content)
   }
+
   return { appliedIndex: readSafeInteger(view, 1), eventIndex: readSafeInteger(view, 9), count }
 }
 

@@ -201,6 +201,7 @@ function writeClusterView(out: HeapBuffer, view: ClusterView): void {
 
 function readClusterView(input: HeapBuffer): ClusterView {
   const leader = input.readUint32()
+
   const count = input.readUint16()
   const members: Member[] = []
   for (let member = 0; member < count; member++) {
@@ -208,6 +209,7 @@ function readClusterView(input: HeapBuffer): ClusterView {
     const port = input.readUint16()
     members.push({ id, port, host: input.readString() })
   }
+
   const clusterId = input.readString()
   return clusterId === '' ? { leader, members } : { leader, members, clusterId }
 }

@@ -44,6 +44,7 @@ export function encodeError(error: CopycatError): Uint8Array {
   const out = HeapBuffer.allocate(256, maxErrorBytes)
   const datum = error instanceof NotLeaderError ? (error.leader ?? 0) : error instanceof SequenceError ? error.expected : 0
   const data = dataOf(error)
+
   out
     .writeString(writable(error.code, maxCodeLength))
     .writeUint8(outcomes.indexOf(error.outcome))
@@ -55,6 +56,7 @@ export function encodeError(error: CopycatError): Uint8Array {
 
 function dataOf(error: CopycatError): Uint8Array | undefined {
   if (!(error instanceof ApplicationError) || error.data === undefined) return undefined
+
   try {
     const bytes = dataSerializer.encode(error.data)
     return bytes.length <= maxErrorDataBytes ? bytes : undefined
@@ -77,6 +79,7 @@ export function decodeError(bytes: Uint8Array): CopycatError {
     const message = input.readString()
     const datum = input.readSafeInteger()
     if (!isApplicationCode(code) && code !== 'COPYCAT_APPLICATION') return errorOf(code, message, outcome, datum)
+
     const data = input.remaining === 0 ? undefined : dataSerializer.readOperation(bytes, input.position, bytes.length)
     return new ApplicationError(message, { code, data, outcome })
   } catch (error) {

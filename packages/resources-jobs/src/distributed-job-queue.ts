@@ -184,6 +184,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   /** Returns a job, or `undefined` if it never existed, is no longer kept, or no job has the key. */
   async get(job: JobReference, options?: ReadOptions): Promise<JobInfo<T, R> | undefined> {
     checkOptions(options, readRules, 'get(options)')
+
     const stored = await this.submit(new GetJob(selectorOf('get', job)), options)
     return stored && infoOf(this['~context'], stored)
   }
@@ -192,6 +193,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
   async list(state: JobState, options: JobListOptions = {}): Promise<JobPage<T, R>> {
     checkState('list(state)', state)
     checkOptions(options, listRules, 'list(options)')
+
     const { after = 0, limit = 100, reverse = false, ...readOptions } = options
     const { jobs, hasMore } = await this.submit(new ListJobs({ state, after, limit, reverse, isBrief: false }), readOptions)
     return { jobs: jobs.map((job) => infoOf(this['~context'], job)), next: hasMore ? jobs.at(-1)!.job.position : undefined }
@@ -385,6 +387,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
         const { resource, attempt } = job.precondition() as JobPrecondition
         if (resource['~context'].id !== this.created)
           throw new ConfigurationError('job', resource.path, `must come from the queue '${this.path}'`)
+
         parts.write(attempt.completion(result))
         parts.onCommit(() => attempt.committed())
       },
@@ -397,6 +400,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
 
   private submitJobs(inputs: readonly JobInput[], options: CallOptions | undefined): Promise<readonly AddedJob[]> {
     if (!this.#tracing.isEnabled) return this.submit(new Add(inputs), options)
+
     const { inputs: traced, end } = this.#tracing.add(inputs)
     const call = this.submit(new Add(traced), options)
     call.then(

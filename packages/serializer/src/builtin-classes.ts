@@ -67,6 +67,7 @@ const error: BuiltinType = {
     const hidden = ['cause', 'errors'].filter(
       (key) => Object.hasOwn(value, key) && !Object.prototype.propertyIsEnumerable.call(value, key),
     )
+
     // The application may have assigned a `message` that is not a string, but readers accept only strings.
     parts.push(name, message === undefined ? undefined : String(message), hidden.length)
     for (const key of [...hidden, ...Object.keys(value)]) parts.push(key, (value as unknown as Record<string, unknown>)[key])
@@ -75,6 +76,7 @@ const error: BuiltinType = {
     if (message !== undefined && typeof message !== 'string')
       throw new SerializationError('the message of an error is not a string')
     if (name === 'AggregateError') return new AggregateError([], message)
+
     const errorClass = errorClasses[textOf(name)]
     if (errorClass === undefined) throw new SerializationError(`${textOf(name)} is not a built-in error`)
     return new errorClass(message)
@@ -116,6 +118,7 @@ const regExp: BuiltinType = {
       throw new SerializationError(
         `a regular expression must not have more than ${maxSourceLength} characters: store it as a string instead`,
       )
+
     return (textOf(source).match(/\\p\{/gi)?.length ?? 0) * costs.unicodeProperty
   },
   make: ([, source, flags]) => new RegExp(textOf(source), textOf(flags)),

@@ -17,12 +17,14 @@ const eight = new DataView(new ArrayBuffer(8))
 export function checkHashes(parts: readonly unknown[], step: number): void {
   const count = (parts.length - 1) / step
   if (count <= harmlessCount) return
+
   const chains = new Uint32Array(2 ** Math.floor(Math.log2(count)))
   let comparisons = 0
   for (let i = 1; i < parts.length; i += step) {
     const key = parts[i]
     if (typeof key === 'number' || typeof key === 'bigint') comparisons += chains[hashOf(key) & (chains.length - 1)]!++
   }
+
   if (comparisons > count * comparisonsPerKey)
     throw new SerializationError(`too many of the ${count} numbers in a Map or Set have the same hash`)
 }

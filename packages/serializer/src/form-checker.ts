@@ -48,11 +48,13 @@ export class FormChecker {
     let at = start
     this.cost = 0
     this.parts = 0
+
     for (;;) {
       if (at >= end) throw tooShort()
       const token = bytes[at]!
       // Keys and values of a map alternate.
       if (missing < 0 && (missing & 1) === 0 && !isText(token)) throw new SerializationError('a key is not a string')
+
       const length = lengths[token]!
       if (length > 0) {
         at += length
@@ -64,6 +66,7 @@ export class FormChecker {
         at += 1 + width
         if (count * (isMap ? 2 : 1) > end - at) throw tooShort()
         if (level >= maxLevels) throw new SerializationError(`the value is nested deeper than ${this.#maxDepth} levels`)
+
         this.cost += costs.container + count * costs.slot
         this.parts += count
         open[level++] = missing
@@ -77,6 +80,7 @@ export class FormChecker {
         at = this.#endOfLong(bytes, at, end)
         missing += missing < 0 ? 1 : -1
       }
+
       while (missing === 0) {
         if (at > end) throw tooShort()
         if (level === 0) return at
@@ -117,8 +121,10 @@ export class FormChecker {
   #endOfExtension(bytes: Uint8Array, at: number, length: number): number {
     const type = bytes[at]!
     if (type === undefinedType && length === 1 && bytes[at + 1] === 0) return at + 2
+
     const isDate = type === dateType && (length === 1 || length === 4 || length === 8 || length === 12)
     if (!isDate && type !== rawType && (type !== bigintType || length === 0)) throw unknownExtension(type)
+
     this.cost += type === rawType ? costs.binary : costs.leaf
     return at + 1 + length
   }
@@ -133,6 +139,7 @@ function lengthAfter(bytes: Uint8Array, at: number, width: number, end: number):
 
 function unsigned(bytes: Uint8Array, at: number, width: number, end: number): number {
   if (width > end - at) throw tooShort()
+
   let value = 0
   for (let i = at; i < at + width; i++) value = value * 0x100 + bytes[i]!
   return value

@@ -91,6 +91,7 @@ const packr = new Packr({
 export function pack(value: unknown, isCopied: boolean): Uint8Array {
   const single = packSingle(value)
   if (single !== undefined) return single
+
   // In this mode, msgpackr returns its whole memory and where the value is. It would otherwise create a Buffer for each value.
   const memory = packr.pack(
     value,
@@ -98,9 +99,11 @@ export function pack(value: unknown, isCopied: boolean): Uint8Array {
   ) as unknown as PackedMemory
   const bytes = new Uint8Array(memory.buffer, memory.start, memory.end - memory.start)
   if (memory.length <= chunkBytes) return bytes
+
   // Results from a large buffer must be copied, so keep that buffer only while the values are large.
   if (bytes.length < smallBytes || memory.length > maxRetainedBytes) useNewChunk()
   else packr.position = memory.start
+
   // Copy the result, so that it does not keep the whole large buffer from being garbage-collected.
   return isCopied ? bytes : bytes.slice()
 }
@@ -109,19 +112,23 @@ export function pack(value: unknown, isCopied: boolean): Uint8Array {
 export function unpack(bytes: Uint8Array, start: number, end: number): unknown {
   const length = end - start
   const first = bytes[start]!
+
   // Many values are only a string, and without its native part msgpackr decodes strings slowly.
   if (first >= 0xa0 && first < 0xc0) return utf8FromBytes(bytes, start + 1, end)
   if (first >= 0xd9 && first < 0xdc) return utf8FromBytes(bytes, start + 1 + (1 << (first - 0xd9)), end)
+
   // Decode one-byte values here: the overhead of calling msgpackr would exceed the work itself.
   if (first === 0xc0) return null
   if (first === 0xc2 || first === 0xc3) return first === 0xc3
   if (first < 0x80) return first
+
   if (length > maxCopiedBytes)
     return packr.unpack(
       NodeBuffer === undefined
         ? bytes.subarray(start, end)
         : NodeBuffer.from(bytes.buffer as ArrayBuffer, bytes.byteOffset + start, length),
     )
+
   // Copying a short value into the reused buffer is faster than the views that msgpackr creates for each new buffer. Up to 16
   // bytes, a loop is faster than `set`.
   if (length > 16) received.set(length === bytes.length ? bytes : bytes.subarray(start, end))
@@ -132,6 +139,7 @@ export function unpack(bytes: Uint8Array, start: number, end: number): unknown {
 function readMark(content: unknown): unknown {
   if (content === 0) return -0
   if (content instanceof Uint8Array) return utf16Text(content)
+
   marksRead.count++
   return content === 1 ? hole : new Mark(content)
 }

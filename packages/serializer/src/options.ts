@@ -47,8 +47,10 @@ const optionRules: OptionRules<SerializerOptions> = { maxDepth: true, maxSize: t
 export function resolveSerializerOptions(options: SerializerOptions = {}): Readonly<Required<SerializerOptions>> {
   checkOptions(options, optionRules, 'new Serializer(options)')
   const resolved = { ...defaultSerializerOptions, ...definedOptions(options) }
+
   checkInteger('maxDepth', resolved.maxDepth, 1, 250)
   if (resolved.maxSize !== Infinity) checkInteger('maxSize', resolved.maxSize, 64, Number.MAX_SAFE_INTEGER)
   checkBoolean('keepReferences', resolved.keepReferences)
+
   return Object.freeze(resolved)
 }

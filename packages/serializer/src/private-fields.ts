@@ -13,6 +13,7 @@ export function findPrivateField(type: unknown): string | undefined {
   for (let at = type; typeof at === 'function' && !countsReferences(at.prototype); at = Object.getPrototypeOf(at)) {
     const source = Function.prototype.toString.call(at)
     if (!source.includes('.#')) continue
+
     const field = source
       .replace(texts, '')
       .match(declarations)

@@ -18,6 +18,7 @@ export function isArrayPrototype(prototype: object): boolean {
 export function localPrototypeOf(prototype: object): object | undefined {
   const type: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value
   if (typeof type !== 'function' || type.prototype !== prototype) return undefined
+
   const local: unknown = Reflect.get(globalThis, type.name)
   if (typeof local !== 'function' || !Function.prototype.toString.call(type).endsWith('{ [native code] }')) return undefined
   return local.prototype as object

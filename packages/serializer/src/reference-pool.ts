@@ -26,6 +26,7 @@ export class ReferencePool<T extends PooledObject> implements TypePool<T> {
   acquire(): T {
     const object = this.#idle.pop()
     if (object === undefined) return this.#create(this)
+
     object.revive()
     return object
   }
@@ -69,12 +70,14 @@ export abstract class PooledObject implements ReferenceCounted {
   release(): boolean {
     this.#check()
     if (--this.#references > 0) return false
+
     this.#home.recycle(this)
     return true
   }
 
   close(): void {
     if (this.#references === 0) return
+
     this.#references = 0
     this.#home.recycle(this)
   }

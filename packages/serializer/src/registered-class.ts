@@ -28,20 +28,24 @@ export interface RegisteredClass {
 /** @throws {RegistrationError} if the class cannot be written with these options. */
 export function registeredClass(type: Type, options: TypeOptions, builtinPrototypes: ReadonlySet<unknown>): RegisteredClass {
   checkOptions(options, typeOptionRules, 'register(options)')
+
   const prototype = type.prototype as object
   const name = options.name ?? type.name
   const serializer = serializerOf(type, options)
   const methods = serializer === undefined ? ownMethods(type) : undefined
   const isError = prototype instanceof Error
+
   if (serializer === undefined && methods === undefined) checkFields(type, options, builtinPrototypes)
   else if (options.fields !== undefined)
     throw new RegistrationError(`class ${name} is not serialized field by field, so it cannot have the fields option`)
+
   const pool = serializer === undefined ? (options.pool ?? staticPool(type)) : undefined
   if (serializer !== undefined && (options.factory !== undefined || options.pool !== undefined)) {
     throw new RegistrationError(
       `class ${name} has a serializer, which creates the instances, so it cannot have the factory or pool option`,
     )
   }
+
   return {
     id: options.id,
     name,
@@ -82,12 +86,14 @@ function checkFields(type: Type, { fields }: TypeOptions, builtinPrototypes: Rea
     at = Object.getPrototypeOf(at) as object | null
   ) {
     if (at === Object.prototype || !builtinPrototypes.has(at) || at instanceof Error || at === Error.prototype) continue
+
     const builtin = (at as { constructor: { name: string } }).constructor.name
     throw new RegistrationError(
       `class ${type.name} extends ${builtin}, whose contents are not in its fields: `
         + 'add writeObject and readObject, or use a TypeSerializer',
     )
   }
+
   const hidden = fields === undefined ? findPrivateField(type) : undefined
   if (hidden !== undefined) {
     throw new RegistrationError(
@@ -95,6 +101,7 @@ function checkFields(type: Type, { fields }: TypeOptions, builtinPrototypes: Rea
         + 'TypeSerializer. To leave it out on purpose, pass the fields and factory options',
     )
   }
+
   if (fields?.includes('__proto__') === true) throw new RegistrationError(`class ${type.name} cannot have a field __proto__`)
 }
 
@@ -112,6 +119,7 @@ function maker(type: Type, isSerializable: boolean, isError: boolean): () => obj
   if (isSerializable) return () => new construct()
   // The engine must create errors: an object that only inherits from Error is not a real one.
   if (isError) return () => Reflect.construct(Error, [], construct)
+
   const prototype = type.prototype as object
   return () => Object.create(prototype) as object
 }

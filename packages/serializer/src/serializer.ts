@@ -75,6 +75,7 @@ export class Serializer {
   writeObject<O extends BufferOutput>(value: unknown, output: O): O
   writeObject(value: unknown, output?: BufferOutput): Uint8Array | BufferOutput {
     if (output === undefined) return this.encode(value)
+
     let bytes: Uint8Array
     try {
       bytes = this.#writer.encodeFor(value, output)
@@ -132,10 +133,12 @@ export class Serializer {
   readObject<T = unknown>(input: BufferInput): T
   readObject<T = unknown>(input: Uint8Array | BufferInput, start = 0, end?: number): T {
     if ('readView' in input) return this.#reader.readFrom(input) as T
+
     const last = end ?? input.length
     if (!(start >= 0 && start <= last && last <= input.length)) {
       throw new SerializationError(`the range ${start} to ${last} is not within ${input.length} bytes`)
     }
+
     return this.#reader.read(input, start, last, true) as T
   }
 
@@ -177,6 +180,7 @@ function typeOptions<T>(
   ) {
     throw new RegistrationError(`register a class with an id, a TypeSerializer or options, not with ${String(second)}`)
   }
+
   if (second === undefined || typeof second === 'number') return second === undefined ? {} : { id: second }
   const isSerializer = typeof second === 'function' || 'write' in second || 'read' in second
   return isSerializer ? ({ serializer: second, ...(id !== undefined && { id }) } as TypeOptions) : (second as TypeOptions)

@@ -16,8 +16,10 @@ export function packSingle(value: unknown): Uint8Array | undefined {
     chunk = new Uint8Array(chunkBytes)
     position = 0
   }
+
   const length = write(value)
   if (length === 0) return undefined
+
   position += length
   return new Uint8Array(chunk.buffer, position - length, length)
 }
@@ -39,11 +41,13 @@ function writeByte(byte: number): number {
 function writeText(text: string): number {
   const { length } = text
   if (length > maxTextLength) return 0
+
   for (let i = 0; i < length; i++) {
     const code = text.charCodeAt(i)
     if (code >= 0x80) return 0
     chunk[position + 1 + i] = code
   }
+
   chunk[position] = 0xa0 | length
   return 1 + length
 }
@@ -51,6 +55,7 @@ function writeText(text: string): number {
 function writeBinary(value: Uint8Array): number {
   const { length } = value
   if (length > maxBinaryLength) return 0
+
   chunk[position] = 0xc4
   chunk[position + 1] = length
   chunk.set(value, position + 2)

@@ -49,10 +49,12 @@ export class TypeRegistry {
     }
     if (builtinPrototypes.has(type.prototype)) throw new RegistrationError(`${type.name} is built in and needs no registration`)
     if (this.#byPrototype.has(type.prototype as object)) throw new RegistrationError(`class ${type.name} is already registered`)
+
     const registered = registeredClass(type, { ...decoratedOptions(type), ...definedOptions(explicit) }, builtinPrototypes)
     const { id, name } = registered
     if (id === undefined) this.#checkName(name)
     else this.#checkId(name, id)
+
     this.#byPrototype.set(registered.prototype, registered)
     if (id === undefined) this.#byName.set(name, registered)
     else this.#byId.set(id, registered)
@@ -91,6 +93,7 @@ export class TypeRegistry {
         `id ${id} of ${name} is reserved: built-in types have the ids ${minReservedId} to ${maxReservedId}`,
       )
     }
+
     const holder = this.#byId.get(id)
     if (holder !== undefined) throw new RegistrationError(`id ${id} of ${name} already belongs to ${holder.name}`)
   }

@@ -55,6 +55,7 @@ export class ValueReader {
   /** Reads the value at `start`. If `isWhole` is false, more values may follow. `consumed` is then the length of this one. */
   read(bytes: Uint8Array, start: number, end: number, isWhole: boolean): unknown {
     if (this.#depth > 0) return this.#readApart(bytes, start, end, isWhole)
+
     this.#budget = (end - start) * allocationFactor + allocationFree
     try {
       return this.#readValue(bytes, start, end, isWhole)
@@ -85,12 +86,14 @@ export class ValueReader {
     const isPart = this.#depth > 0 && input === this.#input
     // The input is exhausted because an older version of the class wrote fewer values. Missing values read as undefined.
     if (isPart && input.remaining === 0) return undefined
+
     let bytes: Uint8Array
     try {
       bytes = input.readView(input.remaining, input.position)
     } catch (cause) {
       throw new SerializationError('the limit of the input is after its last byte: call flip() before reading', cause)
     }
+
     const value = isPart ? this.#readPart(bytes) : this.read(bytes, 0, bytes.length, false)
     input.skip(this.consumed)
     return value
@@ -112,6 +115,7 @@ export class ValueReader {
     const objects = this.#objects
     const hasReferences = this.#hasReferences
     const input = this.#input
+
     this.#objects = []
     this.#hasReferences = false
     this.#input = undefined
@@ -128,13 +132,16 @@ export class ValueReader {
   #readValue(bytes: Uint8Array, start: number, end: number, isWhole: boolean | 'part'): unknown {
     if (isWhole === true && end - start > this.#maxSize)
       throw new SerializationError(`the value is ${end - start} bytes, more than the maxSize of ${this.#maxSize}`)
+
     const valueEnd = this.#form.check(bytes, start, Math.min(end, start + this.#maxSize), this.#depth)
     this.#charge(this.#form.cost)
     this.#partsLeft -= this.#form.parts
     if (this.#partsLeft < 0) throw new SerializationError(`an operation has more than ${maxOperationParts} parts`)
+
     // A nested value has no padding: the bytes after it belong to the custom serializer of the enclosing class.
     const next = isWhole === 'part' ? valueEnd : endOfPadding(bytes, valueEnd, end)
     if (isWhole === true && next < end) throw new SerializationError(`there are ${end - next} extra bytes after the value`)
+
     try {
       const marksBefore = marksRead.count
       const value = unpack(bytes, start, valueEnd)
@@ -155,6 +162,7 @@ export class ValueReader {
     if (typeof value !== 'object' || value === null) return value
     if (value instanceof Mark) return this.#completeMark(value)
     if (value instanceof RawBytes) throw new SerializationError('there are bytes of a class outside of an instance')
+
     this.#objects.push(value)
     if (Array.isArray(value)) {
       this.#depth++
@@ -173,14 +181,17 @@ export class ValueReader {
       }
       this.#depth--
     }
+
     return value
   }
 
   #completeMark({ content }: Mark): unknown {
     if (!Array.isArray(content)) throw new SerializationError('there is a hole outside of an array')
+
     const parts = content as unknown[]
     const [type] = parts
     if (type === builtinIds.reference) return this.#referred(numberOf(parts[1]))
+
     this.#depth++
     const isBuiltin = typeof type === 'number' && type >= minReservedId && type <= maxReservedId
     const value = isBuiltin ? this.#builtin(type, parts) : this.#instance(this.#registered(type), parts)
@@ -191,6 +202,7 @@ export class ValueReader {
   #referred(number: number): unknown {
     // With references, a kilobyte can stand for a million values, and whatever walks the operation would visit them all.
     if (this.#partsLeft < Infinity) throw new SerializationError('an operation must not contain references to its own parts')
+
     const object = this.#objects[number]
     if (object === undefined) throw new SerializationError(`there is no object for the reference to number ${number}`)
     return object
@@ -201,12 +213,14 @@ export class ValueReader {
     if (type === undefined) throw new SerializationError(`the id ${id} is not a known built-in type`)
     if (this.#partsLeft < Infinity && (id === builtinIds.error || interpretedIds.includes(id)))
       throw new SerializationError('an operation must not contain errors, regular expressions or URLs')
+
     this.#charge(type.cost)
     const at = this.#objects.push(undefined) - 1
     if (type.fill === undefined) this.#completeParts(parts)
     this.#charge(type.check?.(parts) ?? 0)
     const value = type.make(parts)
     this.#objects[at] = value
+
     if (type.fill !== undefined) {
       this.#completeParts(parts)
       type.fill(value as never, parts)
@@ -236,9 +250,11 @@ export class ValueReader {
       this.#objects[at] = value
       return value
     }
+
     const instance = registered.create()
     if (registered.isPooled) this.#acquired.push(instance as ReferenceCounted)
     this.#objects[at] = instance
+
     if (methods === undefined) this.#setFields(registered, instance as Record<string, unknown>, parts)
     else this.#readBody(parts, (input) => methods.readObject.call(instance, input, this.#serializer))
     return instance
@@ -247,13 +263,16 @@ export class ValueReader {
   /** Sets the fields of an instance. Inherited properties are hidden by own ones, so that the input can never call a setter. */
   #setFields({ fields: known, isError, isPooled }: RegisteredClass, instance: Record<string, unknown>, parts: unknown[]): void {
     if (isError) this.#charge(costs.error)
+
     // Reset fields left over from a pooled instance's previous use, and fields that an older version of the class did not write.
     for (const key of isPooled ? Object.keys(instance) : []) if (known?.has(key) !== false) instance[key] = undefined
     for (const key of known ?? []) define(instance, key, undefined)
+
     for (let i = 1; i < parts.length; i += 2) {
       const key = parts[i]
       if (typeof key !== 'string' || i + 1 === parts.length)
         throw new SerializationError('the fields of an instance are malformed')
+
       const value = this.#complete(parts[i + 1])
       const isHidden = isError && hiddenErrorFields.includes(key)
       if (known?.has(key) === false && !isHidden) continue
@@ -267,14 +286,17 @@ export class ValueReader {
     const isCount = typeof objectCount === 'number' && objectCount >= 0
     if (!isCount || !(body instanceof RawBytes) || objectCount > body.bytes.length)
       throw new SerializationError('an instance does not match what its class wrote')
+
     this.#charge(costs.binary)
     const outer = this.#input
     const objectsEnd = this.#objects.length + objectCount
     if (objectCount !== 0) this.#hasReferences = true
+
     const input = HeapBuffer.wrap(body.bytes)
     this.#input = input
     const value = read(input)
     this.#input = outer
+
     this.#objects.length = objectsEnd
     return value
   }
@@ -289,6 +311,7 @@ export class ValueReader {
 /** Skips the padding after a value, if there is any. */
 function endOfPadding(bytes: Uint8Array, at: number, end: number): number {
   if (end - at < 6 || bytes[at] !== 0xc9 || bytes[at + 5] !== paddingType) return at
+
   const length = new DataView(bytes.buffer, bytes.byteOffset + at + 1, 4).getUint32(0)
   if (at + 6 + length > end) throw tooShort()
   return at + 6 + length

@@ -55,6 +55,7 @@ export class ValueWriter {
    */
   encode(value: unknown, isCopied: boolean): Uint8Array {
     if (this.#depth > 0) return this.#encodeApart(value)
+
     this.#size = 0
     this.#cost = 0
     try {
@@ -92,6 +93,7 @@ export class ValueWriter {
   /** Returns the bytes of `value` for the current position of `output`. The caller copies them at once. */
   encodeFor(value: unknown, output: BufferOutput): Uint8Array {
     if (this.#depth === 0 || output !== this.#output) return this.encode(value, true)
+
     const depth = this.#depth
     const count = this.#objects?.count
     try {
@@ -112,6 +114,7 @@ export class ValueWriter {
   /** What `toJSON` returns, if the value has this method and no type that the serializer knows. Otherwise the value itself. */
   #jsonOf(value: unknown): unknown {
     if (typeof value !== 'object' || value === null || !hasToJson(value)) return value
+
     const prototype = Object.getPrototypeOf(value) as object
     const isKnown =
       prototype === Date.prototype
@@ -120,6 +123,7 @@ export class ValueWriter {
       || prototype === Array.prototype
       || (this.#registry.withPrototype(prototype) ?? this.#registry.builtinWithPrototype(prototype)) !== undefined
     if (isKnown) return value
+
     const json = value.toJSON()
     // As in JSON, `toJSON` is not called again on its own result, which may be the same object or a copy that still has the
     // method.
@@ -155,23 +159,28 @@ export class ValueWriter {
   #object(value: object): unknown {
     const earlier = this.#objects?.find(value)
     if (earlier !== undefined) return this.#mark([builtinIds.reference, earlier], costs.container + 2 * costs.slot)
+
     const prototype = Object.getPrototypeOf(value) as object | null
     if (prototype === Object.prototype || prototype === null) return this.#fields(value as Record<string, unknown>)
     if (prototype === Array.prototype && Array.isArray(value)) return this.#array(value)
     if (prototype === Uint8Array.prototype || prototype === nodeBufferPrototype) return this.#bytes(value as Uint8Array)
+
     const registered = this.#registry.withPrototype(prototype)
     if (registered !== undefined) return this.#instance(registered, value)
     const builtin = this.#registry.builtinWithPrototype(prototype)
     if (builtin !== undefined) return this.#builtin(builtin, value)
+
     if (prototype === Date.prototype) return this.#date(value as Date)
     if (Array.isArray(value) && isArrayPrototype(prototype)) return this.#array(value)
     if (isObjectPrototype(prototype)) return this.#fields(value as Record<string, unknown>)
+
     const local = localPrototypeOf(prototype)
     // msgpackr recognizes only this realm's `Date` and `Uint8Array`, so convert those of other realms (`node:vm`, Jest).
     if (local === Date.prototype) return this.#date(new Date((value as Date).getTime()))
     if (local === Uint8Array.prototype) return this.#bytes(new Uint8Array(value as Uint8Array))
     const foreign = local && this.#registry.builtinWithPrototype(local)
     if (foreign !== undefined) return this.#builtin(foreign, value)
+
     if (this.#isLenient && !('then' in prototype)) return this.#unregistered(value, prototype)
     throw notRegistered(prototype)
   }
@@ -190,6 +199,7 @@ export class ValueWriter {
   /** Writes an instance of an unknown class as plain data. It is copied, because msgpackr has rules of its own for classes. */
   #unregistered(value: object, prototype: object): unknown {
     if (Array.isArray(value)) return this.#array(Array.from(value))
+
     const fields = dataFields(value)
     if (Object.keys(fields).length > 0) return this.#fields(fields)
     throw new SerializationError(
@@ -206,6 +216,7 @@ export class ValueWriter {
   #plain(value: Record<string, unknown>): unknown {
     let copy: Record<string, unknown> | undefined
     let count = 0
+
     this.#enter()
     // This loop needs no list of the keys, unlike `Object.keys`.
     for (const key in value) {
@@ -217,12 +228,14 @@ export class ValueWriter {
       if (copy !== undefined) copy[key] = prepared
     }
     this.#leave(count)
+
     return copy ?? value
   }
 
   #array(value: readonly unknown[]): unknown {
     const { length } = value
     let copy: unknown[] | undefined
+
     this.#enter()
     this.#grow(length)
     for (let i = 0; i < length; i++) {
@@ -233,12 +246,14 @@ export class ValueWriter {
       if (copy !== undefined) copy.push(prepared)
     }
     this.#leave(length)
+
     return copy ?? value
   }
 
   #builtin(type: BuiltinType, value: object): Mark {
     const parts: unknown[] = [type.id]
     type.takeApart(value as never, parts)
+
     this.#enter()
     this.#cost += type.cost + (type.check?.(parts) ?? 0)
     if (this.#isLenient) {
@@ -247,12 +262,14 @@ export class ValueWriter {
     }
     for (let i = 1; i < parts.length; i++) parts[i] = this.#prepareAsItIs(parts[i])
     this.#leave(parts.length)
+
     return this.#mark(parts)
   }
 
   #instance(registered: RegisteredClass, value: object): Mark {
     const { id, name, serializer, methods, isError } = registered
     const parts: unknown[] = [id ?? name]
+
     this.#enter()
     if (serializer !== undefined) {
       const number = this.#objects?.begin(value)
@@ -266,6 +283,7 @@ export class ValueWriter {
         parts.push(this.#text(key), this.#prepare((value as Record<string, unknown>)[key]))
     }
     this.#leave(parts.length)
+
     return this.#mark(parts)
   }
 
@@ -274,6 +292,7 @@ export class ValueWriter {
     const outer = this.#output
     const count = this.#objects?.count ?? 0
     const output = this.#idleOutputs.pop() ?? HeapBuffer.allocate(256)
+
     this.#output = output
     this.#cost += costs.binary * 2
     try {
@@ -281,8 +300,10 @@ export class ValueWriter {
     } finally {
       this.#output = outer
     }
+
     this.#grow(output.position)
     parts.push((this.#objects?.count ?? 0) - count, new RawBytes(new Uint8Array(output.bytes.subarray(0, output.position))))
+
     // Reuse the output buffer for later values, unless it has grown or the custom serializer changed its settings.
     if (output.capacity <= 4096 && output.endian === 'little' && output.limit === output.maxCapacity)
       this.#idleOutputs.push(output.clear())
@@ -297,6 +318,7 @@ export class ValueWriter {
     const cost = this.#cost
     const objects = this.#objects
     const output = this.#output
+
     if (objects !== undefined) this.#objects = new WrittenObjects()
     this.#output = undefined
     try {
@@ -314,10 +336,13 @@ export class ValueWriter {
    */
   #padded(bytes: Uint8Array, costBefore: number): Uint8Array {
     if (bytes.length > this.#maxSize) throw this.#tooLarge()
+
     const missing = Math.ceil((this.#cost - costBefore - allocationFree) / allocationFactor) - bytes.length
     if (missing <= 0) return bytes
+
     const padded = new Uint8Array(bytes.length + 6 + missing)
     padded.set(bytes)
+
     const padding = new DataView(padded.buffer, bytes.length)
     padding.setUint8(0, 0xc9)
     padding.setUint32(1, missing)

@@ -44,6 +44,7 @@ export async function createAdapter(
   options: AdapterOptions = {},
 ): Promise<(namespace: unknown) => ClusterAdapterWithHeartbeat> {
   checkOptions(options, optionRules, 'createAdapter(options)')
+
   const { logger = warningLogger(), ...heartbeats } = options
   const context = new SystemContext()
   const self = context.random().float()
@@ -51,9 +52,11 @@ export async function createAdapter(
   const adapters: Adapters = new Map()
   const log = loggerOf(logger, 'socket.io', context)
   const publisher = new MessagePublisher((messages) => topic.publish([self, ...messages] satisfies Batch), log)
+
   const receive = (batch: unknown): void => {
     const [sender, ...messages] = batch as Batch
     if (sender === self) return
+
     for (const bytes of messages) {
       try {
         const message = serializer.readObject<ClusterMessage>(bytes)
@@ -64,8 +67,10 @@ export async function createAdapter(
       }
     }
   }
+
   // Subscribe in an empty async context, so that Socket.IO's listeners do not inherit the context of this function's caller.
   await withoutAsyncContext(() => topic.onMessage(receive))
+
   const publish = (message: unknown): Promise<void> => publisher.publish(() => encodeMessage(serializer, message))
   // Socket.IO calls this with `new`, so it cannot be an arrow function.
   return function adapterOf(namespace) {

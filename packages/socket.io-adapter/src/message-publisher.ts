@@ -51,6 +51,7 @@ export class MessagePublisher {
         throw new OverloadedError(
           `${this.waitingBytes} bytes of messages are waiting for the cluster, which is too slow or has no majority`,
         )
+
       this.waitingBytes += bytes.length + overheadBytes
       await new Promise<void>((resolve, reject) => {
         this.waiting.push({ bytes, resolve, reject })
@@ -67,6 +68,7 @@ export class MessagePublisher {
     this.isSending = true
     // Yield one microtask, so that messages published in the same synchronous run join the first batch.
     await Promise.resolve()
+
     while (this.waiting.length > 0) {
       const batch = this.takeBatch()
       try {
@@ -76,6 +78,7 @@ export class MessagePublisher {
         for (const { reject } of batch) reject(error)
       }
     }
+
     this.isSending = false
   }
 
@@ -84,6 +87,7 @@ export class MessagePublisher {
     let total = 0
     do total += this.waiting[count++]!.bytes.length + overheadBytes
     while (count < Math.min(this.waiting.length, maxBatch) && total + this.waiting[count]!.bytes.length <= batchBytes)
+
     this.waitingBytes -= total
     return this.waiting.splice(0, count)
   }

@@ -11,6 +11,7 @@ export function containerKind(value: object): ContainerKind | undefined {
   if (prototype === Map.prototype) return 'map'
   if (prototype === Set.prototype) return 'set'
   if (prototype === null) return 'bare'
+
   // Test runners and `node:vm` run code in another realm, which has its own `Object.prototype` and `Array.prototype`.
   if (Object.getPrototypeOf(prototype) === null && Object.hasOwn(prototype, 'isPrototypeOf')) return 'object'
   return Array.isArray(value) && Array.isArray(prototype) ? 'array' : undefined

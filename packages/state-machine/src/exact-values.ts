@@ -63,6 +63,7 @@ export function encodeExactly(value: unknown, name: string, owner?: object): Uin
 /** Reads the bytes of {@link encodeExactly}, or those of a plain `Serializer`. */
 export function decodeExactly<T>(bytes: Uint8Array): T {
   if (bytes[0] !== adjustedMarker) return serializer.readObject<T>(bytes)
+
   const [value, adjustments] = serializer.readObject<[T, Adjustment[]]>(bytes, 1)
   for (const [target, kind, key, descriptor] of adjustments) {
     if (kind === 'property') Object.defineProperty(target, key, descriptor)
@@ -86,6 +87,7 @@ class Inspection {
     this.owner = owner
     this.add(root, undefined, name, 'property')
     for (const place of this.places.values()) this.visit(place)
+
     for (const views of this.views.values()) {
       views.sort((a, b) => a.start - b.start)
       const at = views.findIndex(({ start }, index) => index > 0 && start < views[index - 1]!.end)
@@ -102,16 +104,20 @@ class Inspection {
   private visit(place: Place): void {
     const { value } = place
     if (value === this.owner) reject(place, 'it refers back to the whole state')
+
     const kind = containerKind(value)
     // Not `instanceof`, which fails for the objects of another realm, as under Jest.
     const tag = Object.prototype.toString.call(value).slice(8, -1)
     if (kind === undefined && tag === 'Object') reject(place, `it is an instance of ${classOf(value)}`)
+
     if (kind === undefined) this.builtIns.push(place)
     if (kind === 'bare') this.adjustments.push([value, 'bare'])
     if (tag === 'Uint8Array' && !('readUInt8' in value)) this.adjustments.push([value, 'bytes'])
+
     if (tag === 'Map' || tag === 'Set') this.visitEntries(place)
     if (tag === 'ArrayBuffer') this.addView(place, new Uint8Array(value as ArrayBuffer))
     if (ArrayBuffer.isView(value)) this.addView(place, value)
+
     const isFrozen = !ArrayBuffer.isView(value) && Object.isFrozen(value)
     if (!ArrayBuffer.isView(value) || value.byteLength <= maxSearchedBytes) this.visitProperties(place, tag, isFrozen)
     if (!Object.isExtensible(value)) this.adjustments.push([value, isFrozen ? 'frozen' : 'closed'])
@@ -138,9 +144,11 @@ class Inspection {
       const key = keys[at]!
       // A stack differs from server to server anyway.
       if ((tag === 'Error' && key === 'stack') || (tag === 'Array' && at === written)) continue
+
       if (typeof key === 'symbol') reject({ value, parent, key, step: 'property' }, 'its key is a symbol')
       const descriptor = Object.getOwnPropertyDescriptor(value, key)!
       if (!('value' in descriptor)) reject({ value, parent, key, step: 'property' }, 'it is a getter or a setter')
+
       this.add(descriptor.value, parent, key, 'property')
       const isOrdinary = descriptor.enumerable! && (isFrozen || (descriptor.writable! && descriptor.configurable!))
       if (at >= written || !isOrdinary) this.adjustments.push([value, 'property', key, descriptor])
@@ -149,6 +157,7 @@ class Inspection {
 
   private addView(place: Place, { buffer, byteOffset, byteLength }: ArrayBufferView): void {
     if (byteLength === 0) return
+
     if (!this.views.has(buffer)) this.views.set(buffer, [])
     this.views.get(buffer)!.push({ place, start: byteOffset, end: byteOffset + byteLength })
   }
@@ -168,6 +177,7 @@ function pathOf(last: Place<unknown>): string {
     else if (step === 'get') path = `.get(${typeof key === 'string' ? `'${text}'` : text})${path}`
     else path = /^[a-z_$][\w$]*$/i.test(text) ? `.${text}${path}` : `[${text}]${path}`
   }
+
   return String(place.key) + path
 }
 

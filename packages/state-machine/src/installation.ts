@@ -32,6 +32,7 @@ export function* installationOf(target: Installable, chunks: Iterable<Uint8Array
 /** Whether to use `installInSlices`. Not if a subclass overrides only `install`: the inherited generator would skip its code. */
 function installsInSlices(target: Installable): boolean {
   if (typeof target.installInSlices !== 'function') return false
+
   for (let owner: object | null = target; owner !== null; owner = Object.getPrototypeOf(owner) as object | null) {
     if (Object.hasOwn(owner, 'installInSlices')) return true
     if (Object.hasOwn(owner, 'install')) return false

@@ -48,6 +48,7 @@ const wideCharacter = /[\u0100-\uffff]/
 export function memoryOf(value: unknown): number {
   const flat = memoryOfFlat(value)
   if (flat !== undefined) return flat
+
   const count = countMemory([value])
   let step = count.next()
   while (step.done !== true) step = count.next()
@@ -62,8 +63,10 @@ export function* countMemory(values: readonly unknown[], foreign: readonly objec
   const seen = new Set<unknown>(foreign)
   const path: Iterator<unknown>[] = [values.values()]
   let bytes = 0
+
   for (let visited = 1; path.length > 0; visited++) {
     if (visited % valuesPerStep === 0) yield
+
     const step = path.at(-1)!.next()
     if (step.done === true) path.pop()
     else if (!isObject(step.value)) bytes += memoryOfPrimitive(step.value)
@@ -73,6 +76,7 @@ export function* countMemory(values: readonly unknown[], foreign: readonly objec
       bytes += flat ?? enter(step.value, path)
     }
   }
+
   return bytes
 }
 
@@ -85,14 +89,17 @@ function enter(container: object, path: Iterator<unknown>[]): number {
     path.push(container.values())
     return sizes.array + container.length * sizes.item
   }
+
   if (container instanceof Map || container instanceof Set) {
     path.push(container.values())
     if (container instanceof Map) path.push(container.keys())
     return sizes.table + container.size * 2 * sizes.slot
   }
+
   const names = Object.keys(container)
   path.push(Object.values(container).values())
   if (names.length <= maxFields) return names.reduce<number>((sum, name) => sum + sizes.field + name.length, sizes.object)
+
   path.push(names.values())
   return sizes.table + names.length * 2 * sizes.slot
 }
@@ -106,11 +113,13 @@ function memoryOfFlat(value: unknown): number | undefined {
   if (isMemoryUser(value)) return value.memoryBytes()
   if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) return sizes.view + value.byteLength
   if (Array.isArray(value) || value instanceof Map || value instanceof Set) return undefined
+
   let bytes: number = sizes.object
   let fields = 0
   for (const name in value) {
     const field = (value as Record<string, unknown>)[name]
     if (isObject(field) || ++fields > maxFields) return undefined
+
     // Count the field names too: objects of one shape share them, but a client may choose different names for each object.
     bytes += sizes.field + name.length + memoryOfPrimitive(field)
   }

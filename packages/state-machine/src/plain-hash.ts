@@ -35,6 +35,7 @@ function hashObject(value: object, depth: number): number {
     return hash
   }
   if (kind !== 'object' && kind !== 'bare') return hashBytes(plainSerializer.encode(value))
+
   const names = Object.keys(value)
   let hash = names.length
   for (const name of names) hash = mixHash(hash, hashText(name) + hashPlain((value as Record<string, unknown>)[name], depth + 1))

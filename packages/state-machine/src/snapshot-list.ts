@@ -40,6 +40,7 @@ export class SnapshotList<T> implements Snapshottable {
     const { hash } = this
     const items = this.list()
     let chunks = listChunks(items, { encode })
+
     const iterator: HashedChunks & Detachable = {
       '~detach': () => {
         chunks = listChunks(items.map(copyItem), { encode })

@@ -43,6 +43,7 @@ export function partChunks(parts: Iterable<Pick<Snapshottable, 'snapshot'>>): Ha
     for (const capture of captures) capture.return?.()
     throw error
   }
+
   let at = 0
   const iterator: HashedChunks & Detachable = {
     '~detach': () => {
@@ -79,14 +80,17 @@ export function* installParts(parts: Iterable<Installable>, chunks: Iterable<Uin
   const next = (): NumberedChunk | undefined => {
     const step = iterator.next()
     if (step.done === true) return undefined
+
     const part = readVarint(step.value, 0, step.value.length)
     if (part === undefined) throw new RangeError('a chunk of the snapshot names no part')
     return { part, chunk: step.value.subarray(varintLength(part)) }
   }
+
   let current = next()
   const chunksOf = function* (part: number): Generator<Uint8Array, void, undefined> {
     for (; current?.part === part; current = next()) yield current.chunk
   }
+
   let count = 0
   for (const part of parts) yield* installationOf(part, chunksOf(count++))
   if (current !== undefined)

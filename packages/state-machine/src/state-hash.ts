@@ -35,6 +35,7 @@ export function hashNumber(value: number): number {
   if (Number.isSafeInteger(value)) return mixHash(value | 0, Math.floor(value / 2 ** 32))
   // The language leaves the bits of NaN, and the last digit of `String(value)`, to the engine.
   if (Number.isNaN(value)) return 0x7ff8_0000
+
   bits.setFloat64(0, value)
   return mixHash(bits.getInt32(0), bits.getInt32(4))
 }
@@ -60,6 +61,7 @@ export function hashBytes(bytes: Uint8Array): number {
     hash = Math.imul(hash ^ (bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)), 0x85eb_ca6b)
     hash ^= hash >>> 15
   }
+
   for (; at < bytes.length; at++) hash = Math.imul(hash ^ bytes[at]!, 0x0100_0193)
   return hash
 }
@@ -72,6 +74,7 @@ export function hashBytes(bytes: Uint8Array): number {
 export function hashSnapshot(chunks: Iterable<Uint8Array>): number {
   const iterator = chunks[Symbol.iterator]()
   const { stateHash } = iterator as Partial<HashedChunks>
+
   let hash = stateHash ?? 0
   if (stateHash === undefined) {
     for (let bytes = 0; bytes < maxSnapshotBytes;) {
@@ -81,6 +84,7 @@ export function hashSnapshot(chunks: Iterable<Uint8Array>): number {
       bytes += step.value.length
     }
   }
+
   iterator.return?.()
   return hash
 }

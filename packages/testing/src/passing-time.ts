@@ -31,6 +31,7 @@ export class RealTime implements PassingTime {
       )
       end = () => timer.cancel()
     })
+
     try {
       return await Promise.race([promise, late])
     } finally {

@@ -45,8 +45,10 @@ export class QuietPeriods {
       this.quietSince = now
       return 0
     }
+
     const settlingTime = this.cluster.settlingTime()
     if (now - this.quietSince < settlingTime) return 0
+
     const length = (status.nextTimerAt ?? Infinity) - wall
     // Allow only one long timer: the leader's, for `nextTimerAt`. Any other, such as a call's timeout, would be late after a
     // skip.

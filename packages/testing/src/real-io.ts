@@ -29,6 +29,7 @@ export class RealIo {
   channel(name: string): Channel {
     const channel = this.system.channel(name)
     if (name !== workChannel) return channel
+
     return {
       hasSubscribers: true,
       publish: (message) => {

@@ -79,6 +79,7 @@ export class TestCluster implements AsyncDisposable {
       settlingTime: () => this.settlingTime,
     })
     this.time = options.time === 'virtual' ? new VirtualTime(options.ioTimeout, quietPeriods) : new RealTime()
+
     this.members = Array.from({ length: options.size }, (_, at) => at + 1)
     for (const id of this.members) this.disks.set(id, new MemoryFileSystem())
   }
@@ -112,6 +113,7 @@ export class TestCluster implements AsyncDisposable {
    */
   async client(options: TestClientOptions = {}): Promise<CopycatClient> {
     this.settlingTime = Math.max(this.settlingTime, 2 * (options.sessionTimeout ?? 0))
+
     const life = this.begin(`client-${++this.starts}`)
     const members = this.members.map((id) => `${hostOf(id)}:${port}`)
     const opening = CopycatClient.open({
@@ -121,6 +123,7 @@ export class TestCluster implements AsyncDisposable {
       transport: life.transport,
       context: life.process,
     })
+
     const client = await this.until(opening)
     this.clients.set(client, life)
     return client
@@ -132,10 +135,12 @@ export class TestCluster implements AsyncDisposable {
    */
   async leader(timeout: number = defaultTimeout): Promise<MemberId> {
     checkDuration('timeout', timeout)
+
     const start = this.time.context.monotonic()
     for (;;) {
       const leader = this.knownLeader()
       if (leader !== undefined) return leader
+
       const left = start + timeout - this.time.context.monotonic()
       if (left <= 0) throw new TimeoutError(`a majority of the members still has no leader after ${timeout} ms`)
       await this.time.advance(Math.min(left, 10))
@@ -187,12 +192,15 @@ export class TestCluster implements AsyncDisposable {
   async kill(participant: Participant): Promise<void> {
     const life = this.life(participant)
     const copycat = typeof participant === 'number' ? this.replica(participant) : participant
+
     life.process.kill()
     const gone = life.transport.close()
+
     if (typeof participant === 'number') {
       this.disks.get(participant)!.powerCut()
       this.lives.delete(participant)
     } else this.clients.delete(participant)
+
     const ending = gone
       .then(() => copycat.close())
       .catch(() => undefined)
@@ -211,6 +219,7 @@ export class TestCluster implements AsyncDisposable {
       if (!this.members.includes(id)) throw new ConfigurationError('member', id, `must be one of ${this.members.join(', ')}`)
       if (this.lives.has(id)) throw new ConfigurationError('member', id, 'must be a member that is not running')
     }
+
     await this.start(ids)
   }
 
@@ -224,10 +233,12 @@ export class TestCluster implements AsyncDisposable {
       await this.until(this.replica(id).drain())
       await this.kill(id)
     }
+
     this.updated.set(id, resources)
     const { upgradeAfter = raftServerDefaults.upgradeAfter! } = this.options
     if (upgradeAfter < Infinity) this.settlingTime = Math.max(this.settlingTime, upgradeAfter + minSettlingTime)
     await this.restart(id)
+
     const { server } = this.replica(id)
     for (let waited = 0; waited < defaultTimeout && !server.status.mayVote && server.state !== 'failed'; waited += 100)
       await this.advance(100)
@@ -253,10 +264,12 @@ export class TestCluster implements AsyncDisposable {
   /** Closes all clients and members, whatever state they are in. Closing twice does nothing. */
   async close(): Promise<void> {
     this.heal()
+
     const clients = [...this.clients]
     const lives = [...this.lives.values()]
     this.clients.clear()
     this.lives.clear()
+
     for (const { process } of [...clients.map(([, life]) => life), ...lives]) process.resume()
     await this.until(Promise.all(clients.map(([client, { transport }]) => client.close().finally(() => transport.close()))))
     await this.until(
@@ -275,6 +288,7 @@ export class TestCluster implements AsyncDisposable {
   private async start(ids: readonly MemberId[]): Promise<void> {
     const { size: _size, time: _time, ioTimeout: _ioTimeout, seed: _seed, ...settings } = this.options
     const members = this.members.map((id) => ({ id, host: hostOf(id), port }))
+
     const started = ids.map((id) => {
       const life = this.begin(hostOf(id))
       const replica = new CopycatReplica({
@@ -291,6 +305,7 @@ export class TestCluster implements AsyncDisposable {
       this.lives.set(id, { ...life, replica })
       return replica
     })
+
     await this.until(Promise.all(started.map((replica) => replica.open())))
   }
 
@@ -324,9 +339,11 @@ export class TestCluster implements AsyncDisposable {
       .filter(({ replica }) => replica.isOpen)
       .map(({ replica }) => replica.server)
       .filter(({ state }) => state !== 'closed' && state !== 'failed')
+
     const leaders = servers.filter(({ state }) => state === 'leader').sort((one, other) => other.status.term - one.status.term)
     const [first] = leaders
     if (first === undefined) return undefined
+
     const term = first.status.term
     const followers = servers.filter(({ leader, status }) => leader === first.memberId && status.term === term)
     return followers.length > this.members.length / 2 ? first.memberId : undefined

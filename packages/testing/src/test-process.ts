@@ -81,6 +81,7 @@ export class TestProcess implements Context {
       if (this.isPaused) this.dueTimers.push(fire)
       else callback()
     }
+
     const timer = this.world.timer(at, fire)
     return {
       cancel() {

@@ -88,9 +88,11 @@ export class VirtualTime extends VirtualClock implements PassingTime, Context {
       isSettled = true
     }
     promise.then(done, done)
+
     return this.alone(async () => {
       const end = this.elapsed + timeout
       await this.settle()
+
       // Check first: often the promise settles without any virtual time passing.
       while (!isSettled && (await this.step(end)));
       await this.io.waitFor(() => isSettled)
@@ -121,9 +123,11 @@ export class VirtualTime extends VirtualClock implements PassingTime, Context {
       await this.settle()
       return true
     }
+
     if (end - this.elapsed > minSkippedSpan && this.now >= this.nextSkipAt) this.skipQuietPeriod(end)
     const next = this.takeNext(end - this.skipped)
     if (next === undefined) return false
+
     // Run the timer in its own turn of the event loop, so that an error in it is reported like that of any other callback.
     this.nextTurn(next.callback)
     await this.settle()

@@ -78,12 +78,14 @@ export class LocalConnection extends BaseConnection {
   /** Ends a lost connection and notifies both ends, after the partition has ended. */
   breakIfLost(): void {
     if (!this.isLost) return
+
     const error = new TransportError('COPYCAT_TRANSPORT_CONNECTION_CLOSED', 'the connection was lost in a partition')
     for (const end of [this, this.peer!]) end.context.nextTurn(() => end.finish({ error }))
   }
 
   close(): void {
     if (this.state !== 'open') return
+
     this.post({ kind: 'end', type: 0, correlation: 0, bytes: new Uint8Array() })
     this.beginClosing()
     this.context.nextTurn(() => this.finish({}))
@@ -115,9 +117,11 @@ export class LocalConnection extends BaseConnection {
       return this.fail(error)
     }
     if (peer.state !== 'open' || this.isLost) return
+
     peer.inbox.push(message)
     peer.inboxBytes += message.bytes.length
     if (peer.isDeliveryScheduled) return
+
     peer.isDeliveryScheduled = true
     peer.context.nextTurn(() => peer.deliver())
   }
@@ -127,16 +131,19 @@ export class LocalConnection extends BaseConnection {
     const messages = this.inbox
     this.inbox = []
     this.inboxBytes = 0
+
     for (const { kind, type, correlation, bytes } of messages) {
       if (this.state !== 'open') break
       if (kind === 'end') this.finish({})
       else this.dispatch(kind, type, correlation, bytes)
     }
+
     this.peer!.drained()
   }
 
   private drained(): void {
     if (!this.wantsDrain || this.state !== 'open' || !this.hasRoom) return
+
     this.wantsDrain = false
     this.context.execute(() => this.drainCallback?.())
   }

@@ -61,6 +61,7 @@ export class LocalNetwork {
     const bound = address.port === 0 ? { host: address.host, port: this.freePort(address.host) } : address
     const key = addressKey(bound)
     if (this.servers.has(key)) throw new TransportError('COPYCAT_TRANSPORT_ADDRESS_IN_USE', `${key} already has a listener`)
+
     this.servers.set(key, server)
     return bound
   }

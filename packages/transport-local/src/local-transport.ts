@@ -67,6 +67,7 @@ export class LocalTransport implements Transport {
       maxFrameBytes = 16 * 1024 * 1024,
     } = definedOptions(options)
     checkInteger('maxFrameBytes', maxFrameBytes, 1)
+
     this.network = network
     this.dialer = new Dialer(context)
     this.end = Object.freeze({ context, logger: loggerOf(logger, ''), maxFrameBytes, host })
@@ -86,10 +87,12 @@ export class LocalTransport implements Transport {
         if (options.signal?.aborted === true) return reject(dialAbortedError(place, options.signal))
         if (this.end.host !== undefined && this.network.isCut(this.end.host, address.host))
           return resolve(this.dialer.connect(place, options, ({ gone }) => gone))
+
         const server = this.network.serverAt(address)
         if (server === undefined) {
           return reject(new TransportError('COPYCAT_TRANSPORT_CONNECT_FAILED', `${place} has no listener`))
         }
+
         const [dialing, accepting] = LocalConnection.pair(this.end, server.end, place)
         this.network.connected(dialing, accepting)
         dialing.onEnded(this.connections.add(() => dialing.close()))
@@ -102,6 +105,7 @@ export class LocalTransport implements Transport {
   /** @throws (rejects) `TransportError` `…_ADDRESS_IN_USE`; `ClosedError`. */
   async listen(address: Address, onConnection: (connection: Connection) => void): Promise<TransportServer> {
     if (this.dialer.isClosed) throw transportClosedError()
+
     const server = new LocalServer(this.network, address, this.end, onConnection)
     this.servers.add(server)
     return server

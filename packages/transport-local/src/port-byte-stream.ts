@@ -57,9 +57,11 @@ export class PortByteStream implements ByteStream {
 
   write(parts: Parts): boolean {
     if (this.isClosing) return true
+
     const bytes = joinBytes(parts)
     this.unacknowledged += bytes.length
     this.post(bytes)
+
     this.isFull = this.unacknowledged >= windowBytes
     return !this.isFull
   }
@@ -87,6 +89,7 @@ export class PortByteStream implements ByteStream {
 
   end(): void {
     if (this.isClosing) return
+
     this.isClosing = true
     this.post('end')
   }
@@ -108,6 +111,7 @@ export class PortByteStream implements ByteStream {
       this.acknowledged(message)
       return
     }
+
     this.inbox.push(message)
     this.read()
   }
@@ -115,6 +119,7 @@ export class PortByteStream implements ByteStream {
   private acknowledged(bytes: number): void {
     this.unacknowledged -= bytes
     if (!this.isFull || this.unacknowledged > windowBytes / 2) return
+
     this.isFull = false
     this.drainCallback?.()
   }
@@ -132,6 +137,7 @@ export class PortByteStream implements ByteStream {
         this.port.close()
       }
     }
+
     if (this.isClosed && !this.isPaused) this.endedByThread()
   }
 

@@ -51,9 +51,11 @@ export class ThreadTransport extends StreamTransport {
   constructor(options: ThreadTransportOptions) {
     checkOptions(options, optionRules, 'new ThreadTransport(options)')
     const { port, ...common } = definedOptions(options)
+
     // No heartbeats or handshake timeout by default: the port reports a thread's exit reliably, and a busy thread would seem
     // dead.
     super('thread/1', { heartbeatInterval: Infinity, handshakeTimeout: Infinity, ...common })
+
     this.link = port
     port.on('message', (message: DialMessage) => withoutAsyncContext(() => this.dialed(message)))
     port.on('close', () => {
@@ -64,9 +66,11 @@ export class ThreadTransport extends StreamTransport {
   protected dial(address: Address): OpenedStream {
     const place = placeOf(address)
     if (this.isAlone) throw threadEndedError(place)
+
     const { port1, port2 } = new MessageChannel()
     const stream = new PortByteStream(port1, place)
     this.link.postMessage({ address, port: port2 } satisfies DialMessage, [port2])
+
     const explain = (error: Error): Error => {
       if (stream.isRefused) return new TransportError('COPYCAT_TRANSPORT_CONNECT_FAILED', `${place} has no listener`)
       return stream.isLost ? threadEndedError(place, error) : error
@@ -78,6 +82,7 @@ export class ThreadTransport extends StreamTransport {
     const address = { host, port: port === 0 ? this.freePort(host) : port }
     const place = placeOf(address)
     if (this.listeners.has(place)) throw new TransportError('COPYCAT_TRANSPORT_ADDRESS_IN_USE', `${place} already has a listener`)
+
     this.listeners.set(place, accept)
     return { address, identifiesPeers: true, close: () => this.listeners.delete(place) }
   }
@@ -90,6 +95,7 @@ export class ThreadTransport extends StreamTransport {
   private dialed({ address, port }: DialMessage): void {
     const accept = this.listeners.get(placeOf(address))
     if (accept === undefined) return PortByteStream.refuse(port)
+
     // The other thread is fully trusted, because it runs in the same process.
     accept({
       stream: new PortByteStream(port, `a thread that dialed ${placeOf(address)}`),

@@ -83,6 +83,7 @@ export class Admission {
   ) {
     this.limits = limits
     this.logger = logger
+
     const maxBufferedBytes = Math.min(limits.maxBufferedBytes, (context.memoryLimit?.() ?? Infinity) / 2)
     this.clients = new ClientConnections({ ...limits, maxBufferedBytes }, context, logger)
     this.scheduler = new ConnectionScheduler(context)
@@ -104,6 +105,7 @@ export class Admission {
     const { maxConnections } = this.limits
     const maxHandshakes = Math.min(maxPendingHandshakes, Math.ceil(maxConnections / 2))
     if (this.holders.size >= maxConnections) return this.refuse(address, `${maxConnections} connections are already open`)
+
     if (this.handshaking.size >= maxHandshakes) {
       const [oldest] = this.handshaking
       this.logger.warn(
@@ -112,9 +114,11 @@ export class Admission {
       this.handshaking.delete(oldest!)
       oldest!.dismiss()
     }
+
     const holder: Holder = { address, dismiss }
     this.holders.add(holder)
     this.handshaking.add(holder)
+
     const load = new ConnectionLoad(this.scheduler, this.clients, accountOf(undefined, address), dismiss)
     return {
       load,

@@ -62,10 +62,12 @@ export abstract class BaseConnection implements Connection {
   request(type: number, parts: Parts, { timeout }: RequestOptions): Promise<Uint8Array> {
     this.checkAlive?.()
     assert(timeout >= 0, 'timeout must be a non-negative number')
+
     return new Promise((resolve, reject) => {
       const bodyBytes = messageLength(type, parts)
       if (this.state !== 'open') return reject(this.closedError())
       if (bodyBytes > this.maxMessageBytes) return reject(this.tooLargeError(bodyBytes))
+
       const deadline = timeout === Infinity ? Infinity : this.context.monotonic() + timeout
       const correlation = this.pending.add({ type, deadline, position: this.queuePosition, resolve, reject })
       if (deadline < this.timerAt) this.armTimer()
@@ -79,8 +81,10 @@ export abstract class BaseConnection implements Connection {
     const bodyBytes = messageLength(type, parts)
     if (this.state !== 'open') return false
     if (bodyBytes > this.maxMessageBytes) throw this.tooLargeError(bodyBytes)
+
     this.queue(FrameKind.message, type, 0, parts, bodyBytes)
     if (this.hasRoom) return true
+
     this.wantsDrain = true
     return false
   }
@@ -145,6 +149,7 @@ export abstract class BaseConnection implements Connection {
   protected armTimer(): void {
     const at = Math.min(this.phaseDeadline, this.pending.nextDeadline)
     if (at >= this.timerAt) return
+
     this.timer?.cancel()
     this.timerAt = at
     this.timer = this.context.timer(at, () => {
@@ -156,6 +161,7 @@ export abstract class BaseConnection implements Connection {
 
   protected evaluateNow(): void {
     if (this.state === 'closed') return
+
     const now = this.context.monotonic()
     this.pending.expire(now)
     if (now >= this.phaseDeadline) this.evaluatePhase?.(now)
@@ -165,18 +171,22 @@ export abstract class BaseConnection implements Connection {
   /** Ends the connection because of an error, and logs it. */
   protected fail(error: Error): void {
     if (this.state === 'closed') return
+
     this.logger.warn(`connection with ${this.remoteAddress} ended: ${error.message}`, error)
     this.finish({ error })
   }
 
   protected finish(reason: CloseReason): void {
     if (this.state === 'closed') return
+
     const wasHandshake = this.state === 'handshake'
     this.state = 'closed'
     this.closeReason = reason
     this.timer?.cancel()
+
     this.pending.failAll(this.sentPosition, 'the connection ended before the response arrived', reason.error)
     this.release(reason, wasHandshake)
+
     for (const callback of this.endedCallbacks) callback()
     if (!wasHandshake) this.notifyClose()
   }
@@ -185,6 +195,7 @@ export abstract class BaseConnection implements Connection {
     const handler = this.handlers.get(type)
     if (handler === undefined)
       return this.logger.debug(`${this.remoteAddress}: dropped a message of type ${type}: it has no handler`)
+
     try {
       handler(body, undefined)
     } catch (error) {
@@ -197,6 +208,7 @@ export abstract class BaseConnection implements Connection {
     const handler = this.handlers.get(type)
     if (handler === undefined)
       return this.respondFailure(correlation, FailureReason.noHandler, `no handler for messages of type ${type}`)
+
     let isAnswered = false
     const respond: Respond = (parts) => {
       this.checkAlive?.()
@@ -204,12 +216,14 @@ export abstract class BaseConnection implements Connection {
       isAnswered = true
       this.respond(type, correlation, parts)
     }
+
     try {
       handler(body, respond)
     } catch (error) {
       this.checkAlive?.()
       this.logger.error(`the handler for messages of type ${type} threw an error`, error)
       if (isAnswered) return
+
       isAnswered = true
       const text = (error as Error | undefined)?.message ?? String(error)
       this.respondFailure(correlation, FailureReason.handlerThrew, `the handler for type ${type} threw: ${text}`)
@@ -218,15 +232,18 @@ export abstract class BaseConnection implements Connection {
 
   private respond(type: number, correlation: number, parts: Parts): void {
     if (this.state !== 'open') return
+
     let bodyBytes = 0
     for (const part of parts) bodyBytes += part.length
     if (bodyBytes <= this.maxMessageBytes) return this.queue(FrameKind.response, type, correlation, parts, bodyBytes)
+
     this.logger.error(`the response to a message of type ${type} is ${bodyBytes} bytes, more than ${this.maxMessageBytes}`)
     this.respondFailure(correlation, FailureReason.responseTooLarge, `the response is larger than ${this.maxMessageBytes} bytes`)
   }
 
   private respondFailure(correlation: number, reason: FailureReason, message: string): void {
     if (this.state !== 'open') return
+
     const body = encodeFailure(reason, message)
     this.queue(FrameKind.failure, 0, correlation, [body], body.length)
   }

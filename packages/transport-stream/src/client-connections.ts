@@ -48,6 +48,7 @@ export class ClientConnections {
   admits(account: string): boolean {
     const own = this.quota.usageOf(account).count
     if (own < this.quota.fairShare(account, 'count')) return true
+
     this.report(`client '${account}' has ${own} connections`, 'maxConnections')
     return false
   }
@@ -70,13 +71,16 @@ export class ClientConnections {
     const holders = this.holders.get(account)!
     const added = bytes - (holders.get(connection) ?? 0)
     if (added === 0) return
+
     this.quota.add(0, added, account)
     if (bytes > 0) holders.set(connection, bytes)
     else holders.delete(connection)
+
     // Never close a client's only buffering connection, because a single message of any allowed size must get through.
     if (added < 0 || holders.size < 2) return
     const own = this.quota.usageOf(account).bytes
     if (own <= this.quota.fairShare(account, 'bytes')) return
+
     this.report(
       `client '${account}' is making this server hold ${own} bytes of incomplete frames and unread responses`,
       'maxBufferedBytes',

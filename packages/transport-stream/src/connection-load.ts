@@ -27,6 +27,7 @@ export class ConnectionLoad implements ClientConnection {
     const { clients, bytes } = this
     this.ended()
     if (clients?.admits(account) !== true) return false
+
     this.account = account
     this.clients = clients
     clients.add(this)
@@ -43,6 +44,7 @@ export class ConnectionLoad implements ClientConnection {
   /** Records the bytes of incomplete frames and unread responses that are buffered. This may close the connection. */
   holds(bytes: number): void {
     if (bytes === this.bytes) return
+
     this.bytes = bytes
     this.clients?.holds(this, bytes)
   }

@@ -32,6 +32,7 @@ export class ConnectionScheduler {
   begin(): boolean {
     this.schedule()
     if (this.turn.isOver) return false
+
     this.turn.resume()
     this.usedBefore = this.turn.usedMillis
     return true
@@ -59,6 +60,7 @@ export class ConnectionScheduler {
 
   private schedule(): void {
     if (this.isScheduled) return
+
     this.isScheduled = true
     this.context.nextTurn(() => {
       this.isScheduled = false

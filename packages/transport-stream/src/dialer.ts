@@ -37,25 +37,30 @@ export class Dialer {
     return new Promise((resolve, reject) => {
       if (this.isClosed) return reject(transportClosedError())
       if (signal?.aborted) return reject(dialAbortedError(place, signal))
+
       let isSettled = false
       let destroy: (() => void) | undefined
       let open: Connection | undefined
+
       const settle = (): void => {
         isSettled = true
         timer.cancel()
         signal?.removeEventListener('abort', onAbort)
       }
+
       const connected = (connection: Connection): void => {
         if (isSettled) return connection.close()
         settle()
         resolve((open = connection))
       }
+
       const failed = (error: Error): void => {
         if (isSettled) return
         settle()
         destroy?.()
         reject(error)
       }
+
       const startTimer = (): Timer =>
         this.context.timer(this.context.monotonic() + timeout, () =>
           failed(new TransportError('COPYCAT_TRANSPORT_CONNECT_TIMEOUT', `${place} did not answer within ${timeout} ms`)),
@@ -66,8 +71,10 @@ export class Dialer {
         timer.cancel()
         timer = startTimer()
       }
+
       const onAbort = (): void => failed(dialAbortedError(place, signal!))
       signal?.addEventListener('abort', onAbort)
+
       const gone = this.sockets.add(() => (open === undefined ? failed(transportClosedError()) : open.close()))
       try {
         destroy = withoutAsyncContext(() => start({ opened, connected, failed, gone }))

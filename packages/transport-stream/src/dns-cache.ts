@@ -75,10 +75,12 @@ export class DnsCache {
     const name = names.get(host) ?? { host }
     names.delete(host)
     if (names.set(host, name).size > maxNames) names.delete(names.keys().next().value!)
+
     name.pending ??= withoutAsyncContext(() => this.refresh(name))
     const fresh = name.pending
     const { addresses } = name
     if (addresses === undefined) return fresh
+
     return new Promise((resolve, reject) => {
       const timer = context.timer(context.monotonic() + freshWait, () => resolve(addresses))
       void fresh.then(resolve, reject).finally(() => timer.cancel())
@@ -90,6 +92,7 @@ export class DnsCache {
     // A name's first look-up does not queue, so that a starting member finds the healthy ones at once.
     if (this.running > 0 && name.isSlow !== undefined) await new Promise<void>((start) => queue.push({ name, start }))
     else this.running += 1
+
     const startedAt = context.monotonic()
     try {
       name.addresses = await this.resolve(name.host)
@@ -104,6 +107,7 @@ export class DnsCache {
       if (millis >= slowMillis && name.isSlow !== true)
         logger.warn(`a DNS look-up of ${name.host} took ${millis} ms. Check this machine's name servers`)
       name.isSlow = millis >= slowMillis
+
       name.pending = undefined
       this.startNext()
     }

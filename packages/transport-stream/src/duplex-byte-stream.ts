@@ -29,6 +29,7 @@ export class DuplexByteStream implements ByteStream {
   constructor(socket: NodeDuplex, remoteAddress: string) {
     this.#socket = socket
     this.remoteAddress = remoteAddress
+
     // A TLS socket stays open after it has reported a corrupted record.
     socket.on('error', (error) => this.destroy(error))
     // The other side has ended the stream. It will not read any more.
@@ -52,6 +53,7 @@ export class DuplexByteStream implements ByteStream {
       for (const part of parts) socket.write(part)
       socket.uncork()
     }
+
     // The kernel usually accepts everything immediately, and the rest is queued. Above the high-water mark, a 'drain' event
     // follows.
     return socket.writableLength < socket.writableHighWaterMark

@@ -23,11 +23,13 @@ export class Heartbeat {
   evaluate(sentBytes: number, isStuck: boolean): HeartbeatAction {
     const isTaking = isStuck && sentBytes > this.sentBytes
     this.sentBytes = sentBytes
+
     if (this.heard || isTaking) {
       this.heard = false
       this.silentIntervals = 0
       return 'alive'
     }
+
     this.silentIntervals += 1
     return this.silentIntervals >= maxSilentIntervals ? 'gone' : 'ping'
   }

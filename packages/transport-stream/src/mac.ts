@@ -14,6 +14,7 @@ export function builtInMac(key: Uint8Array, bytes: Uint8Array, rest: readonly Ui
 /** Whether two digests are equal. The time does not depend on where they differ. */
 export function isSameDigest(a: Uint8Array, b: Uint8Array): boolean {
   if (a.length !== b.length) return false
+
   let difference = 0
   for (let at = 0; at < a.length; at++) difference |= a[at]! ^ b[at]!
   return difference === 0

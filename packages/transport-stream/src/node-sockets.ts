@@ -50,6 +50,7 @@ export class SocketUpgrades {
   begin(socket: NetSocket, start?: () => void): PendingStream {
     // An error before the handshake needs a listener, otherwise it would end the process.
     socket.on('error', () => {})
+
     return {
       remoteAddress: peerOf(socket),
       onClose: (callback) => void socket.on('close', () => callback({})),
@@ -57,6 +58,7 @@ export class SocketUpgrades {
       upgrade: (opened) => {
         // A socket without an address has already been closed by the peer.
         if (socket.remoteAddress === undefined) return void socket.destroy()
+
         const ends = endsOf(socket)
         this.#waiting.set(ends, opened)
         socket.on('close', () => {
@@ -72,6 +74,7 @@ export class SocketUpgrades {
     const ends = endsOf(socket)
     const opened = this.#waiting.get(ends)
     this.#waiting.delete(ends)
+
     if (opened === undefined) stream.stream.destroy()
     else opened(stream)
   }

@@ -9,6 +9,7 @@ export class OpenConnections {
   add(close: () => void): () => void {
     const connection = { close, waiting: [] as (() => void)[] }
     this.open.add(connection)
+
     return () => {
       this.open.delete(connection)
       for (const resolve of connection.waiting) resolve()

@@ -52,6 +52,7 @@ export class PausingListener {
   async close(): Promise<void> {
     this.isClosed = true
     this.resumeTimer?.cancel()
+
     const { listener } = this
     this.listener = undefined
     await Promise.all([this.binding, listener === undefined ? undefined : closed(listener)])
@@ -66,16 +67,19 @@ export class PausingListener {
   private async take(address: Address): Promise<void> {
     const listener: BoundListener = await this.bind(address, (error) => this.pause(listener, error))
     if (this.isClosed) return closed(listener)
+
     this.listener = listener
     this.bound = { host: address.host, port: listener.address.port }
   }
 
   private pause(listener: BoundListener, error: Error): void {
     if (this.listener !== listener) return
+
     this.logger.warn(
       `not accepting connections at ${this.bound.host}:${this.bound.port} for ${acceptPause} ms: ${error.message}`,
       error,
     )
+
     this.listener = undefined
     listener.close(() => {})
     this.resumeLater()

@@ -46,10 +46,12 @@ export class PendingRequests {
   add(request: PendingRequest): number {
     do this.last = this.last === 0xffffffff ? 1 : this.last + 1
     while (this.isOpen(this.last))
+
     const slot = this.vacate(this.last)
     this.requests[slot] = request
     this.correlations[slot] = this.last
     this.count += 1
+
     if (request.deadline < this.nextDeadline) this.nextDeadline = request.deadline
     return this.last
   }
@@ -64,6 +66,7 @@ export class PendingRequests {
   /** Fails all requests with a deadline up to `now`, in the order of their deadlines, also after a pause of this process. */
   expire(now: number): void {
     if (now < this.nextDeadline) return
+
     const due: PendingRequest[] = []
     let next = Infinity
     for (const [correlation, request] of this.open()) {
@@ -75,6 +78,7 @@ export class PendingRequests {
       }
     }
     this.nextDeadline = next
+
     if (due.length > 0) cover('pending-requests.timed-out')
     for (const request of due.sort((a, b) => a.deadline - b.deadline)) {
       request.reject(
@@ -91,6 +95,7 @@ export class PendingRequests {
     const open = this.open()
     for (const [correlation] of open) this.remove(correlation)
     this.nextDeadline = Infinity
+
     if (open.length > 0) cover('pending-requests.failed-with-their-connection')
     for (const [, request] of open) {
       const outcome = request.position >= sentBytes ? 'not-applied' : 'unknown'
@@ -116,6 +121,7 @@ export class PendingRequests {
       if (request === undefined) return undefined
       this.stragglers.delete(correlation)
     }
+
     this.count -= 1
     return request
   }
@@ -130,6 +136,7 @@ export class PendingRequests {
       this.grow()
       slot = correlation & (this.requests.length - 1)
     }
+
     const before = this.requests[slot]
     if (before !== undefined) this.stragglers.set(this.correlations[slot]!, before)
     return slot
@@ -140,6 +147,7 @@ export class PendingRequests {
     const { requests, correlations } = this
     this.requests = new Array<PendingRequest | undefined>(2 * requests.length).fill(undefined)
     this.correlations = new Array<number>(2 * requests.length).fill(0)
+
     for (const [at, request] of requests.entries()) {
       if (request === undefined) continue
       const slot = correlations[at]! & (this.requests.length - 1)
@@ -152,6 +160,7 @@ export class PendingRequests {
   private open(): [number, PendingRequest][] {
     const open: [number, PendingRequest][] = [...this.stragglers]
     for (const [at, request] of this.requests.entries()) if (request !== undefined) open.push([this.correlations[at]!, request])
+
     const ageOf = (correlation: number): number => (this.last - correlation) >>> 0
     return open.sort(([a], [b]) => ageOf(b) - ageOf(a))
   }

@@ -10,6 +10,7 @@ export function rateLimitedLogger(context: Pick<Context, 'monotonic'>, target: L
   const limited = warningLogger({ now: () => context.monotonic(), emit: (line) => logger.warn(line) })
   // Repeated lines are collapsed first, so that one peer that keeps retrying does not use up the 30 lines.
   const counted = loggerOf(limited, '', context)
+
   return {
     trace: (message, details) => logger.trace(message, details),
     debug: (message, details) => logger.debug(message, details),

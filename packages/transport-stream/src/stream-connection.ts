@@ -73,11 +73,13 @@ export class StreamConnection extends BaseConnection {
     this.#load = options.load
     this.#limits = resolveStreamLimits(options)
     this.#frameTimeout = options.frameTimeout ?? frameTimeoutDefault
+
     this.#checksum = (bytes, seed) => this.context.checksum(bytes, seed)
     this.#outgoing = new OutgoingFrames(this.#checksum)
     this.#decoder = new FrameDecoder(this.#checksum, this.#limits.maxFrameBytes, (kind, type, correlation, body) =>
       this.#receiveFrame(kind, type, correlation, body),
     )
+
     const { heartbeatInterval, maxFrameBytes } = this.#limits
     this.#handshake = new Handshake({
       transportName: options.transportName,
@@ -90,9 +92,11 @@ export class StreamConnection extends BaseConnection {
       checksum: this.#checksum,
     })
     this.phaseDeadline = this.context.monotonic() + this.#limits.handshakeTimeout
+
     stream.onClose((reason) => this.#streamEnded(reason))
     stream.onDrain(() => this.#streamDrained())
     stream.onData((chunk) => this.#receive(chunk))
+
     this.#isBlocked = !this.#write([this.#handshake.initialBytes])
     this.armTimer()
   }
@@ -129,10 +133,12 @@ export class StreamConnection extends BaseConnection {
       })
     }
     if (this.state !== 'open') return
+
     this.beginClosing()
     this.#decoder.stop()
     this.#held = undefined
     this.stream.resume()
+
     this.phaseDeadline = this.context.monotonic() + closeTimeout
     this.armTimer()
     this.#scheduleFlush()
@@ -160,9 +166,11 @@ export class StreamConnection extends BaseConnection {
       this.fail(new TransportError('COPYCAT_TRANSPORT_OVERFLOW', `the peer is reading too slowly: ${sizes}`))
       return
     }
+
     this.#outgoing.add(kind, type, correlation, parts, bodyBytes)
     if (this.#isBlocked) this.#reportLoad()
     this.#scheduleFlush()
+
     if (kind !== FrameKind.response) return
     if (buggify('stream-connection.closes-after-response') && buggify('stream-connection.closes-after-response')) this.close()
   }
@@ -170,6 +178,7 @@ export class StreamConnection extends BaseConnection {
   #isOverfull(bodyBytes: number): boolean {
     const room = maxQueuedBytesOf(this.#limits) - batchHeaderBytes - frameHeaderBytes - bodyBytes
     if (this.#queuedBytes <= room) return false
+
     this.#streamQueuedBytes = this.stream.queuedBytes
     // A few queued bytes, such as a ping, must not make a message of the largest size end the connection.
     return !this.hasRoom && this.#queuedBytes > room
@@ -177,6 +186,7 @@ export class StreamConnection extends BaseConnection {
 
   #scheduleFlush(): void {
     if (this.#isFlushScheduled || this.#isBlocked) return
+
     this.#isFlushScheduled = true
     this.context.execute(this.#flush)
   }
@@ -187,11 +197,14 @@ export class StreamConnection extends BaseConnection {
       this.#isPongQueued = false
       if (!this.#write(this.#outgoing.take(buggify('stream-connection.small-write') ? 16 : maxWriteBytes))) this.#isBlocked = true
     }
+
     this.#streamQueuedBytes = this.stream.queuedBytes
     this.#reportLoad()
+
     if (this.#isBlocked || this.state === 'closed') return
     if (this.state === 'closing') return this.stream.end()
     if (!this.wantsDrain || !this.hasRoom) return
+
     this.wantsDrain = false
     this.drainCallback?.()
   }
@@ -227,18 +240,22 @@ export class StreamConnection extends BaseConnection {
       if (!this.#write([bytes])) this.#isBlocked = true
     })
     if (!this.#handshake.isComplete) return
+
     const { tags } = this.#handshake
     if (tags !== undefined) {
       this.#outgoing.useTags(tags.outgoing)
       this.#decoder.useTags(tags.incoming)
     }
+
     this.maxMessageBytes = Math.min(this.#limits.maxFrameBytes, this.#handshake.maxPeerFrameBytes)
     this.state = 'open'
     this.phaseDeadline = this.context.monotonic() + this.#limits.heartbeatInterval
     this.armTimer()
+
     this.#held = taken < chunk.length ? [chunk.subarray(taken)] : []
     this.stream.pause()
     this.context.nextTurn(() => this.#releaseHeld())
+
     const callback = this.#openCallback
     this.#openCallback = undefined
     callback?.(undefined)
@@ -248,6 +265,7 @@ export class StreamConnection extends BaseConnection {
     const chunks = this.#held ?? []
     this.#held = undefined
     if (this.state !== 'open') return
+
     for (const chunk of chunks) this.#receive(chunk)
     if (this.#held === undefined) this.stream.resume()
   }
@@ -267,14 +285,17 @@ export class StreamConnection extends BaseConnection {
     const load = this.#load
     const decoder = this.#decoder
     if (load?.scheduler.begin() === false) return this.#waitForTurn(load, chunk)
+
     const framesBefore = decoder.frames
     if (decoder.isPaused) decoder.resume()
     else decoder.decode(chunk)
+
     if (decoder.partialBytes === 0) this.#partialSince = Infinity
     else if (this.#partialSince === Infinity || decoder.frames > framesBefore) this.#partialSince = this.context.monotonic()
     if (decoder.frames > framesBefore) this.#reportedBytes = 0
     this.#reportProgress()
     if (load === undefined) return
+
     load.scheduler.end()
     this.#reportLoad()
     if (decoder.isPaused && this.state === 'open') this.#waitForTurn(load, noBytes)
@@ -298,6 +319,7 @@ export class StreamConnection extends BaseConnection {
   /** One pong answers all pings since the previous pong, so that pings cannot fill the memory. */
   #pong(): void {
     if (this.#isPongQueued || this.state !== 'open') return
+
     this.#isPongQueued = true
     this.#outgoing.addUrgent(FrameKind.pong)
     this.#scheduleFlush()
@@ -312,6 +334,7 @@ export class StreamConnection extends BaseConnection {
         ),
       )
     }
+
     this.#streamQueuedBytes = this.stream.queuedBytes
     const sentBytes = this.#outgoing.takenBytes - this.#streamQueuedBytes
     if (this.state === 'closing') {
@@ -320,6 +343,7 @@ export class StreamConnection extends BaseConnection {
       this.phaseDeadline = now + closeTimeout
       return
     }
+
     this.phaseDeadline = now + this.#limits.heartbeatInterval
     if (now - this.#partialSince >= this.#frameTimeout) {
       return this.fail(
@@ -347,6 +371,7 @@ export class StreamConnection extends BaseConnection {
       )
     }
     if (verdict === 'alive' && !buggify('stream-connection.early-ping')) return this.#outgoing.release()
+
     this.#outgoing.addUrgent(FrameKind.ping)
     this.#scheduleFlush()
   }
@@ -358,6 +383,7 @@ export class StreamConnection extends BaseConnection {
     if (this.state === 'closing') return this.finish({})
     if (this.state === 'handshake') cover('stream-connection.ended-in-handshake')
     if (this.state === 'handshake') return this.#endedInHandshake(reason)
+
     if (this.#decoder.partialBytes > 0) {
       cover('stream-connection.ended-within-frame')
       return this.fail(
@@ -367,6 +393,7 @@ export class StreamConnection extends BaseConnection {
       )
     }
     if (reason.error === undefined) return this.finish({})
+
     this.logger.debug(`connection with ${this.remoteAddress} broke`, reason.error)
     this.finish({
       error: new TransportError('COPYCAT_TRANSPORT_CONNECTION_CLOSED', 'the connection broke', { cause: reason.error }),
@@ -379,6 +406,7 @@ export class StreamConnection extends BaseConnection {
     // warning. Neither is a peer that cancels a valid attempt, as members do when they dial each other at the same time.
     const isSilent = reason.error === undefined || (reason.error as { readonly code?: unknown }).code === 'ECONNRESET'
     if ((this.#handshake.hasHeard && !this.#handshake.hasAcceptedPreface) || !isSilent) return this.fail(error)
+
     this.logger.debug(`connection with ${this.remoteAddress} ended: ${error.message}`)
     this.finish({ error })
   }
@@ -388,6 +416,7 @@ export class StreamConnection extends BaseConnection {
     this.#decoder.stop()
     this.#outgoing.clear()
     this.stream.destroy(reason.error)
+
     const callback = this.#openCallback
     this.#openCallback = undefined
     if (wasHandshake) callback?.(reason.error as TransportError)

@@ -34,6 +34,7 @@ export class StreamDialer {
   constructor(name: string, options: StreamDialerOptions, mac: Mac) {
     const { context = new SystemContext(), logger = warningLogger(), secrets, insecure, connectTimeout = 1000 } = options
     checkDuration('connectTimeout', connectTimeout)
+
     this.options = { ...resolveStreamLimits(options), context, logger: rateLimitedLogger(context, logger), transportName: name }
     this.access = new Access(definedOptions({ secrets, insecure }) as AccessOptions, mac)
     this.#dialer = new Dialer(context, connectTimeout)
@@ -55,11 +56,13 @@ export class StreamDialer {
   ): Promise<Connection> {
     const place = `${address.host}:${address.port}`
     const { memberId } = options
+
     return this.#dialer.connect(place, options, (events) => {
       const { connected, failed, gone } = events
       const authentication = this.access.dialing
       const attempt = new ContextFreeAbortController()
       let connection: TrackedConnection | undefined
+
       const start = (opened: OpenedStream): void => {
         if (attempt.signal.aborted) return opened.stream.destroy()
         // Otherwise a client could listen in place of a stopped member and get the log.
@@ -71,6 +74,7 @@ export class StreamDialer {
           )
           return failed(opened.explain?.(error) ?? error)
         }
+
         // The timeout of `connect` covers the handshake too.
         events.opened()
         const own = { role: 'dialing', handshakeTimeout: Infinity, authentication, memberId } as const
@@ -78,11 +82,13 @@ export class StreamDialer {
         connection = opening
         opening.onOpen((error) => (error === undefined ? connected(opening) : failed(opened.explain?.(error) ?? error)))
       }
+
       new Promise<ByteStream | OpenedStream>((resolve) => resolve(dial(attempt.signal)))
         .then((stream) => start('write' in stream ? { stream } : stream))
         .catch((cause: unknown) =>
           failed(transportErrorOf('COPYCAT_TRANSPORT_CONNECT_FAILED', `cannot connect to ${place}`, cause)),
         )
+
       return () => {
         if (connection !== undefined) return connection.close()
         attempt.abort()

@@ -61,6 +61,7 @@ export class StreamServer implements TransportServer {
       if (this.closing !== undefined) throw transportClosedError()
     } catch (cause) {
       await this.close()
+
       const isTaken = (cause as { readonly code?: unknown } | undefined)?.code === 'EADDRINUSE'
       const code = isTaken ? 'COPYCAT_TRANSPORT_ADDRESS_IN_USE' : 'COPYCAT_TRANSPORT_LISTEN_FAILED'
       throw transportErrorOf(code, `cannot listen on ${address.host}:${address.port}`, cause)
@@ -83,6 +84,7 @@ export class StreamServer implements TransportServer {
         this.#owner.options.logger.error(`failed to stop listening on ${address.host}:${listener.address.port}`, error)
       }
     }
+
     listener.onError?.(failed)
     this.identifiesPeers = listener.identifiesPeers === true
     try {
@@ -91,6 +93,7 @@ export class StreamServer implements TransportServer {
       await close()
       throw error
     }
+
     return { address: listener.address, close: (closed) => void close().then(closed) }
   }
 
@@ -98,25 +101,30 @@ export class StreamServer implements TransportServer {
     const { options, access } = this.#owner
     const { context, logger, handshakeTimeout } = options
     const raw = 'upgrade' in incoming ? incoming : incoming.stream
+
     // A socket that the peer has already reset has no address, and a transport may pass that on.
     const host = String(raw.remoteAddress)
       .replace(/:\d+$/, '')
       .replace(/^\[(.*)\]$/, '$1')
     const admitted = this.closing === undefined ? this.admission.admit(host, () => raw.destroy()) : undefined
     if (admitted === undefined) return raw.destroy()
+
     const deadline = context.monotonic() + handshakeTimeout
     let connection: TrackedConnection | undefined
     let timer: Timer | undefined
     let hasEnded = false
     const forget = this.connections.add(() => (connection === undefined ? raw.destroy() : connection.close()))
+
     const ended = (): void => {
       hasEnded = true
       timer?.cancel()
       admitted.ended()
       forget()
     }
+
     const start = (opened: OpenedStream): void => {
       if (hasEnded || this.closing !== undefined) return opened.stream.destroy()
+
       timer?.cancel()
       const own = {
         role: 'accepting',
@@ -124,6 +132,7 @@ export class StreamServer implements TransportServer {
         authentication: access.accepting(host, opened.identity),
         load: admitted.load,
       } as const
+
       const opening = new TrackedConnection(opened, { ...options, ...own }, ended)
       connection = opening
       opening.onOpen((error) => {
@@ -131,7 +140,9 @@ export class StreamServer implements TransportServer {
         if (opening.wasSoughtWithWrongSecret) this.#owner.onWrongSecret?.(host)
       })
     }
+
     if (!('upgrade' in incoming)) return start(incoming)
+
     incoming.onClose(ended)
     if (deadline !== Infinity)
       timer = context.timer(deadline, () => {
@@ -140,6 +151,7 @@ export class StreamServer implements TransportServer {
         )
         raw.destroy()
       })
+
     incoming.upgrade(start)
   }
 }

@@ -48,6 +48,7 @@ export abstract class StreamTransport implements Transport {
    */
   constructor(name: string, options: StreamTransportOptions = {}, mac: Mac = builtInMac) {
     checkOptions(options, StreamTransport.optionRules)
+
     this.name = name
     this.#dialer = new StreamDialer(name, options, mac)
     this.#limits = resolveAdmissionLimits(options)
@@ -98,6 +99,7 @@ export abstract class StreamTransport implements Transport {
     { memberId, onWrongSecret }: TransportServerOptions = {},
   ): Promise<TransportServer> {
     if (this.#dialer.isClosed) throw transportClosedError()
+
     const server: StreamServer = new StreamServer({
       options: { ...this.#dialer.options, memberId },
       limits: this.#limits,
@@ -108,6 +110,7 @@ export abstract class StreamTransport implements Transport {
       onWrongSecret,
       closed: () => void this.#servers.delete(server),
     })
+
     this.#servers.add(server)
     await server.open(address)
     return server

@@ -23,6 +23,7 @@ export function dialedStream(socket: Socket, place: string, tls: DialingTls | un
       if (cause.code !== 'ECONNRESET' && cause.code !== 'EPIPE') logger.warn(message)
       reject(new TransportError('COPYCAT_TRANSPORT_HANDSHAKE', message, { cause }))
     }
+
     socket.on('error', (cause: Error) => (isInTlsHandshake ? failTls(cause, tls?.adviceFor(cause)) : reject(cause)))
     socket.on('connect', () => {
       socket.setNoDelay(true)
@@ -32,6 +33,7 @@ export function dialedStream(socket: Socket, place: string, tls: DialingTls | un
     socket.on('secureConnect', () => {
       isInTlsHandshake = false
       if (socket.destroyed) return
+
       try {
         resolve(encryptedStream(socket as TLSSocket, place, tls!))
       } catch (error) {

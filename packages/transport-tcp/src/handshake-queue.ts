@@ -45,6 +45,7 @@ export class HandshakeQueue {
       if (this.startedInTurn === handshakesPerTurn) return
       if (this.startedInTurn === 0) this.context.nextTurn(() => this.nextTurn())
       this.startedInTurn += 1
+
       this.makeRoom()
       this.waiting.delete(socket)
       this.running.add(socket)
@@ -59,6 +60,7 @@ export class HandshakeQueue {
   private makeRoom(): void {
     const [oldest] = this.running
     if (oldest === undefined || this.running.size < maxUnanswered) return
+
     this.running.delete(oldest)
     // Bun and Deno do not count what TLS writes to a socket, so every hello would seem unanswered there.
     const isCounted = !('bun' in process.versions || 'deno' in process.versions)

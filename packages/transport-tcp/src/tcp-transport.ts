@@ -53,8 +53,10 @@ export class TcpTransport extends StreamTransport {
       { ...StreamTransport.optionRules, tls: (option, value) => checkOptions(value, tlsRules, option) },
       'new TcpTransport(options)',
     )
+
     const { tls, ...common } = options
     super(tcpTransportName, common, mac)
+
     const { logger: _logger, context, ...plain } = options
     this.#plainOptions = new.target === TcpTransport && context === undefined ? plain : undefined
     this.#tls = tls === undefined ? undefined : new TlsSettings(tls, this.context)
@@ -80,14 +82,17 @@ export class TcpTransport extends StreamTransport {
   protected async bind(address: Address, accept: AcceptStream): Promise<StreamListener> {
     const tls = this.#tls
     if (this.#encrypts) await this.#prepareTlsServer()
+
     const server = createServer({ noDelay: true }, (socket) => {
       this.#track(socket)
       if (tls?.expiry !== undefined) this.logger.warn(`${peerOf(socket)} is connecting, but ${tls.expiry}`)
+
       // A socket without an address has already been closed by the peer.
       if (socket.remoteAddress === undefined) socket.destroy()
       else if (!this.#encrypts) accept(new DuplexByteStream(socket, peerOf(socket)))
       else accept(this.#pendingTls(socket))
     })
+
     return { ...(await listenOn(server, address)), identifiesPeers: tls?.requestCert === true }
   }
 
@@ -103,6 +108,7 @@ export class TcpTransport extends StreamTransport {
   reloadCertificates(credentials: TlsCredentials): void {
     const tls = this.#tls
     if (tls === undefined) throw new ConfigurationError('tls', undefined, 'must be set when the transport is created')
+
     tls.replace(credentials, this.#tlsServer !== undefined)
     this.#tlsServer?.setSecureContext(tls.serverOptions)
   }
@@ -125,6 +131,7 @@ export class TcpTransport extends StreamTransport {
 
   async #prepareTlsServer(): Promise<TlsServer> {
     if (this.#tlsServer !== undefined) return this.#tlsServer
+
     const tls = this.#tls ?? (await createThrowawayAccepting())
     this.#tlsServer ??= createTlsServer(tls, this.#upgrades, this.context, this.logger)
     return this.#tlsServer

@@ -36,6 +36,7 @@ export class ThrowawayDialing implements DialingTls {
           + 'sides or on neither',
       )
     }
+
     return { channelBinding: bindingOf(raw) }
   }
 }
@@ -63,6 +64,7 @@ async function selfSigned(): Promise<{ key: string; certificate: X509Certificate
   const asn1 = await import('asn1js')
   const sequence = (...value: BaseBlock[]): BaseBlock => new asn1.Sequence({ value })
   const oid = (value: string): BaseBlock => new asn1.ObjectIdentifier({ value })
+
   const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
   const version3 = new asn1.Constructed({ idBlock: { tagClass: 3, tagNumber: 0 }, value: [new asn1.Integer({ value: 2 })] })
   const serialNumber = new asn1.Integer({ value: 1 })
@@ -71,8 +73,10 @@ async function selfSigned(): Promise<{ key: string; certificate: X509Certificate
   // From 1970 to the date that stands for "never expires", so that no clock matters.
   const validity = sequence(new asn1.UTCTime({ value: '700101000000Z' }), new asn1.GeneralizedTime({ value: '99991231235959Z' }))
   const keyInfo = asn1.fromBER(publicKey.export({ type: 'spki', format: 'der' })).result
+
   const contents = sequence(version3, serialNumber, algorithm, name, validity, name, keyInfo)
   const signature = new asn1.BitString({ valueHex: sign('sha256', new Uint8Array(contents.toBER()), privateKey) })
+
   return {
     key: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
     certificate: new X509Certificate(Buffer.from(sequence(contents, algorithm, signature).toBER())),

@@ -57,6 +57,7 @@ export class TlsSettings implements DialingTls, AcceptingTls {
   /** @throws {ConfigurationError} */
   constructor({ requestCert = false, servername, members = [], ...credentials }: TlsOptions, clock: Pick<Context, 'wall'>) {
     if (members.length > 0 && !requestCert) throw new ConfigurationError('tls.members', members, 'requires requestCert: true')
+
     this.members = members
     this.requestCert = requestCert
     this.servername = servername
@@ -108,10 +109,12 @@ export class TlsSettings implements DialingTls, AcceptingTls {
    */
   replace(credentials: TlsCredentials, isListening: boolean): void {
     if (isListening) checkListening(credentials, this.requestCert)
+
     const context = secureContext(credentials)
     const end = endOf(credentials)
     const expiry = this.expiryAt(end)
     if (expiry !== undefined) throw new ConfigurationError('tls', '(hidden)', `must be valid, but ${expiry}`)
+
     this.context = context
     this.current = credentials
     this.end = end
@@ -120,6 +123,7 @@ export class TlsSettings implements DialingTls, AcceptingTls {
   /** The identity in the peer's certificate, or undefined if clients need no certificate. */
   private identityOf(socket: TLSSocket): PeerIdentity | undefined {
     if (!this.requestCert) return undefined
+
     const names = namesOf(socket)
     const isMember = names.some((name) => this.members.includes(name))
     return isMember ? { role: 'member', name: '' } : { role: 'client', name: names[0] ?? '' }
@@ -138,6 +142,7 @@ function endOf({ cert = '', ca = [] }: TlsCredentials): number | undefined {
   const chain = certificatesIn(cert)
   const last = chain.at(-1)
   if (last === undefined) return undefined
+
   const expiryOf = ({ validTo }: X509Certificate): number => Date.parse(validTo)
   const issuers = [ca]
     .flat()
@@ -157,6 +162,7 @@ function namesOf(socket: TLSSocket): readonly string[] {
   // Node.js quotes a name that could be mistaken for several names. No legitimate certificate has one, so ignore all names then.
   const entries = subjectaltname.includes('"') ? [] : subjectaltname.split(', ')
   const names = entries.filter((entry) => entry.startsWith('DNS:')).map((entry) => entry.slice('DNS:'.length))
+
   const common: unknown = subject?.CN
   return names.length > 0 || typeof common !== 'string' ? names : [common]
 }
@@ -174,6 +180,7 @@ function secureContext(credentials: TlsCredentials): SecureContext {
   if ((credentials.key === undefined) !== (credentials.cert === undefined)) {
     throw new ConfigurationError('tls', '(hidden)', 'must have both key and cert, or neither')
   }
+
   try {
     return createSecureContext(contextOptions(credentials))
   } catch (cause) {

@@ -33,6 +33,7 @@ class AcceptedStream extends DuplexByteStream {
     const isRejection =
       CopycatError.is(error, 'COPYCAT_TRANSPORT_AUTHENTICATION') || CopycatError.is(error, 'COPYCAT_TRANSPORT_HANDSHAKE')
     if (!isRejection || !socket.writable) return super.destroy(error)
+
     const timer = context.timer(context.monotonic() + flushTimeout, () => super.destroy(error))
     socket.once('close', () => timer.cancel())
     socket.pause().end(() => super.destroy(error))
@@ -45,10 +46,12 @@ class AcceptedStream extends DuplexByteStream {
  */
 export function createTlsServer(tls: AcceptingTls, upgrades: SocketUpgrades, context: Context, logger: Logger): Server {
   const server = createServer({ ...tls.serverOptions, requestCert: tls.requestCert, rejectUnauthorized: tls.requestCert })
+
   server.on('secureConnection', (socket) => {
     if (socket.destroyed) return
     upgrades.finish(socket, { ...tls.sessionOf(socket), stream: new AcceptedStream(socket, context) })
   })
+
   server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
     const from = socket.remoteAddress === undefined ? 'an unknown peer' : peerOf(socket)
     // When Node.js refuses a certificate, the error looks as if the peer had closed. The real reason is in
@@ -61,6 +64,7 @@ export function createTlsServer(tls: AcceptingTls, upgrades: SocketUpgrades, con
     else logger.warn(`connection with ${from} ended: TLS failed: ${error.message}`, error)
     socket.destroy()
   })
+
   return server
 }
 
@@ -74,6 +78,7 @@ export function expectTls(socket: Socket, logger: Logger, start: () => void): vo
       socket.pause().unshift(chunk)
       return start()
     }
+
     logger.warn(`connection with ${peerOf(socket)} ended: it does not use TLS, so it probably lacks the secret or the tls option`)
     socket.end(alert, () => socket.destroy())
   })

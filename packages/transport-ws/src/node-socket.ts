@@ -29,6 +29,7 @@ export class NodeByteStream implements ByteStream {
     this.#webSocket = webSocket
     this.#socket = socket
     this.remoteAddress = remoteAddress
+
     webSocket.on('message', (data, isBinary) => this.receive(data, isBinary))
     webSocket.on('error', (error) => this.destroy(error))
     webSocket.on('close', (code, reason) => this.closed(this.error ?? closeError(code, reason.toString())))
@@ -42,9 +43,11 @@ export class NodeByteStream implements ByteStream {
     const socket = this.#socket
     const webSocket = this.#webSocket
     if (webSocket.readyState !== WebSocket.OPEN) return true
+
     socket.cork()
     for (const part of parts) if (part.length > 0) webSocket.send(part)
     socket.uncork()
+
     // The kernel usually accepts everything immediately, and the rest is queued. Above the high-water mark, a 'drain' event
     // follows.
     return socket.writableLength < socket.writableHighWaterMark

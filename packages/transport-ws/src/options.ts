@@ -48,6 +48,7 @@ export function resolveWebSocketOptions(options: WebSocketTransportOptions): Res
   if (tls !== undefined && (tls.key === undefined) !== (tls.cert === undefined)) {
     throw new ConfigurationError('tls', '(hidden)', 'must have both key and cert, or neither')
   }
+
   return Object.freeze({
     tls,
     origins: origins === '*' ? origins : originSet(origins),

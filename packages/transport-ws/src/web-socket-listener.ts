@@ -28,6 +28,7 @@ export class WebSocketListener {
     if (options.tls !== undefined && options.tls.key === undefined) {
       throw new ConfigurationError('tls', '(hidden)', 'must have key and cert to listen')
     }
+
     this.webSockets.on('wsClientError', (error, socket) => this.refuse(socket as Socket, 400, error.message))
   }
 
@@ -36,6 +37,7 @@ export class WebSocketListener {
     const { logger } = this
     const { tls } = this.options
     const server = tls === undefined ? createServer() : createSecureServer({ key: pemList(tls.key!), cert: pemList(tls.cert!) })
+
     server.on('connection', (socket: Socket) => accept(this.upgrades.begin(socket)))
     server.on('upgrade', (request: IncomingMessage, socket, head) => this.upgrade(request, socket as Socket, head))
     server.on('request', (request, response) => {
@@ -46,6 +48,7 @@ export class WebSocketListener {
     })
     server.on('clientError', (error: NodeJS.ErrnoException, socket) => this.failedEarly(error, socket as Socket))
     server.on('tlsClientError', (error: NodeJS.ErrnoException, socket: Socket) => this.failedEarly(error, socket))
+
     return server
   }
 

@@ -36,8 +36,10 @@ export class WebSocketTransport extends StreamTransport {
       { ...StreamTransport.optionRules, path: true, tls: true, origins: true },
       'new WebSocketTransport(options)',
     )
+
     const { path: _path, tls: _tls, origins: _origins, ...common } = options
     super(wsTransportName, common, mac)
+
     this.#options = resolveWebSocketOptions(options)
     const { logger: _logger, context, ...plain } = options
     this.#plainOptions = new.target === WebSocketTransport && context === undefined ? plain : undefined

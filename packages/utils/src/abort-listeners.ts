@@ -21,10 +21,12 @@ export class AbortListeners {
       this.bySignal.set(signal, (listeners = new Listeners(this.logger)))
       signal.addEventListener('abort', this.fired, { once: true })
     }
+
     const listener = listeners.add(callback)
     const close = (): void => {
       listener.close()
       if (listeners.size > 0 || this.bySignal.get(signal) !== listeners) return
+
       this.bySignal.delete(signal)
       signal.removeEventListener('abort', this.fired)
     }

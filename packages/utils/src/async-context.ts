@@ -30,6 +30,7 @@ export function withoutAsyncContext<R>(run: () => R): R {
 /** Returns a function that calls `callback` in the async context of this moment. It keeps that context alive. */
 export function bindAsyncContext<A extends unknown[], R>(callback: (...values: A) => R): (...values: A) => R {
   if (AsyncResource === undefined) return callback
+
   const scope = new AsyncResource('Copycat')
   return (...values) => runIn(scope, () => callback(...values))
 }
@@ -61,6 +62,7 @@ function findAsyncResource(): ScopeClass | undefined {
  */
 function makeEmptyScope(): Scope | undefined {
   if (AsyncResource === undefined) return undefined
+
   const scope = new AsyncResource('Copycat')
   const ids: unknown[] = [scope.asyncId?.(), scope.triggerAsyncId?.()]
   for (const key of Object.getOwnPropertySymbols(scope)) {

@@ -40,11 +40,13 @@ export function optionsBuilder<O extends object, T>(needs: OptionNeeds<O>, make:
       return make({ ...given } as O)
     },
   }
+
   for (const option of Object.keys(needs)) {
     built[`with${option.charAt(0).toUpperCase()}${option.slice(1)}`] = (value: unknown) => {
       given[option] = value
       return built
     }
   }
+
   return built as OptionsBuilder<O, T>
 }

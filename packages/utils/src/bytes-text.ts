@@ -8,5 +8,6 @@ export function bytesText(bytes: number): string {
     amount /= 1024
     unit += 1
   }
+
   return `${unit === 0 || amount >= 100 ? Math.round(amount) : amount.toFixed(1)} ${byteUnits[unit]}`
 }

@@ -119,6 +119,7 @@ export function copyError<E extends CopycatError>(
   const { message = error.message, outcome = error.outcome, cause = error.cause } = changes
   const copy = Reflect.construct(Error, [message, cause === undefined ? undefined : { cause }], error.constructor) as E
   Object.assign(copy, error, { outcome })
+
   // Some browsers lack this function.
   Error.captureStackTrace?.(copy, copyError)
   return copy

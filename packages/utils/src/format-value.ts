@@ -71,8 +71,10 @@ class Truncation {
       this.charge(1, isRepeat)
       return value
     }
+
     const repeats = isRepeat || this.seen.has(value)
     if (this.available(repeats) <= 0 || this.ancestors.has(value) || this.ancestors.size >= maxDepth) return ellipsis
+
     this.charge(1, repeats)
     this.seen.add(value)
     this.ancestors.add(value)
@@ -102,12 +104,14 @@ class Truncation {
       this.chargeRepeats(isBinary(value) ? value.byteLength : String(value).length, isRepeat)
       return value
     }
+
     const item = (each: unknown): unknown => this.copy(each, isRepeat)
     const entry = ([key, each]: readonly [unknown, unknown]): [unknown, unknown] => [item(key), item(each)]
     const rest: [unknown, unknown] = [ellipsis, ellipsis]
     if (Array.isArray(value)) return this.copyAll(value, item, ellipsis, isRepeat)
     if (value instanceof Set) return new Set(this.copyAll(value, item, ellipsis, isRepeat))
     if (value instanceof Map) return new Map(this.copyAll(value, entry, rest, isRepeat))
+
     const fields: [string, unknown][] = Object.entries(value)
     // Charge for the fields even if none is copied, because listing them took time.
     this.chargeRepeats(fields.length, isRepeat)

@@ -26,6 +26,7 @@ export class Heap<T extends { place: number }> {
   remove(item: T): boolean {
     const { place } = item
     if (place < 0 || this.items[place] !== item) return false
+
     item.place = -1
     const last = this.items.pop()!
     if (last !== item) this.settle(last, place)
@@ -42,11 +43,13 @@ export class Heap<T extends { place: number }> {
     const { items, isBefore } = this
     let at = from
     while (at > 0 && isBefore(item, items[(at - 1) >> 1]!)) at = this.move((at - 1) >> 1, at)
+
     for (let child = 2 * at + 1; child < items.length; child = 2 * at + 1) {
       if (child + 1 < items.length && isBefore(items[child + 1]!, items[child]!)) child += 1
       if (!isBefore(items[child]!, item)) break
       at = this.move(child, at)
     }
+
     items[at] = item
     item.place = at
   }

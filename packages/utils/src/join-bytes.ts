@@ -2,6 +2,7 @@
 export function joinBytes(parts: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
   let length = 0
   for (const part of parts) length += part.length
+
   const bytes = new Uint8Array(length)
   let at = 0
   for (const part of parts) {

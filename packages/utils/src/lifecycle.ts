@@ -35,6 +35,7 @@ export class Lifecycle {
    */
   open(start: () => Promise<void>): Promise<void> {
     if (this.current === 'closing' || this.current === 'closed') return Promise.reject(this.closedError())
+
     this.opening ??= withoutAsyncContext(() => this.runOpen(start))
     return this.opening
   }
@@ -60,6 +61,7 @@ export class Lifecycle {
       // Copy a `TimeoutError`, so that its stack shows the caller of `open()` instead of only the timer.
       throw error instanceof TimeoutError ? copyError(error) : error
     }
+
     // close() may have come meanwhile; it waits for us and then stops what was started.
     if ((this.current as LifecycleState) !== 'opening') throw this.closedError()
     this.current = 'open'
@@ -69,6 +71,7 @@ export class Lifecycle {
     const hadStarted = this.opening !== undefined && this.current !== 'closed'
     this.current = 'closing'
     await this.opening?.catch(() => undefined)
+
     try {
       if (hadStarted) await stop()
     } finally {

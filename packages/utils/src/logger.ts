@@ -46,14 +46,17 @@ export interface WarningLoggerOptions {
 /** The default logger. Warnings and errors go to `process.emitWarning` at up to 30 a minute. The rest is dropped. */
 export function warningLogger(options: WarningLoggerOptions = {}): Logger {
   checkOptions(options, { now: true, emit: true } satisfies OptionRules<WarningLoggerOptions>, 'warningLogger(options)')
+
   const { now = () => realClocks().monotonic(), emit = emitWarning } = options
   const limit = new LogLimit({ burst: 30, interval: 2_000 })
   const write = (message: string, details?: unknown): void => {
     const omitted = limit.admit(now())
     if (omitted === undefined) return
+
     const note = omitted === 0 ? '' : ` (${omitted} lines omitted before this one)`
     emit(`${message}${details === undefined ? '' : `: ${detailText(details)}`}${note}`)
   }
+
   const drop = (): void => {}
   return { trace: drop, debug: drop, info: drop, warn: write, error: write }
 }
@@ -86,10 +89,12 @@ const maxCauses = 8
 /** Sanitizes the details of a log line: an error is replaced by a copy whose message and causes are {@link printable}. */
 function printableDetails(details: unknown, causes: number = 0): unknown {
   if (!(details instanceof Error) || causes > maxCauses) return details
+
   // Code that copies the body of a response into an error can leave anything in `message`.
   const message = typeof details.message === 'string' ? printable(details.message) : details.message
   const cause = printableDetails(details.cause, causes + 1)
   if (message === details.message && cause === details.cause) return details
+
   const stack = details.stack?.replace(details.message, () => message)
   return Object.create(details, { message: { value: message }, stack: { value: stack }, cause: { value: cause } }) as Error
 }
@@ -107,9 +112,11 @@ const made = Symbol.for('copycat.logger')
  */
 export function loggerOf(target: LoggerTarget, name: string, clock?: Pick<Context, 'monotonic'>): Logger {
   if (made in target) return target as Logger
+
   const write = (level: keyof Logger): Logger['info'] => {
     // `console.trace` prints a stack with each line: it is not a level.
     if (level === 'trace' && target === globalThis.console) return () => {}
+
     return (message, details) => {
       try {
         const line = `${target === globalThis.console ? `${now()} ` : ''}${name === '' ? '' : `${name}: `}${printable(message)}`
@@ -121,6 +128,7 @@ export function loggerOf(target: LoggerTarget, name: string, clock?: Pick<Contex
       }
     }
   }
+
   const debug = write('debug')
   const warn = write('warn')
   const repeated = new RepeatedWarnings()
@@ -143,6 +151,7 @@ function writeTo(target: LoggerTarget, level: keyof Logger, line: string, detail
   if (details === undefined) return target[level](line)
   // pino takes data first, and drops an error that comes after the message.
   if (!('bindings' in target)) return target[level](line, details)
+
   const pino = target as unknown as Record<keyof Logger, (data: object, message: string) => unknown>
   return pino[level](details instanceof Error ? { err: details } : { details }, line)
 }

@@ -36,13 +36,16 @@ export class Opening {
     // A failure may come before any caller waits for it, and must not count as unhandled then.
     this.succeeded.catch(() => undefined)
     const abort = (): void => this.fail(new AbortedError(messages.aborted(), { outcome: 'not-applied', cause: signal?.reason }))
+
     this.context = context
     this.openTimeout = openTimeout
     this.deadline = context.monotonic() + openTimeout
     this.timedOut = messages.timedOut
     this.wait()
+
     signal?.addEventListener('abort', abort, { once: true })
     if (signal?.aborted === true) abort()
+
     this.end = () => {
       this.timer?.cancel()
       signal?.removeEventListener('abort', abort)
@@ -68,6 +71,7 @@ export class Opening {
 
   private wait(): void {
     if (this.deadline === Infinity) return
+
     this.timer = this.context.timer(this.deadline, () => {
       if (this.context.monotonic() < this.deadline) this.wait()
       else this.fail(new TimeoutError(this.timedOut(), { outcome: 'not-applied' }))
@@ -77,6 +81,7 @@ export class Opening {
   /** Runs one step of the opening. Rejects when the opening has failed: before the step, or while the step still runs. */
   async step<T>(begin: () => Promise<T>): Promise<T> {
     if (this.hasFailed) await this.succeeded
+
     const work = begin()
     await Promise.race([work, this.succeeded])
     return work

@@ -13,6 +13,7 @@ export function checkInteger(
   maximum: number = Number.MAX_SAFE_INTEGER,
 ): asserts value is number {
   if (Number.isSafeInteger(value) && (value as number) >= minimum && (value as number) <= maximum) return
+
   const range = maximum === Number.MAX_SAFE_INTEGER ? `at least ${minimum}` : `from ${minimum} to ${maximum}`
   throw new ConfigurationError(option, value, `must be an integer ${range}`)
 }

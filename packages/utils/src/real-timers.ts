@@ -30,6 +30,7 @@ function takeTimers(): RealTimers | undefined {
   const { setTimeout, clearTimeout, setImmediate } = globalThis.process?.getBuiltinModule?.('node:timers') ?? globalThis
   const { performance } = globalThis.process?.getBuiltinModule?.('node:perf_hooks') ?? globalThis
   if (isFake(setTimeout) || isFake(setImmediate)) return undefined
+
   // `structuredClone` returns a real `Date` even when the global one is faked.
   const RealDate = (globalThis.structuredClone?.(new Date(0)).constructor ?? Date) as DateConstructor
   return { monotonic: performance.now.bind(performance), wall: () => RealDate.now(), setTimeout, clearTimeout, setImmediate }

@@ -34,6 +34,7 @@ export class RepeatedWarnings {
     const repetition = this.repetitionOf(message.slice(0, maxKindLength).replace(/\d+/g, '0'), now)
     repetition.seenAt = now
     repetition.count += 1
+
     const { count, limit } = repetition
     if (limit.admit(now) === undefined && !/^100+$/.test(String(count))) return undefined
     return count < writtenAtFirst ? message : `${message} (${count} warnings like this so far; further ones will only be counted)`
@@ -42,6 +43,7 @@ export class RepeatedWarnings {
   private repetitionOf(kind: string, now: number): Repetition {
     const known = this.kinds.get(kind)
     if (known !== undefined && now - known.seenAt < resetAfter) return known
+
     if (this.kinds.size >= maxKinds) this.kinds.delete(this.kinds.keys().next().value!)
     const repetition = { count: 0, seenAt: now, limit: new LogLimit({ burst: writtenAtFirst, interval: repeatInterval }) }
     this.kinds.set(kind, repetition)

@@ -22,6 +22,7 @@ export function shareClass(type: Class, name: string, id: string = name): Instan
   // Restore the name only for error classes, because V8 reads the static fields of a renamed class more slowly.
   if (type.prototype instanceof Error) Object.defineProperty(type, 'name', { value: name })
   Object.defineProperty(type.prototype, brand, { value: true })
+
   return function (this: unknown, value: unknown): boolean {
     if (this !== type) return Reflect.apply(Function.prototype[Symbol.hasInstance], this, [value])
     return typeof value === 'object' && value !== null && brand in value

@@ -68,6 +68,7 @@ export class SystemContext implements Context {
   memoryLimit(): number | undefined {
     const v8 = load('node:v8') as { getHeapStatistics: () => { heap_size_limit: number } } | undefined
     const os = load('node:os') as { totalmem: () => number } | undefined
+
     // Bun's heap has no fixed limit, so use the machine's memory. Without a container limit, `constrainedMemory` returns
     // undefined, 0 or a huge number, depending on the Node.js version.
     const heap = globalThis.process?.versions?.['bun'] === undefined ? v8?.getHeapStatistics().heap_size_limit : os?.totalmem()
@@ -99,6 +100,7 @@ export class SystemContext implements Context {
     }
     const handle = withoutAsyncContext(() => setTimeout(fire, delay))
     let rearmed: Timer | undefined
+
     return {
       cancel() {
         clearTimeout(handle)
@@ -125,6 +127,7 @@ export class SystemContext implements Context {
   channel(name: string): Channel {
     const { channel } = this.builtins
     if (channel === undefined) return silentChannel
+
     const kept = keptChannels.get(name) ?? channel(name)
     keptChannels.set(name, kept)
     return kept
@@ -168,6 +171,7 @@ function loadBuiltins(): Builtins {
   const zlib = load('node:zlib') as { crc32?: (bytes: Uint8Array, seed?: number) => number } | undefined
   const diagnostics = load('node:diagnostics_channel') as { channel: (name: string) => Channel } | undefined
   const os = load('node:os') as { uptime: () => number } | undefined
+
   // Use the uptime only on Linux. On other systems it follows the wall clock, so it cannot reveal a suspension.
   const isLinux = globalThis.process?.platform === 'linux'
   return { checksum: zlib?.crc32, channel: diagnostics?.channel, uptime: isLinux ? os?.uptime : undefined }

@@ -35,6 +35,7 @@ export class TokenBucket {
   /** Takes `count` tokens if that many are available, and otherwise none. */
   tryTake(count: number): boolean {
     if (this.tokens < count) return false
+
     this.missing += count
     return true
   }

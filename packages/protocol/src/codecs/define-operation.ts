@@ -83,8 +83,10 @@ function define<Input, Result>(
   flags: Flags<Input> | undefined,
 ): unknown {
   checkOptions(flags, base === Query ? { since: true, singleKey: true } : flagRules)
+
   const field = isField(fields) ? fields : recordField(fields)
   const { encodeResult, decodeResult } = 'encodeResult' in result ? result : fieldResult(result)
+
   class Defined extends base {
     static readonly operation = name
     static readonly codec: OperationCodec<Defined, Result> = {
@@ -100,6 +102,7 @@ function define<Input, Result>(
       this.input = input
     }
   }
+
   // Error messages name the class.
   return Object.assign(Object.defineProperty(Defined, 'name', { value: name }), flags)
 }

@@ -108,8 +108,10 @@ export function encodeField<T>(field: FieldCodec<T>, value: T): Uint8Array {
   // The codec may call this function too.
   scratch = undefined
   field.write(out, value)
+
   // A buffer that has grown is given away, so that a large value is neither copied nor kept.
   if (out.capacity > scratchBytes) return out.bytes.subarray(0, out.position)
+
   scratch = out
   return out.bytes.slice(0, out.position)
 }
@@ -172,6 +174,7 @@ export const opaqueListField: FieldCodec<readonly Opaque[]> = {
         `must be at most ${maxListLength} in one call`,
         `this call has ${list.length} keys and values, and the limit is ${maxListLength}: split it into several calls`,
       )
+
     out.writeVarint(list.length)
     for (const opaque of list) writeSizedOpaque(out, opaque)
   },

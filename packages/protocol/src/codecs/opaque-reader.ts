@@ -30,6 +30,7 @@ export class OpaqueReader {
   varint(): number {
     const value = readVarint(this.bytes, this.at, this.end)
     if (value === undefined) throw new RangeError('a number is truncated')
+
     this.at += varintLength(value)
     return value
   }
@@ -66,6 +67,7 @@ export class OpaqueReader {
     if (count > maxListLength) throw new RangeError(`a list of ${count} items is too long`)
     // Each item takes at least one byte. Checked first, so that a malformed count allocates nothing.
     if (count > this.end - this.at) throw new RangeError('a list is truncated')
+
     const list = Array.from({ length: count }, () => this.sized())
     this.finish()
     return list
@@ -105,6 +107,7 @@ export class OpaqueReader {
   skip(length: number): number {
     const start = this.at
     if (length > this.end - start) throw new RangeError('a key or value is truncated')
+
     this.at = start + length
     return start
   }

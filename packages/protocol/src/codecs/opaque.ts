@@ -15,6 +15,7 @@ export function opaqueText(opaque: Opaque): string {
 /** Converts an encoded value to the form that clients send and receive: a byte array. */
 export function opaqueBytes(opaque: Opaque): Uint8Array {
   if (typeof opaque !== 'string') return opaque
+
   const bytes = new Uint8Array(opaque.length)
   writeLatin1(bytes, 0, opaque)
   return bytes

@@ -48,11 +48,13 @@ export interface Versioned {
 export const versionedResult: ResultCodec<Versioned | undefined> = Object.freeze({
   encodeResult: (result: Versioned | undefined): EncodedResult => {
     if (result === undefined) return undefined
+
     const text = opaqueText(result.value)
     return new OpaqueWriter(varintLength(result.version) + text.length).varint(result.version).raw(text).bytes
   },
   decodeResult: (bytes: Uint8Array | undefined): Versioned | undefined => {
     if (bytes === undefined) return undefined
+
     const input = new OpaqueReader(bytes, 0, bytes.length)
     return { version: input.varint(), value: input.rest() }
   },
@@ -93,8 +95,10 @@ export function fieldResult<Result>(field: FieldCodec<Result>): ResultCodec<Resu
       const out = scratch?.clear() ?? HeapBuffer.allocate(scratchBytes)
       scratch = undefined
       field.write(out, result)
+
       // A buffer that has grown is given away, so that a large result is neither copied nor kept.
       if (out.capacity > scratchBytes) return out.bytes.subarray(0, out.position)
+
       scratch = out
       return latin1FromBytes(out.bytes, 0, out.position)
     },

@@ -50,6 +50,7 @@ export const calendarField: FieldCodec<Calendar> = recordField<Calendar>({
 /** Whether the functions of this file can work with a calendar that a client has sent. */
 export function isValidCalendar({ every, seconds, minutes, hours, days, months, weekdays, offsets }: Calendar): boolean {
   if (every !== 0) return every >= 1000
+
   const ascends = (list: readonly number[]): boolean => list.every((value, at) => at === 0 || value > list[at - 1]!)
   return (
     [seconds, minutes, hours, days, months, weekdays].every((set) => set.length > 0 && ascends(set))
@@ -128,6 +129,7 @@ function hasDay({ days, weekdays }: Calendar, date: Date): boolean {
   const isLast = new Date(date.getTime() + day).getUTCDate() === 1
   const isDay = days.includes(date.getUTCDate()) || (isLast && days.at(-1) === lastDay)
   const isWeekday = weekdays.includes(date.getUTCDay())
+
   // `days` is sorted, so `days[30] === 31` means that it lists every day of the month, like `*`.
   return days[30] === 31 || weekdays.length === 7 ? isDay && isWeekday : isDay || isWeekday
 }

@@ -217,6 +217,7 @@ export class Attempt implements JobControls, StepOwner {
 
   precondition(): JobPrecondition {
     if (this.isOver || this.isReleased) throw new LockLostError(`this attempt of ${this.description} is over`)
+
     const query = new IsActive({ id: this.id, token: this.token })
     return { resource: this.host.queue.resource, query, answer: true, attempt: this }
   }
@@ -248,6 +249,7 @@ export class Attempt implements JobControls, StepOwner {
 
   interrupt(reason: Error, outcome: 'stopped' | 'stalled'): void {
     if (this.interruption !== undefined || this.isOver) return
+
     this.interruption = reason
     this.interruptedAs = outcome
     this.controller?.abort(reason)
@@ -261,6 +263,7 @@ export class Attempt implements JobControls, StepOwner {
   /** The queue has told the worker to stop this attempt. */
   stop(stop: StopReason): void {
     if (stop === '') return
+
     const reason =
       stop === 'timeout'
         ? new TimeoutError(`${this.description} exceeded its attemptTimeout`)
@@ -349,9 +352,11 @@ export class Attempt implements JobControls, StepOwner {
 
   private reportAfterThrow(error: unknown): Report {
     if (this.pause !== undefined && this.steps?.isOpenError(error) !== true) return this.reportOf('snoozed')
+
     // A handler that wraps every error of a step must not turn a deploy into a permanent failure.
     const isUnrecoverable = error instanceof UnrecoverableError && !this.hasSkippedStep
     if (this.interruption !== undefined && !isUnrecoverable) return this.reportOf(this.interruptedAs)
+
     if (!this.isReleased) this.failed(error)
     else if (this.interruption === undefined)
       this.host.log.warn(`${this.description} completed, but its handler threw afterwards`, logDetailsOf(error))
@@ -381,6 +386,7 @@ export class Attempt implements JobControls, StepOwner {
   private failed(error: unknown): void {
     this.failure = { error }
     if (this.job === undefined) return
+
     const { attempt, maxAttempts } = this.job
     const count = maxAttempts === Infinity ? `attempt ${attempt}` : `attempt ${attempt} of ${maxAttempts}`
     this.host.log.warn(`${this.description} failed (${count})`, logDetailsOf(error))
@@ -411,6 +417,7 @@ export class Attempt implements JobControls, StepOwner {
 
     this.progressTimer ??= queue.context.after(progressInterval, () => {
       const { id, token, progress } = this
+
       // Send the next progress update only after this response, so that updates do not pile up during an outage.
       const next = (): void => {
         this.progressTimer = undefined

@@ -169,6 +169,7 @@ const rateLimitRules = { max: integerFrom(1), duration: integerFrom(1, limits.du
 
 function checkRateLimit(option: string, value: unknown): void {
   if (value === null) return
+
   nested(rateLimitRules)(option, value)
   for (const name of ['max', 'duration'] as const) rateLimitRules[name](`${option}.${name}`, (value as JobRateLimit)[name])
 }
@@ -193,6 +194,7 @@ export function selectorOfId(method: string, id: number): JobSelector {
 /** @throws {ConfigurationError} */
 export function selectorOf(method: string, job: JobReference): JobSelector {
   if (typeof job !== 'object') return selectorOfId(method, job)
+
   checkOptions(job, { key: true }, `${method}(job)`)
   checkName('key', job.key)
   return { id: 0, key: job.key, position: 0 }

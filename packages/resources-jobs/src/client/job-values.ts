@@ -19,6 +19,7 @@ const rawField: FieldCodec<string> = { write: restField.write, read: (input) => 
  */
 export function encodeValue({ serializer }: ResourceContext, value: unknown, what: string, maxBytes: number = Infinity): string {
   if (value === undefined) return ''
+
   const bytes = serializer.encodeLenient(value)
   if (bytes.length > maxBytes) throw new TooLargeError(`${what} is ${bytes.length} bytes, but the limit is ${maxBytes}`)
   return opaqueText(bytes)

@@ -35,6 +35,7 @@ export function parseSchedule(schedule: Schedule): Omit<ScheduleSpec, 'name' | '
   const { cron, every, timeZone = 'UTC', overlap = false, missed = 'last' } = schedule
   if ((cron === undefined) === (every === undefined) || (every !== undefined && schedule.timeZone !== undefined))
     throw new ConfigurationError('schedule', schedule, 'must have either every, or cron with an optional timeZone')
+
   const calendar = cron === undefined ? { ...emptyCalendar, every } : calendarOf(cron)
   return { cron: cron ?? '', timeZone, calendar, mayOverlap: overlap, catchesUp: missed === 'last' }
 }

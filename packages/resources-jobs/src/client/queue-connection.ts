@@ -30,6 +30,7 @@ export class QueueConnection {
     const write = (out: BufferOutput): void => writeOperation(operation, out, context.serializer)
     const decode = (bytes: Uint8Array | undefined): ResultOf<O> =>
       decodeResult(operationTypeOf(operation), bytes, context.serializer)
+
     return operation instanceof Query
       ? context.submitQuery(write, decode, unlimited)
       : context.submitCommand(write, decode, unlimited)

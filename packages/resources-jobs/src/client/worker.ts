@@ -168,6 +168,7 @@ export class Worker<T, R> implements JobWorker {
 
   private accept(id: AttemptId, assignment: Assignment | undefined): void {
     if (this.attempts.has(id.token) || this.unreported.has(id.token)) return
+
     // Without a valid lock, the event may be stale. Discard its assignment, so that the worker checks with the cluster first.
     const attempt = new Attempt(this.host, id, this.lock.isHeld ? assignment : undefined)
     this.attempts.set(id.token, attempt)
@@ -190,11 +191,13 @@ export class Worker<T, R> implements JobWorker {
   private giveBack(attempt: Attempt): void {
     this.waiting.delete(attempt)
     attempt.isOver = true
+
     // This uses no attempt. So with a timeout that is shorter than a round trip, a large job neither runs nor fails.
     if (CopycatError.is(attempt.interruption, 'COPYCAT_TIMEOUT'))
       this.host.log.warn(
         `${attempt.description} was returned to the queue: its attemptTimeout expired before its handler started`,
       )
+
     void this.report(attempt, attempt.reportOf('returned'))
   }
 
@@ -202,6 +205,7 @@ export class Worker<T, R> implements JobWorker {
     attempt.assignment = await this.queue
       .submitWithRetry(new ReadAssignment({ id: attempt.id, token: attempt.token }))
       .catch((error: unknown) => void this.failed(error))
+
     this.running.delete(attempt)
     if (attempt.assignment === undefined) this.giveBack(attempt)
     else this.waiting.add(attempt)
@@ -277,6 +281,7 @@ export class Worker<T, R> implements JobWorker {
   /** Called when the cluster has ended an attempt without a report, because the handler did not stop within `lockDuration`. */
   private released(attempt: Attempt | undefined, state: ReportAnswer): void {
     if (attempt === undefined || attempt.isReleased) return
+
     attempt.isReleased = true
     this.abandon(attempt)
     this.notify(attempt, state)
@@ -287,6 +292,7 @@ export class Worker<T, R> implements JobWorker {
    */
   private abandonLater(attempt: Attempt): void {
     if (!this.running.has(attempt) || this.running.get(attempt) !== undefined || this.client.stopping.aborted) return
+
     const timer = withoutAsyncContext(() => this.queue.context.after(this.settings.lockDuration, () => this.abandon(attempt)))
     this.running.set(attempt, timer)
   }
@@ -316,6 +322,7 @@ export class Worker<T, R> implements JobWorker {
     for (const attempt of this.attempts.values())
       if (!attempt.isReleased)
         attempt.interrupt(new LockLostError(`the worker running ${attempt.description} ${reason}`), 'stalled')
+
     this.startWaiting()
     this.checkClosing?.()
   }
@@ -431,8 +438,10 @@ export class Worker<T, R> implements JobWorker {
   /** Called when the client's drain timeout is nearly over, or the client is closed or has lost its session for good. */
   private clientStopping(): void {
     void this.close()
+
     // Cancel the timers that abandon hung handlers, because they would keep the process alive.
     for (const timer of this.running.values()) timer?.cancel()
+
     this.interruptAll(
       new ClosedError(
         this.client.isClosed ? 'the client is closed' : 'the client is draining, and its timeout is about to expire',
@@ -442,6 +451,7 @@ export class Worker<T, R> implements JobWorker {
 
   private interruptAll(reason: Error): void {
     if (this.stage !== 'draining') return
+
     this.stage = 'interrupted'
     void this.queue.release(new StopWorker({ ...this.name, stage: 'interrupted' }))
     for (const attempt of this.attempts.values()) attempt.interrupt(reason, 'stopped')
@@ -451,6 +461,7 @@ export class Worker<T, R> implements JobWorker {
   private failed(error: unknown): void {
     const { logger, path } = this.queue.context
     if (this.isOpen) logger.warn(`a worker for '${path}' is closing: ${String(error)}`)
+
     if (this.client.isClosed) this.lock.close()
     void this.close()
     if (CopycatError.is(error, 'COPYCAT_RESOURCE_DELETED')) this.interruptAll(error)

@@ -110,6 +110,7 @@ export const stepsField: FieldCodec<readonly Step[]> = {
   read(input) {
     const length = readAtMost(input, limits.steps)
     if (length === 0) return noSteps
+
     const steps = Array.from({ length }, () => stepField.read(input))
     if (steps.reduce((sum, step) => sum + sizeOfStep(step), 0) > limits.stepBytes) throw new RangeError('the steps are too large')
     return steps

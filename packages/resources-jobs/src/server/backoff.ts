@@ -4,6 +4,7 @@ import type { JobSpec } from '../formats/job-records.ts'
 /** Milliseconds to wait before a retry: 50 to 100 % of the backoff. */
 export function backoffAfter({ backoffDelay, backoffFactor, backoffMaxDelay }: JobSpec, id: number, attempt: number): number {
   if (backoffDelay === 0) return 0
+
   const whole = Math.min(backoffMaxDelay, backoffDelay * power(backoffFactor / 1000, attempt - 1))
   return Math.ceil(whole * (1 - jitterOf(id, 1, attempt) / 2))
 }

@@ -68,6 +68,7 @@ export class JobKeys {
       return entry.id
     }
     if (entry.id !== id) return 0
+
     if (keyTtl === 0 || state === 'cancelled') this.free(key)
     else this.change(key, { until: time + keyTtl })
     return 0
@@ -85,8 +86,10 @@ export class JobKeys {
   private change(key: string, change: Partial<KeyEntry>): void {
     const before = this.entryOf(key)
     const entry = { ...before, ...change }
+
     if (before.until !== 0) this.expiries.delete(before.until, before.id)
     if (entry.until !== 0) this.expiries.set(entry.until, key, entry.id)
+
     if (entry.id === 0 && entry.predecessor === 0) this.entries.delete(key)
     else this.entries.set(key, entry)
   }

@@ -58,6 +58,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
   configure(executor: Executor): void {
     const { state, transitions, attempts } = this
     state.executor = executor
+
     const proceeding =
       <O>(handler: Handler<O>): Handler<O> =>
       (commit) => {
@@ -66,6 +67,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
         if (this.transaction.index !== commit.index || --this.transaction.partsLeft === 0) this.proceed(commit)
         return result
       }
+
     const checking =
       <O>(check: (commit: Commit<O>) => number | void) =>
       (commit: Commit<O>): number | void => {
@@ -73,6 +75,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
         this.transaction.partsLeft += 1
         return check(commit)
       }
+
     executor.register(
       Add,
       proceeding<typeof Add.prototype>((commit) => commit.operation.input.map((input) => transitions.add(input, commit))),
@@ -82,6 +85,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
       const finish = proceeding<typeof Finish.prototype>((commit) => attempts.finish(commit.operation.input, commit))
       executor.register(type, finish, { check: checking<typeof Finish.prototype>(({ operation }) => operation.input.id) })
     }
+
     const changes = [
       [Cancel, 'cancel'],
       [Requeue, 'requeue'],
@@ -92,6 +96,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
       const change = proceeding<typeof Cancel.prototype>((commit) => transitions[method](commit.operation.input, commit))
       executor.register(type, change, { check: checking(({ operation }) => state.select(operation.input)?.id) })
     }
+
     executor.register(StartWorker, proceeding<typeof StartWorker.prototype>(this.startWorker))
     executor.register(
       StopWorker,
@@ -100,10 +105,12 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
       ),
     )
     executor.register(Configure, proceeding<typeof Configure.prototype>(this.changeSettings))
+
     executor.register(SaveSteps, ({ operation }) => attempts.saveSteps(operation.input))
     executor.register(UpdateProgress, this.updateProgress)
     executor.register(AwaitEnd, this.awaitEnd)
     executor.register(Withdraw, ({ operation, session }) => state.waiters.remove(session.id, operation.input))
+
     executor.register(Wake, this.wake)
     executor.register(WakeAtDate, this.wake)
     registerQueries(state, attempts)
@@ -113,6 +120,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
   override onClose({ id }: ClientSession, at: DatedPosition): void {
     const { workers, waiters } = this.state
     if (!workers.has(id) && !waiters.has(id)) return
+
     this.changeWorkers(at, () => workers.sessionEnded(id, at.time))
     if (waiters.has(id)) this.endedSessions.set(id, id)
     this.proceed(at)
@@ -121,6 +129,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
   override onConnectionChange({ id }: ClientSession, isConnected: boolean, at: DatedPosition): void {
     const { workers } = this.state
     if (!workers.has(id)) return
+
     workers.setConnected(id, isConnected)
     if (isConnected) this.proceed(at)
   }
@@ -129,6 +138,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
     const { jobs, counters } = this.state
     this.schedules.clockSteppedBack(at)
     if (jobs.delays.size === 0) return
+
     counters.unadjustedBefore = counters.lastNumber + 1
     this.setTimer(at.time, at.time)
   }
@@ -150,6 +160,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
     const { jobs, keys, settings } = this.state
     yield new Configure(settings)
     yield* this.schedules.recreate()
+
     for (const state of ['active', 'waiting', 'delayed', 'retrying'] as const) {
       for (const job of jobs.inState(state)) {
         if (job.stop === 'cancel' || keys.isSuperseded(job)) continue
@@ -173,6 +184,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
 
   *installInSlices(chunks: Iterable<Uint8Array>): SnapshotInstallation {
     yield* this.parts.installInSlices(chunks)
+
     // Find this queue's two timers among those that the executor has restored from the snapshot.
     const timers = this.state.executor.scheduled()
     this.timer = timers.find(({ operation }) => operation instanceof Wake)
@@ -197,6 +209,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
     const { state } = this
     const groupLimitsOf = ({ groupConcurrency, orderedGroups, groupRateLimit }: Settings): string =>
       `${groupConcurrency} ${orderedGroups} ${groupRateLimit.max}`
+
     const before = groupLimitsOf(state.settings)
     state.settings = { ...state.settings, ...(definedOptions(operation.input) as Partial<Settings>) }
     if (groupLimitsOf(state.settings) !== before) state.ready.limitsChanged()
@@ -211,6 +224,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
     const job = this.state.jobs.get(input.id)
     if (job === undefined) return { state: 'unknown', error: '', output: '' }
     if (hasEnded(job)) return job
+
     this.state.waiters.add(session.id, input.request, input.id)
     return undefined
   }
@@ -238,19 +252,23 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
     const { state, transitions, attempts, hasTime } = this
     const { jobs, keys, ready, window, waiters } = state
     this.isUnfinished = false
+
     while (this.endedSessions.size > 0 && waiters.removeAll(this.endedSessions.firstKey, hasTime) && hasTime())
       this.endedSessions.delete(this.endedSessions.firstKey)
     ready.settle(at.time, hasTime)
     while (window.hasObsolete(state.settings.rateLimit, at.time) && hasTime()) window.removeObsolete(at.time)
+
     if (timerDue !== undefined) {
       attempts.runDue(at, hasTime)
       transitions.adjustDelays(at, hasTime)
       transitions.promoteDue(at, hasTime)
       keys.expire(at.time, hasTime)
     }
+
     attempts.dispatch(at, hasTime)
     waiters.notify(state.executor.context, hasTime)
     const retentionDue = applyRetention(state, at.timeOfDay, hasTime)
+
     const now = timerDue ?? at.time
     this.setTimer(this.isUnfinished ? now : this.nextDue(), now)
     // If work is unfinished, the timer above calls `proceed` again, and that call sets the time-of-day timer.
@@ -261,6 +279,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
   private nextDue(): number {
     const { jobs, keys, ready, window, counters } = this.state
     if (counters.unadjustedBefore !== 0) return 0
+
     // If no job waits, an expiring rate window cannot start one. Then wake only once, to free the memory of the windows.
     const windowsDue =
       jobs.count('waiting') > 0
@@ -272,6 +291,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
   /** Sets the logged-time timer. An existing earlier timer is kept, because jobs with timeouts would reschedule it constantly. */
   private setTimer(due: number, now: number): void {
     if (due !== Infinity && this.timer !== undefined && this.timer.due <= Math.max(due, now + 1)) return
+
     this.timer?.cancel()
     this.timer = due === Infinity ? undefined : this.state.executor.schedule(due - now, new Wake())
   }
@@ -280,6 +300,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
   private setDateTimer(due: number, now: number): void {
     const timer = this.dateTimer
     if (due !== Infinity && timer !== undefined && (!timer.isByDate || timer.due <= Math.max(due, now))) return
+
     timer?.cancel()
     this.dateTimer = due === Infinity ? undefined : this.state.executor.scheduleAt(due, new WakeAtDate())
   }

@@ -100,8 +100,10 @@ export class JobTable {
       if (before !== undefined) this.states[before.state].delete(before.position)
       this.states[state].set(position, id)
     }
+
     if (before !== undefined && before.due !== 0) this.dueIndexOf(before).delete(before.due, id)
     if (due !== 0) this.dueIndexOf(job).set(due, id, id)
+
     track(this.oftenInterrupted, isOftenInterrupted, before, job)
     track(this.oftenFailed, hasOftenFailed, before, job)
   }
@@ -115,6 +117,7 @@ export class JobTable {
 
   stepsOf({ id, stepBytes }: JobRecord): readonly Step[] {
     if (stepBytes === 0) return noSteps
+
     const steps: Step[] = []
     for (let step = this.steps.get(id); step !== undefined; step = this.steps.get(id, steps.length)) steps.push(step)
     return steps
@@ -179,6 +182,7 @@ function bytesOfJob(job: JobRecord): number {
   const { spec, error, output } = job
   const { data, name, group, key, traceContext, schedule } = spec
   const characters = name.length + group.length + key.length + traceContext.length + schedule.length + error.length
+
   // No quota can refuse the timer that moves delayed jobs into the tables of their groups. So they are charged for that now.
   const reserved = isPostponed(job) && group !== '' ? groupBytes + 2 * group.length : 0
   return jobBytes + data.length + output.length + 2 * characters + reserved

@@ -29,6 +29,7 @@ export class JobTransitions {
     const { key } = input.spec
     const owner = keys.ownerOf(key)
     if (owner !== 0 && !input.replaces) return { id: owner, isNew: false }
+
     const old = owner === 0 ? undefined : jobs.get(owner)
     if (old?.token === 0) {
       this.leaveLine(old)
@@ -37,9 +38,11 @@ export class JobTransitions {
       this.begin(owner, input, at)
       return { id: owner, isNew: false }
     }
+
     // Replacing does not interrupt the old job's active attempt, which may still succeed. The new job runs after it.
     if (old?.state === 'active') keys.free(key, owner)
     else if (old !== undefined && !hasEnded(old)) this.cancelQueued(old, at)
+
     // Ids never fall below the log index. A restore from backup raises that index, so ids keep growing after it.
     const id = Math.max(counters.lastId + 1, at.index)
     counters.lastId = id
@@ -53,8 +56,10 @@ export class JobTransitions {
     // The job is gone, but its key may still be reserved by `keyTtl`. Cancelling by key frees it.
     if (job === undefined && selector.id === 0 && selector.position === 0) keys.free(selector.key)
     if (job === undefined) return false
+
     if (keys.ownerOf(job.spec.key) === job.id) keys.free(job.spec.key, job.state === 'active' ? job.id : undefined)
     if (hasEnded(job)) return false
+
     if (job.state === 'active') this.stop(job, 'cancel', at)
     else this.cancelQueued(job, at)
     return true
@@ -63,6 +68,7 @@ export class JobTransitions {
   requeue(selector: JobSelector, at: DatedPosition): boolean {
     const job = this.state.select(selector)
     if (job?.state !== 'active' || job.stop === 'cancel') return false
+
     this.stop(job, 'requeue', at)
     return true
   }
@@ -72,6 +78,7 @@ export class JobTransitions {
     const { keys } = this.state
     const job = this.state.select(selector)
     if (job?.state !== 'failed' || ![0, job.id].includes(keys.ownerOf(job.spec.key))) return false
+
     keys.take(job.spec.key, job.id)
     this.countOpen(job.id, job.spec, true)
     this.toWaiting({ ...job, place: 0, attempts: 0, interruptions: 0, worker: 0, error: '', output: '' }, at)
@@ -82,6 +89,7 @@ export class JobTransitions {
   remove(selector: JobSelector): boolean {
     const job = this.state.select(selector)
     if (job === undefined || !hasEnded(job)) return false
+
     this.state.jobs.remove(job)
     return true
   }
@@ -90,6 +98,7 @@ export class JobTransitions {
   stop(job: JobRecord, stop: JobRecord['stop'], { time }: DatedPosition): void {
     const { jobs, workers, executor } = this.state
     if (job.stop !== '') return jobs.set({ ...job, stop })
+
     const { session, number, lockDuration } = workers.get(job.worker)!
     jobs.set({ ...job, stop, due: time + lockDuration })
     executor.context.sessions.get(session)?.publish(stopped.of({ request: number, token: job.token, stop }))
@@ -102,13 +111,16 @@ export class JobTransitions {
   adjustDelays({ timeOfDay }: DatedPosition, hasTime: HasTime): void {
     const { jobs, counters } = this.state
     if (counters.unadjustedBefore === 0) return
+
     for (;;) {
       const job = jobs.lastPostponed(counters.unadjustedBefore)
       if (job === undefined || job.since <= timeOfDay) break
       if (!hasTime()) return
+
       if (job.token !== 0) jobs.set({ ...job, since: timeOfDay, due: timeOfDay + job.due - job.since })
       counters.unadjustedBefore = job.position
     }
+
     counters.unadjustedBefore = 0
   }
 
@@ -124,6 +136,7 @@ export class JobTransitions {
    */
   enqueue(job: JobRecord, dueAt: number, at: DatedPosition): void {
     if (dueAt <= at.timeOfDay) return this.toWaiting(job, at)
+
     const { jobs, nextNumber } = this.state
     // Only a job whose attempt failed or was interrupted still has its place in the line.
     const state = job.place === 0 ? 'delayed' : 'retrying'
@@ -150,12 +163,15 @@ export class JobTransitions {
       due: 0,
       stepBytes,
     }
+
     if (!mayRunAgain) jobs.removeSteps(job)
     // Over quota the result is not stored, but `result` calls that are already waiting still receive it.
     const dropsResult = state === 'completed' && job.output !== '' && executor.isOverQuota
     jobs.set(dropsResult ? { ...ended, error: resultDropped, output: '' } : ended)
+
     waiters.jobEnded(job.id, ended)
     this.countOpen(job.id, spec, false)
+
     const successor = keys.jobEnded(ended, time)
     const next = successor === 0 ? undefined : jobs.get(successor)
     if (next?.state === 'waiting') ready.add(next)
@@ -170,8 +186,10 @@ export class JobTransitions {
     const { jobs, keys } = this.state
     let stepBytes = 0
     for (let number = 0; number < steps.length; number++) stepBytes += jobs.addStep(id, number, steps[number]!)
+
     keys.take(spec.key, id)
     this.countOpen(id, spec, true)
+
     // The fields have the order of `jobField`, so that all jobs have one shape in V8.
     const job: JobRecord = {
       id,
@@ -200,6 +218,7 @@ export class JobTransitions {
     const place = job.place === 0 ? nextNumber() : job.place
     const waiting: JobRecord = { ...job, state: 'waiting', position: place, since: timeOfDay, place, stop: '', due: 0 }
     jobs.set(waiting)
+
     // Release the job's ordered group. The job sorts first in that group, so `adjust` below makes it the group's next job.
     if (job.keepsGroup) ready.leave(job.spec.group)
     if (!keys.isBlocked(job.spec.key)) ready.add(waiting)
@@ -225,6 +244,7 @@ export class JobTransitions {
   private countOpen(id: number, { schedule }: JobSpec, isOpen: boolean): void {
     if (schedule === '') return
     if (isOpen) return this.state.scheduledJobs.add(schedule, id)
+
     this.state.scheduledJobs.delete(schedule, id)
     this.scheduledJobEnded(schedule)
   }

@@ -22,6 +22,7 @@ export function registerQueries(state: QueueState, attempts: Attempts): void {
   executor.register(ListJobs, ({ operation, timeOfDay }) => pageOf(state, operation.input, timeOfDay))
   executor.register(CountJobs, ({ timeOfDay }) => countsOf(state, timeOfDay))
   executor.register(ReadSettings, () => state.settings)
+
   executor.register(IsActive, ({ operation }) => state.activeJob(operation.input)?.stop === '', cannotFail)
   executor.register(ReadAssignment, ({ operation, timeOfDay }) => {
     const job = state.activeJob(operation.input)
@@ -30,6 +31,7 @@ export function registerQueries(state: QueueState, attempts: Attempts): void {
   executor.register(ReadAttempts, ({ operation, session }) => {
     const worker = workers.find(operation.input)
     if (worker?.session !== session.id) return undefined
+
     return Array.from(workers.jobsOf(worker), (id) => {
       const { token, stop } = jobs.get(id)!
       return { id, token, stop }
@@ -69,12 +71,14 @@ function pageOf(queue: QueueState, { state, after, limit, reverse, isBrief }: Pa
   let bytes = 0
   for (const job of queue.jobs.inState(state, after, reverse)) {
     if (jobs.length === limit || bytes >= maxPageBytes) return { jobs, hasMore: true, timeOfDay }
+
     const { data, name, key, group, traceContext, schedule } = job.spec
     jobs.push(isBrief ? briefOf(job) : storedJobOf(queue, job))
     bytes += name.length + key.length + group.length + traceContext.length + schedule.length
     // Charge 64 extra bytes for each stored step: encoding even a tiny step takes as much CPU time as that many bytes.
     if (!isBrief) bytes += data.length + job.stepBytes + 64 * jobs.at(-1)!.steps.length + job.error.length + job.output.length
   }
+
   return { jobs, hasMore: false, timeOfDay }
 }
 

@@ -55,6 +55,7 @@ export class QueueState {
       () => [this.settings, { ...this.counters }],
       (items) => ([this.settings, this.counters] = items as [Settings, Counters]),
     )
+
     const tables = [this.jobs, this.keys, this.ready, this.window, this.workers, this.waiters, this.scheduledJobs]
     return [small, ...tables.flatMap(({ parts }) => parts)]
   }

@@ -60,11 +60,13 @@ export class RateWindows {
    */
   add(name: string, limit: JobRateLimit, time: number, mustNotGrow: boolean = false): void {
     if (limit.max === unlimited) return
+
     const expiry = expiryOf(limit, time)
     const window = this.windows.get(name)
     const isMerged = window !== undefined && (window.expiry === expiry || mustNotGrow)
     const number = isMerged ? window.number : this.nextNumber()
     const earlier = isMerged ? this.buckets.delete(window.expiry, number) : undefined
+
     this.buckets.set(expiry, { name, count: (earlier?.count ?? 0) + 1 }, number)
     this.windows.set(name, { count: (window?.count ?? 0) + 1, expiry, number })
   }
@@ -86,6 +88,7 @@ export class RateWindows {
     const { key, subkey, value } = this.firstExpiry <= time ? this.buckets.ceiling()! : this.buckets.lower(Infinity)!
     const { name, count } = value
     const window = this.windows.get(name)!
+
     this.buckets.delete(key, subkey)
     if (window.count === count) this.windows.delete(name)
     else this.windows.set(name, { ...window, count: window.count - count })

@@ -50,6 +50,7 @@ export class ResultWaiters {
     if (this.bySession.has(session, request)) return
     if (this.bySession.countOf(session) >= limits.waiters)
       throw new QuotaError(`a session can wait for at most ${limits.waiters} results per queue`)
+
     const waiter = { session, request, id, number: this.nextNumber() }
     this.bySession.set(waiter)
     this.byJob.set(id, waiter, waiter.number)
@@ -58,6 +59,7 @@ export class ResultWaiters {
   remove(session: SessionId, request: number): void {
     const waiter = this.bySession.get(session, request)
     if (waiter === undefined) return
+
     this.bySession.delete(waiter)
     this.byJob.delete(waiter.id, waiter.number)
   }
@@ -83,6 +85,7 @@ export class ResultWaiters {
     while (this.unsent.size > 0 && hasTime()) {
       const { key: id, subkey: number, value: end } = this.unsent.ceiling()!
       const waiter = this.byJob.ceiling(id)?.value
+
       // A waiter that registered after this outcome, when the job was being retried, waits for the job's next outcome.
       if (waiter?.id !== id || waiter.number > number) this.unsent.delete(id, number)
       else {

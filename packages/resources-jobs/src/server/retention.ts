@@ -26,6 +26,7 @@ export function applyRetention(state: QueueState, timeOfDay: number, hasTime: Ha
         next = Math.min(next, expiry)
         break
       }
+
       if (name === 'failed' && jobs.count(name) > settings.failedCount) {
         counters.dropped += 1
         counters.droppingSince ||= timeOfDay
@@ -33,6 +34,7 @@ export function applyRetention(state: QueueState, timeOfDay: number, hasTime: Ha
       jobs.remove(job)
     }
   }
+
   // An application that keeps no failed jobs at all needs no warning.
   if (settings.failedCount === 0 || jobs.count('failed') < settings.failedCount) counters.droppingSince = 0
   return next > Number.MAX_SAFE_INTEGER / 2 ? Infinity : Math.ceil(next / granularity) * granularity
@@ -42,6 +44,7 @@ export function applyRetention(state: QueueState, timeOfDay: number, hasTime: Ha
 function expiryOf({ state, since }: JobRecord, { jobs, settings, executor }: QueueState): number {
   const count = jobs.count(state)
   if (state === 'failed') return count > settings.failedCount ? 0 : since + settings.failedAge
+
   const expiry = count > settings.completedCount ? 0 : since + settings.completedAge
   const isProtected = state === 'completed' && count <= minCompleted.count && expiry < since + minCompleted.age
   return isProtected && !executor.isOverQuota ? since + minCompleted.age : expiry

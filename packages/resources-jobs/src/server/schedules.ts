@@ -99,6 +99,7 @@ export class Schedules {
   /** After a backward clock step, any stored next occurrence may be too late. Starts the timer that recomputes all of them. */
   clockSteppedBack(at: DatedPosition): void {
     if (this.specs.size === 0) return
+
     this.unadjusted = ''
     this.setTimer(at)
   }
@@ -132,6 +133,7 @@ export class Schedules {
       throw new ApplicationError('the schedule is not valid, or has no further occurrence', { outcome: 'not-applied' })
     if (this.queue.executor.isOverQuota && sizeOf(spec) > sizeOf(this.specs.get(name)))
       throw new QuotaError('the queue is over quota, so schedules cannot be added or made larger: remove jobs or add memory')
+
     // A replaced schedule keeps its state, so that no occurrence runs twice. One that is due at this moment still runs.
     const state = this.states.get(name) ?? newState
     this.specs.set(name, spec)
@@ -142,6 +144,7 @@ export class Schedules {
   private remove(name: string, at: DatedPosition): boolean {
     const state = this.states.get(name)
     if (state === undefined) return false
+
     this.removeFromIndexes(name, state)
     this.states.delete(name)
     this.specs.delete(name)
@@ -156,6 +159,7 @@ export class Schedules {
       this.timer = executor.schedule(quotaRetryDelay, new RunSchedules())
       return
     }
+
     // A timer runs with the time at which it was due. If the leader was frozen since, as in a paused virtual machine, each
     // occurrence of the pause would seem punctual. They are missed, as after an outage.
     const pause = executor.timerLateness > maxLate ? executor.timerLateness : 0
@@ -164,6 +168,7 @@ export class Schedules {
       if (this.firstDue <= at.timeOfDay) this.run(this.upcoming.first()![1], at)
       else this.adjustNext(this.unadjusted!, at.timeOfDay)
     }
+
     this.setTimer(at)
     this.added(commit)
   }
@@ -182,12 +187,14 @@ export class Schedules {
     const now = at.timeOfDay
     const scheduledAt = lastOccurrence(spec.calendar, before.next, now)
     const isMissed = scheduledAt > before.next || now - scheduledAt > maxLate
+
     let state = { ...before, through: scheduledAt }
     // Never catch up on an occurrence that was already processed. A corrected clock can jump forward over it a second time.
     if (!isMissed || (spec.catchesUp && scheduledAt !== before.through)) {
       const isBlocked = this.queue.scheduledJobs.countOf(name) >= (spec.mayOverlap ? maxOpenJobs : 1)
       state = isBlocked ? this.skip(name, state, at) : this.addJob(spec, state, at)
     }
+
     this.save(name, { ...state, next: nextOccurrence(spec.calendar, state, now) })
   }
 
@@ -211,6 +218,7 @@ export class Schedules {
     const { value: entry } = this.states.entries(from).next()
     this.unadjusted = entry === undefined ? null : `${entry[0]}\0`
     if (entry === undefined) return
+
     const [name, state] = entry
     const next = nextOccurrence(this.specs.get(name)!.calendar, state, now)
     if (next < state.next) this.save(name, { ...state, next })

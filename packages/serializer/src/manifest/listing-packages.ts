@@ -35,13 +35,16 @@ export async function listingPackages(from: string | URL): Promise<ListingPackag
   const start = String(from).startsWith('file:') ? fileURLToPath(from) : path.resolve(String(from))
   const application = await nearest(start)
   if (application === undefined) throw new RegistrationError(`there is no package.json in ${start} or a folder above it`)
+
   const found = new Map<string, ListingPackage>()
   const seen = new Set<string>()
   const visit = async (one: FoundPackage, isApplication: boolean): Promise<void> => {
     if (seen.has(one.directory)) return
     seen.add(one.directory)
+
     const listing = listingOf(one)
     if (listing !== undefined) found.set(one.directory, listing)
+
     // Do not search the dependencies of a package without types: they rarely list types, and searching all packages would take
     // seconds.
     if (listing === undefined && !isApplication) return
@@ -50,6 +53,7 @@ export async function listingPackages(from: string | URL): Promise<ListingPackag
       if (dependency !== undefined) await visit(dependency, false)
     }
   }
+
   await visit(application, true)
   return [...found.values()].sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)))
 }
@@ -57,6 +61,7 @@ export async function listingPackages(from: string | URL): Promise<ListingPackag
 function listingOf({ directory, manifest }: FoundPackage): ListingPackage | undefined {
   const types = manifest.copycat?.types
   if (types === undefined) return undefined
+
   const name = typeof manifest.name === 'string' ? manifest.name : directory
   if (!Array.isArray(types) || !types.every((entry) => typeof entry === 'string')) {
     throw new RegistrationError(`copycat.types in the package.json of ${name} must be a list of paths`)
@@ -94,6 +99,7 @@ async function packageAt(folder: string): Promise<FoundPackage | undefined> {
   } catch {
     return undefined
   }
+
   try {
     const manifest = JSON.parse(text) as Manifest | null
     if (typeof manifest === 'object' && manifest !== null) return { directory, manifest }

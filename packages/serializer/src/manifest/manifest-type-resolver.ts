@@ -34,11 +34,13 @@ export class ManifestTypeResolver implements TypeResolver {
    */
   static async load(from: string | URL): Promise<ManifestTypeResolver> {
     const packages = await listingPackages(from)
+
     // A type may be exported twice, also by different modules.
     const listed = new Set<Listed>()
     for (const one of packages) {
       for (const entry of one.types) for (const type of await typesOf(one, entry)) listed.add(type)
     }
+
     return new ManifestTypeResolver(
       packages.map(({ name }) => name),
       [...listed],
@@ -60,12 +62,14 @@ async function typesOf({ name, directory }: ListingPackage, entry: string): Prom
       `package ${name} lists ${entry}, which is not a module of this package: a path must start with ./`,
     )
   }
+
   let exported: Readonly<Record<string, unknown>>
   try {
     exported = (await import(pathToFileURL(file).href)) as Readonly<Record<string, unknown>>
   } catch (cause) {
     throw new RegistrationError(`module ${entry} of package ${name} cannot be loaded`, cause)
   }
+
   const listed = Object.values(exported).filter(isListed)
   if (listed.length === 0)
     throw new RegistrationError(`module ${entry} of package ${name} exports no class with serializeWith and no TypeResolver`)

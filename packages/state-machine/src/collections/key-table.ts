@@ -49,6 +49,7 @@ export class KeyTable<V> {
     const before = part.size
     part.set(key, value)
     this.count += part.size - before
+
     if (this.parts === undefined && this.count >= splitAt) this.split()
   }
 
@@ -129,6 +130,7 @@ class LongKeys<V> {
   delete(key: string): boolean {
     const at = firstNotBefore(this.keys, key)
     if (this.keys[at] !== key) return false
+
     this.keys.splice(at, 1)
     this.values.splice(at, 1)
     return true

@@ -121,6 +121,7 @@ export class MapCapture<V> {
    */
   chunks(codec: ValueCodec<V>): HashedChunks {
     this.checkOpen()
+
     const keys = this.keys('')
     let left = this.size
     const end = (): { done: true; value: undefined } => {
@@ -128,11 +129,13 @@ export class MapCapture<V> {
       left = 0
       return { done: true, value: undefined }
     }
+
     const iterator: HashedChunks = {
       stateHash: this.stateHash,
       [Symbol.iterator]: () => iterator,
       next: () => {
         if (left === 0) return end()
+
         const out = HeapBuffer.allocate(this.size < smallMapSize ? 1_024 : chunkBytes)
         for (; left > 0 && out.position < chunkBytes; left--) {
           const key = keys.next().value!

@@ -30,6 +30,7 @@ export class EncodedValue {
 export function toStored(value: unknown, key: string): unknown {
   const copy = frozenCopy(value, 0)
   if (copy === unfreezable) return encoded(value, key)
+
   // Changing the original would have no effect on the map, so it should throw.
   freeze(value)
   return copy
@@ -56,6 +57,7 @@ const encodedMarker = 0xc1
 
 export function encodeStored(stored: unknown): Uint8Array {
   if (!(stored instanceof EncodedValue)) return plainSerializer.encode(stored)
+
   const bytes = new Uint8Array(1 + stored.bytes.length).fill(encodedMarker, 0, 1)
   bytes.set(stored.bytes, 1)
   return bytes
@@ -74,8 +76,10 @@ export function hashStored(stored: unknown): number {
 function frozenCopy(value: unknown, depth: number): unknown {
   if (typeof value === 'function' || typeof value === 'symbol') return unfreezable
   if (typeof value !== 'object' || value === null) return value
+
   const kind = containerKind(value)
   if (depth === maxDepth || (kind !== 'object' && kind !== 'array')) return unfreezable
+
   if (kind === 'array') {
     const items: unknown[] = []
     for (const item of value as unknown[]) {
@@ -85,6 +89,7 @@ function frozenCopy(value: unknown, depth: number): unknown {
     }
     return Object.freeze(items)
   }
+
   const fields: Record<string, unknown> = {}
   for (const name of Object.keys(value)) {
     const copy = name === '__proto__' ? unfreezable : frozenCopy((value as typeof fields)[name], depth + 1)

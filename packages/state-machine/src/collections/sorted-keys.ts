@@ -22,10 +22,12 @@ export class SortedKeys {
     const at = this.chunkOf(key)
     const chunk = this.changeable(at)
     const place = chunk.length > 0 && key > chunk.at(-1)! ? chunk.length : firstNotBefore(chunk, key)
+
     if (place === chunk.length) chunk.push(key)
     else chunk.splice(place, 0, key)
     this.count += 1
     if (chunk.length <= maxChunkKeys) return
+
     // For keys added in ascending order, split at the end, so that chunks stay full. Otherwise split in the middle.
     const isAppending = at === chunks.length - 1 && place === chunk.length - 1
     chunks.splice(at + 1, 0, chunk.splice(isAppending ? chunk.length - 1 : chunk.length >>> 1))
@@ -37,6 +39,7 @@ export class SortedKeys {
     const at = this.chunkOf(key)
     const place = firstNotBefore(chunks[at]!, key)
     if (chunks[at]![place] !== key) return
+
     const chunk = this.changeable(at)
     chunk.splice(place, 1)
     this.count -= 1
@@ -54,6 +57,7 @@ export class SortedKeys {
     let at = this.chunkOf(key)
     let place = firstNotBefore(this.chunks[at]!, key)
     if (!isIncluded && this.chunks[at]![place] === key) place += 1
+
     if (place === this.chunks[at]!.length) {
       at += 1
       place = 0
@@ -80,10 +84,12 @@ export class SortedKeys {
       const chunk = this.chunks[at]!
       let place = firstNotBefore(chunk, current)
       yield current
+
       while (this.chunks[at] === chunk && chunk[place] === current && place + 1 < chunk.length) {
         current = chunk[++place]!
         yield current
       }
+
       current = this.next(current, false)
     }
   }

@@ -46,6 +46,7 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
 
   constructor(options: VersionedMapOptions<V> = {}) {
     checkOptions(options, { codec: true } satisfies OptionRules<VersionedMapOptions<V>>, 'new VersionedMap(options)')
+
     const codec = options.codec ?? plainValues()
     this.isPlain = options.codec === undefined
     this.codec = codec
@@ -84,6 +85,7 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
   some(test: (value: V) => boolean): boolean {
     if (!this.isPlain) return this.store.values.some(test)
     if (this.lent === undefined || this.lent.size === 0) return this.store.values.some((stored) => test(fromStored(stored)))
+
     for (const [, value] of this) if (test(value)) return true
     return false
   }
@@ -96,9 +98,11 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
     if (typeof key !== 'string' || !isWellFormed(key))
       throw new UnstorableValueError(`the key ${formatValue(key, 100)} of a VersionedMap`, 'it is not a well-formed string')
     if (!this.isPlain) return this.write(key, value)
+
     const stored = toStored(value, key)
     const replaced = this.write(key, stored as V)
     const previous = this.lent?.get(key) ?? fromStored(replaced)
+
     if (stored instanceof EncodedValue) this.lend(key, value)
     else this.lent?.delete(key)
     return previous
@@ -115,10 +119,12 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
   private lend(key: string, value: V): V {
     this.lent ??= new Map<string, V>()
     const lent = this.lent
+
     const takeBack = (): void => {
       const current = lent.get(key)
       if (lent.delete(key)) this.write(key, encoded(current, key) as V)
     }
+
     if (lent.has(key) || afterHandler(takeBack)) lent.set(key, value)
     return value
   }
@@ -128,12 +134,15 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
     const { values, captures } = store
     const previous = values.get(key)
     const isNew = previous === undefined && !values.has(key)
+
     // Hash first, because it can throw: a value that cannot be encoded must change nothing.
     const hash = this.hashOf(value)
     const keyHash = hashText(key)
+
     if (captures.size > 0) for (const capture of captures) capture.changing(key, previous, isNew)
     store.hash = (store.hash + mixHash(keyHash, hash) - (isNew ? 0 : mixHash(keyHash, this.hashOf(previous as V)))) | 0
     store.bytes += this.memoryOf(value) + (isNew ? memoryOfPlace(key) : -this.memoryOf(previous as V))
+
     values.set(key, value)
     if (isNew) store.keys.add(key)
     return previous
@@ -145,9 +154,11 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
     const { values, keys, captures } = store
     const previous = values.get(key)
     if (previous === undefined && !values.has(key)) return false
+
     store.hash = (store.hash - mixHash(hashText(key), this.hashOf(previous as V))) | 0
     for (const capture of captures) capture.changing(key, previous, false)
     store.bytes -= memoryOfPlace(key) + this.memoryOf(previous as V)
+
     this.lent?.delete(key)
     values.delete(key)
     keys.remove(key)
@@ -220,6 +231,7 @@ export class VersionedMap<V> implements Snapshottable, MemoryUser {
   /** Like {@link install}. It drops the old entries first, and yields after each chunk. */
   *installInSlices(chunks: Iterable<Uint8Array>): SnapshotInstallation {
     this.clear()
+
     const { store } = this
     for (const chunk of chunks) {
       MapCapture.read(chunk, this.codec, (key, value) => {

@@ -9,6 +9,7 @@ let pending: (() => void)[] | undefined
  */
 export function withWriteBacks<Input, Result>(handler: (input: Input) => Result, input: Input): Result {
   if (isInHandler) return handler(input)
+
   isInHandler = true
   try {
     return handler(input)
@@ -32,6 +33,7 @@ export function afterHandler(action: () => void): boolean {
 
 function writeBack(actions: readonly (() => void)[]): void {
   pending = undefined
+
   const errors: unknown[] = []
   for (const action of actions) {
     try {
@@ -40,5 +42,6 @@ function writeBack(actions: readonly (() => void)[]): void {
       errors.push(error)
     }
   }
+
   if (errors.length > 0) throw errors[0]
 }

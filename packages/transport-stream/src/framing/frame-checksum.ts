@@ -12,6 +12,7 @@ const tables: Int32Array = buildTables()
  */
 export function frameChecksum(checksum: Checksum, bytes: Uint8Array, start: number, end: number, seed: number): number {
   if (end - start >= maxSmallBytes) return checksum(bytes.subarray(start, end), seed)
+
   let crc = ~seed
   let at = start
   for (; end - at >= 8; at += 8) {
@@ -24,6 +25,7 @@ export function frameChecksum(checksum: Checksum, bytes: Uint8Array, start: numb
       ^ (tables[1280 + (((crc >>> 16) ^ bytes[at + 2]!) & 0xff)]! ^ tables[1024 + ((crc >>> 24) ^ bytes[at + 3]!)]!)
       ^ ahead
   }
+
   for (; at < end; at++) crc = (crc >>> 8) ^ tables[(crc ^ bytes[at]!) & 0xff]!
   return ~crc >>> 0
 }
@@ -35,6 +37,7 @@ function buildTables(): Int32Array {
     for (let bit = 0; bit < 8; bit++) crc = (crc & 1) === 0 ? crc >>> 1 : (crc >>> 1) ^ 0xedb88320
     result[value] = crc
   }
+
   for (let place = 256; place < result.length; place++) {
     const before = result[place - 256]!
     result[place] = (before >>> 8) ^ result[before & 0xff]!

@@ -100,8 +100,10 @@ export class FrameDecoder {
     this.paused = false
     this.undelivered = undefined
     this.rest = undefined
+
     if (undelivered !== undefined) this.deliverFrames(undelivered)
     if (rest === undefined || this.stopped) return
+
     if (this.paused) this.rest = rest
     else this.decode(rest)
   }
@@ -113,6 +115,7 @@ export class FrameDecoder {
   decode(chunk: Uint8Array): void {
     let at = this.partialLength === 0 ? 0 : this.continuePartial(chunk)
     if (at === chunk.length || this.stopped) return
+
     const view = new DataView(chunk.buffer, chunk.byteOffset, chunk.byteLength)
     while (!this.stopped && !this.paused && chunk.length - at >= this.headerBytes) {
       const total = this.checkBatchHeader(view, at)
@@ -121,6 +124,7 @@ export class FrameDecoder {
       at += total
     }
     if (at === chunk.length || this.stopped) return
+
     if (this.paused) this.rest = chunk.subarray(at)
     else this.continuePartial(chunk.subarray(at))
   }
@@ -137,15 +141,18 @@ export class FrameDecoder {
       this.header.set(at === chunk.length ? chunk : chunk.subarray(0, at), this.partialLength)
       this.partialLength += at
       if (this.partialLength < this.headerBytes) return at
+
       this.partialTotal = this.checkBatchHeader(this.headerView, 0)
       this.partial = new Uint8Array(Math.min(this.partialTotal, partialBytesAtOnce))
       this.partial.set(this.header.subarray(0, this.headerBytes))
     }
+
     const added = Math.min(this.partialTotal - this.partialLength, chunk.length - at)
     if (added > 0) {
       this.reserve(this.partialLength + added).set(chunk.subarray(at, at + added), this.partialLength)
       this.partialLength += added
     }
+
     if (this.partialLength === this.partialTotal) this.deliverPartial()
     return at + added
   }
@@ -185,6 +192,7 @@ export class FrameDecoder {
         `the peer announced frames of ${length} bytes, which is too short for a frame`,
       )
     }
+
     return this.headerBytes + length
   }
 
@@ -199,6 +207,7 @@ export class FrameDecoder {
       cover('frame-decoder.wrong-checksum')
       throw new TransportError('COPYCAT_TRANSPORT_FRAME_INVALID', 'the peer sent frames with an invalid checksum')
     }
+
     this.deliverFrames({ bytes, view, at: start + this.headerBytes, end })
   }
 
@@ -209,6 +218,7 @@ export class FrameDecoder {
         this.undelivered = { bytes, view, at, end }
         return
       }
+
       const bodyAt = at + frameHeaderBytes
       const next = bodyAt + this.checkFrameHeader(view, at, end)
       this.frames += 1
@@ -237,6 +247,7 @@ export class FrameDecoder {
         `the peer sent a frame of ${length} bytes, more than ${this.maxFrameBytes}`,
       )
     }
+
     const kind = view.getUint8(at + 4)
     if (kind < FrameKind.request || kind > FrameKind.pong || view.getUint8(at + 5) !== 0) {
       throw new TransportError('COPYCAT_TRANSPORT_FRAME_INVALID', `the peer sent a frame of unknown kind ${kind}`)

@@ -62,6 +62,7 @@ export function messageLength(type: number, parts: Parts): number {
     Number.isInteger(type) && type >= 0 && type <= 0xffff,
     () => `a message type must be an integer from 0 to 65535, not ${type}`,
   )
+
   let bytes = 0
   for (const part of parts) bytes += part.length
   return bytes

@@ -69,6 +69,7 @@ export class OutgoingFrames {
    */
   add(kind: FrameKind, type: number, correlation: number, parts: Parts, bodyBytes: number): void {
     if (bodyBytes > maxCopiedPartBytes && parts.some(isLarge)) return this.addApart(kind, type, correlation, parts, bodyBytes)
+
     let at = this.beginFrame(kind, type, correlation, bodyBytes, bodyBytes)
     if (parts.length === 1) {
       // This is by far the most frequent case, and faster without a loop.
@@ -87,11 +88,13 @@ export class OutgoingFrames {
   addUrgent(kind: FrameKind): void {
     this.closeRun(true)
     const place = this.startsBatch.indexOf(true)
+
     this.add(kind, 0, 0, noParts, 0)
     this.closeRun(true)
     // Keep later urgent frames from being inserted before this one: their MAC tags contain a sequence number.
     this.startsBatch[this.startsBatch.length - 1] = false
     if (place === -1) return
+
     this.pieces.splice(place, 0, this.pieces.pop()!)
     this.startsBatch.splice(place, 0, this.startsBatch.pop()!)
   }
@@ -106,11 +109,13 @@ export class OutgoingFrames {
       this.takenBytes = this.addedBytes
       return all
     }
+
     let room = maxBytes
     let count = 0
     while (count < this.pieces.length && this.pieces[count]!.length <= room) room -= this.pieces[count++]!.length
     const taken = this.pieces.splice(0, count)
     this.startsBatch.splice(0, count)
+
     const next = this.pieces[0]
     if (next !== undefined && room > 0) {
       taken.push(next.subarray(0, room))
@@ -119,6 +124,7 @@ export class OutgoingFrames {
       this.startsBatch[0] = false
       room = 0
     }
+
     this.takenBytes += maxBytes - room
     return taken
   }
@@ -126,6 +132,7 @@ export class OutgoingFrames {
   /** Releases memory if nothing is queued. Meant for idle connections. */
   release(): void {
     if (this.bytes > 0) return
+
     this.replaceSlab(new Uint8Array())
     this.slabSize = minSlabBytes
     this.runStart = 0
@@ -143,26 +150,31 @@ export class OutgoingFrames {
   /** Queues a frame with large parts, as a batch of its own with several pieces. */
   private addApart(kind: FrameKind, type: number, correlation: number, parts: Parts, bodyBytes: number): void {
     this.closeBatch()
+
     let copiedBytes = 0
     for (const part of parts) if (!isLarge(part)) copiedBytes += part.length
     let at = this.beginFrame(kind, type, correlation, bodyBytes, copiedBytes)
+
     const { slab, view, batchStart } = this
     const lengthAt = batchStart + this.headerBytes - 4
     view.setUint32(lengthAt, frameHeaderBytes + bodyBytes, true)
     const covered = [slab.subarray(lengthAt, at), ...parts]
     if (this.tags !== undefined) slab.set(this.tags.next(covered), batchStart)
     else view.setUint32(batchStart, this.checksumOf(covered), true)
+
     for (const part of parts) {
       if (!isLarge(part)) {
         slab.set(part, at)
         at += part.length
         continue
       }
+
       this.slabEnd = at
       this.cutRun(false)
       this.pieces.push(part)
       this.startsBatch.push(false)
     }
+
     this.slabEnd = at
     this.batchStart = noBatch
     // Cut a piece at the end of this frame, so that the next batch starts a new piece and an urgent frame can be inserted before
@@ -189,17 +201,20 @@ export class OutgoingFrames {
       this.closeBatch()
     if (this.slab.length - this.slabEnd < this.headerBytes + frameHeaderBytes + copiedBytes)
       this.renewSlab(this.headerBytes + frameHeaderBytes + copiedBytes)
+
     if (this.batchStart === noBatch) {
       this.batchStart = this.slabEnd
       this.slabEnd += this.headerBytes
       this.addedBytes += this.headerBytes
     }
+
     const { view, slabEnd } = this
     view.setUint32(slabEnd, bodyBytes, true)
     // One 16-bit write sets the `kind` byte and zeroes the reserved byte.
     view.setUint16(slabEnd + 4, kind, true)
     view.setUint16(slabEnd + 6, type, true)
     view.setUint32(slabEnd + 8, correlation, true)
+
     this.addedBytes += frameHeaderBytes + bodyBytes
     return slabEnd + frameHeaderBytes
   }
@@ -208,6 +223,7 @@ export class OutgoingFrames {
   private closeBatch(): void {
     const { slab, view, batchStart, slabEnd } = this
     if (batchStart === noBatch) return
+
     const lengthAt = batchStart + this.headerBytes - 4
     view.setUint32(lengthAt, slabEnd - lengthAt - 4, true)
     if (this.tags !== undefined) slab.set(this.tags.next([slab.subarray(lengthAt, slabEnd)]), batchStart)
@@ -240,9 +256,11 @@ export class OutgoingFrames {
   private renewSlab(bytes: number): void {
     if (this.slabEnd - this.runStart > maxMovedBytes) this.closeRun(true)
     const moved = this.slab.subarray(this.runStart, this.slabEnd)
+
     if (this.slab.length > 0) this.slabSize = Math.min(this.slabSize * 2, maxSlabBytes)
     this.replaceSlab(new Uint8Array(Math.max(this.slabSize, moved.length + bytes)))
     this.slab.set(moved)
+
     if (this.batchStart !== noBatch) this.batchStart -= this.runStart
     this.runStart = 0
     this.slabEnd = moved.length

@@ -32,6 +32,7 @@ export class Access {
     checkOptions(options, { secrets: true, insecure: true } satisfies OptionRules<AccessOptions>)
     const { secrets, insecure = false } = options
     if (typeof insecure !== 'boolean') throw new ConfigurationError('insecure', insecure, 'must be true or false')
+
     this.#secrets = secrets === undefined ? [] : resolveSecrets(secrets)
     this.isInsecure = insecure
     this.mac = mac
@@ -52,6 +53,7 @@ export class Access {
   get dialing(): Authentication | undefined {
     const [first] = this.#secrets
     if (first === undefined) return undefined
+
     const { role, name } = first.identity
     if (role === 'client' && this.#secrets.some(({ identity }) => identity.name !== name))
       throw new ConfigurationError(
@@ -59,6 +61,7 @@ export class Access {
         '(hidden)',
         'must have members, or the secrets of only one client, so that this side knows which identity to connect as',
       )
+
     return this.with([first])
   }
 

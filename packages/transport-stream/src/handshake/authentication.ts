@@ -50,6 +50,7 @@ export interface ProofInput {
 /** The authentication method that this side announces in its preface. */
 export function methodOf(authentication: Authentication | undefined, side: ConnectionRole): number {
   if (authentication === undefined) return AuthenticationMethod.none
+
   const { secrets, withoutSecret } = authentication
   if (side === 'dialing' || withoutSecret === undefined) return AuthenticationMethod.sharedSecret
   return secrets.length === 0 ? AuthenticationMethod.none : AuthenticationMethod.optionalSecret

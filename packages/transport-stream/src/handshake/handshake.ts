@@ -73,10 +73,12 @@ export class Handshake {
       flags: methodOf(authentication, role),
       heartbeatInterval: heartbeatInterval === Infinity ? 0 : Math.min(Math.ceil(heartbeatInterval), 0xffffffff),
     }
+
     const hasNonce = this.own.flags !== AuthenticationMethod.none
     this.initialBytes = new Uint8Array(prefaceBytes + (hasNonce ? nonceBytes : 0))
     this.initialBytes.set(encodePreface(this.own, checksum))
     if (!hasNonce) return
+
     this.initialBytes.set(options.nonce(), prefaceBytes)
     if (role === 'dialing') new DataView(this.initialBytes.buffer).setBigUint64(prefaceBytes, BigInt(options.memberId ?? 0), true)
   }
@@ -121,16 +123,20 @@ export class Handshake {
     const taken = this.reader.push(chunk)
     const peer = this.reader.preface()
     if (peer === undefined) return taken
+
     const { authentication, role } = this.#options
     if (role === 'accepting' && authentication?.secrets.length === 0 && authentication.withoutSecret === undefined)
       throw new TransportError(
         'COPYCAT_TRANSPORT_HANDSHAKE',
         'this server has no secrets, so it only accepts connections from its own machine: see the secrets and insecure options',
       )
+
     negotiateVersion(this.own, peer)
     this.peer = peer
+
     const dialing = role === 'dialing' ? this.own : peer
     if ((dialing.flags & 0xf) !== AuthenticationMethod.none) return taken
+
     // If the server offers optional authentication, its nonce is on the way even though this side has no secret, and must be
     // read.
     this.isComplete = role === 'accepting' || (peer.flags & 0xf) === AuthenticationMethod.none
@@ -144,6 +150,7 @@ export class Handshake {
     this.collected.set(chunk.subarray(0, taken), this.collectedLength)
     this.collectedLength += taken
     if (this.collectedLength < this.collected.length) return taken
+
     this.collectedLength = 0
     if (authentication === undefined) this.isComplete = true
     else if (this.peerNonce === undefined) this.takeNonce(authentication, reply)
@@ -155,6 +162,7 @@ export class Handshake {
   private takeNonce(authentication: Authentication, reply: (bytes: Uint8Array) => void): void {
     this.peerNonce = this.collected.slice()
     if (this.#options.role !== 'dialing') return
+
     reply(makeProof(authentication, authentication.secrets[0]!.bytes, 'dialing', this.proofInput()))
   }
 
@@ -166,6 +174,7 @@ export class Handshake {
       reply(refusals.secret.slice())
       throw new TransportError('COPYCAT_TRANSPORT_AUTHENTICATION', 'the peer does not know the secret')
     }
+
     const { memberId = wanted } = this.#options
     if (wanted !== 0 && wanted !== memberId) {
       reply(refusals.member.slice())
@@ -174,6 +183,7 @@ export class Handshake {
         `the peer's proof is for member ${wanted}, but this is member ${memberId}: an address is wrong, or the proof was relayed`,
       )
     }
+
     this.identity = secret.identity
     reply(makeProof(authentication, secret.bytes, 'accepting', this.proofInput()))
     this.complete(authentication, secret.bytes)
@@ -187,16 +197,19 @@ export class Handshake {
         'COPYCAT_TRANSPORT_HANDSHAKE',
         `another member answers at the address of member ${this.#options.memberId}`,
       )
+
     // The answer must use the secret with which this side has made its proof.
     const secret = authentication.secrets[0]!.bytes
     if (!isSameDigest(answer, makeProof(authentication, secret, 'accepting', this.proofInput())))
       throw new TransportError('COPYCAT_TRANSPORT_AUTHENTICATION', 'the peer does not know the secret')
+
     this.complete(authentication, secret)
   }
 
   private complete(authentication: Authentication, secret: Uint8Array): void {
     this.isComplete = true
     if (authentication.channelBinding !== undefined) return
+
     const { role } = this.#options
     const tagsOf = (sender: ConnectionRole): BatchTags => makeTags(authentication, secret, sender, this.proofInput())
     this.tags = { outgoing: tagsOf(role), incoming: tagsOf(role === 'dialing' ? 'accepting' : 'dialing') }
@@ -206,6 +219,7 @@ export class Handshake {
     const own = { preface: this.initialBytes.subarray(0, prefaceBytes), nonce: this.initialBytes.subarray(prefaceBytes) }
     const peer = { preface: this.reader.bytes, nonce: this.peerNonce! }
     const [dialing, accepting] = this.#options.role === 'dialing' ? [own, peer] : [peer, own]
+
     return {
       dialingPreface: dialing.preface,
       acceptingPreface: accepting.preface,

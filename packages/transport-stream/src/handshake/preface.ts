@@ -48,10 +48,12 @@ export function encodePreface(preface: Preface, checksum: Checksum): Uint8Array 
   view.setUint16(10, preface.flags, true)
   view.setUint32(12, preface.heartbeatInterval, true)
   view.setUint32(16, preface.maxFrameBytes, true)
+
   const name = new TextEncoder().encode(preface.transportName)
   if (name.length > nameBytes)
     throw new RangeError(`the transport name ${preface.transportName} is longer than ${nameBytes} bytes`)
   bytes.set(name, nameOffset)
+
   view.setUint32(checksumOffset, checksum(bytes.subarray(0, checksumOffset)), true)
   return bytes
 }
@@ -81,6 +83,7 @@ export class PrefaceReader {
     const taken = Math.min(prefaceBytes - this.length, chunk.length)
     this.bytes.set(chunk.subarray(0, taken), this.length)
     this.length += taken
+
     for (let at = 0; at < Math.min(this.length, magic.length); at++) {
       if (this.bytes[at] !== magic[at]) throw new TransportError('COPYCAT_TRANSPORT_HANDSHAKE', describeForeign(this.bytes))
     }
@@ -93,10 +96,12 @@ export class PrefaceReader {
    */
   preface(): Preface | undefined {
     if (this.length < prefaceBytes) return undefined
+
     const view = new DataView(this.bytes.buffer)
     if (view.getUint32(checksumOffset, true) !== this.checksum(this.bytes.subarray(0, checksumOffset))) {
       throw new TransportError('COPYCAT_TRANSPORT_HANDSHAKE', "the peer's preface has an invalid checksum")
     }
+
     const name = this.bytes.subarray(nameOffset, nameOffset + nameBytes)
     const end = name.indexOf(0)
     return {
@@ -122,12 +127,14 @@ export function negotiateVersion(own: Preface, peer: Preface): number {
       `this side uses the transport "${own.transportName}", but the peer uses "${peer.transportName}"`,
     )
   }
+
   if (!isSameMethod(own.flags & 0xf, peer.flags & 0xf)) {
     throw new TransportError(
       'COPYCAT_TRANSPORT_HANDSHAKE',
       `this side ${demandOf(own.flags)}, but the peer ${demandOf(peer.flags)}: see the transport's secrets option`,
     )
   }
+
   const version = Math.min(own.maxVersion, peer.maxVersion)
   if (version < own.minVersion || version < peer.minVersion) {
     throw new TransportError(
@@ -136,12 +143,14 @@ export function negotiateVersion(own: Preface, peer: Preface): number {
         + `${peer.maxVersion}`,
     )
   }
+
   if (peer.maxFrameBytes < lowestMaxFrameBytes) {
     throw new TransportError(
       'COPYCAT_TRANSPORT_HANDSHAKE',
       `the peer accepts messages of only ${peer.maxFrameBytes} bytes, less than ${lowestMaxFrameBytes}`,
     )
   }
+
   return version
 }
 
@@ -164,6 +173,7 @@ function describeForeign(bytes: Uint8Array): string {
   // The first record of TLS is a handshake message or an alert.
   if ((bytes[0] === 0x16 || bytes[0] === 0x15) && bytes[1] === 0x03)
     return 'this side does not use TLS, but the peer requires a secret or the tls option: give both sides the same settings'
+
   const text = new TextDecoder('latin1').decode(bytes.subarray(0, 5))
   const isHttp = /^(GET |POST|PUT |HEAD|OPTIO|CONNE|HTTP|DELET|PATCH)/.test(text)
   return `the peer does not speak Copycat's protocol${isHttp ? ': these bytes look like HTTP' : ''}`

@@ -39,6 +39,7 @@ export function resolveSecrets(secrets: Secrets): readonly KnownSecret[] {
   // No error contains a secret, because errors are logged.
   if (typeof secrets !== 'object' || secrets === null || Array.isArray(secrets))
     throw new ConfigurationError('secrets', '(hidden)', 'must be { members: [...], clients: { name: [...] } }')
+
   const { members, clients = {} } = secrets
   const names = Object.keys(clients)
   for (const key of Object.keys(secrets)) {
@@ -51,6 +52,7 @@ export function resolveSecrets(secrets: Secrets): readonly KnownSecret[] {
   }
   if (names.length > maxClientNames || names.includes(''))
     throw new ConfigurationError('secrets.clients', '(hidden)', `must have 1 to ${maxClientNames} names`)
+
   const known = [
     ...(members === undefined ? [] : listOf('secrets.members', members, { role: 'member', name: '' })),
     ...names.flatMap((name) => listOf(`secrets.clients.${name}`, clients[name]!, { role: 'client', name })),
@@ -64,6 +66,7 @@ function listOf(option: string, secrets: readonly Secret[], identity: PeerIdenti
   const values = Array.isArray(secrets) ? (secrets as readonly Secret[]).flatMap((secret) => textOrBytes(option, secret)) : []
   if (values.length === 0 || values.length > maxSecrets)
     throw new ConfigurationError(option, '(hidden)', `must list 1 to ${maxSecrets} secrets`)
+
   return values.map((value) => {
     const bytes = typeof value === 'string' ? new TextEncoder().encode(value) : value.slice()
     if (bytes.length < minSecretBytes)
@@ -74,6 +77,7 @@ function listOf(option: string, secrets: readonly Secret[], identity: PeerIdenti
 
 function textOrBytes(option: string, secret: Secret): string | Uint8Array | string[] {
   if (typeof secret === 'string' || secret instanceof Uint8Array) return secret
+
   const { process } = globalThis
   if (typeof secret === 'object' && secret !== null && 'env' in secret) {
     const text = process?.env[secret.env]
@@ -81,6 +85,7 @@ function textOrBytes(option: string, secret: Secret): string | Uint8Array | stri
     if (text !== undefined) return text.trimEnd().split(/\s*,\s*/)
     throw new ConfigurationError(option, secret, 'must name an environment variable that is set')
   }
+
   if (typeof secret === 'object' && secret !== null && 'file' in secret) {
     try {
       return process.getBuiltinModule('node:fs').readFileSync(secret.file, 'utf8').trimEnd()
@@ -88,6 +93,7 @@ function textOrBytes(option: string, secret: Secret): string | Uint8Array | stri
       throw new ConfigurationError(option, secret, `must name a readable file: ${(error as Error).message}`)
     }
   }
+
   throw new ConfigurationError(option, '(hidden)', 'must be strings, bytes, { file } or { env }')
 }
 

@@ -42,6 +42,7 @@ export class StandardSocket implements ByteStream {
     this.socket = socket
     this.remoteAddress = remoteAddress
     this.context = context
+
     socket.binaryType = 'arraybuffer'
     socket.onopen = () => {
       this.isOpen = true
@@ -71,8 +72,10 @@ export class StandardSocket implements ByteStream {
 
   write(parts: Parts): boolean {
     if (this.isGone) return true
+
     for (const part of parts) if (part.length > 0) this.socket.send(part as Uint8Array<ArrayBuffer>)
     if (this.socket.bufferedAmount < bufferedBytesHigh) return true
+
     this.drainLater()
     return false
   }
@@ -124,6 +127,7 @@ export class StandardSocket implements ByteStream {
   private gone(error: Error | undefined): void {
     if (this.isGone) return
     this.isGone = true
+
     const { socket } = this
     socket.onopen = null
     socket.onmessage = null
@@ -131,6 +135,7 @@ export class StandardSocket implements ByteStream {
     // Keep an empty error handler, because WebSocket implementations outside of browsers may throw an unhandled error.
     socket.onerror = () => {}
     this.drainTimer?.cancel()
+
     if (!this.isOpen) {
       this.opening?.reject(
         new TransportError(
@@ -141,6 +146,7 @@ export class StandardSocket implements ByteStream {
         ),
       )
     }
+
     this.closeCallback?.(error === undefined ? {} : { error })
   }
 }

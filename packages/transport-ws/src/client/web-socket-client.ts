@@ -49,6 +49,7 @@ export class WebSocketClient implements Transport {
   /** @throws {ConfigurationError}, also if there is no `WebSocket` class. */
   constructor(options: WebSocketClientOptions = {}) {
     checkOptions(options, optionRules, 'new WebSocketClient(options)')
+
     const { secure = false, webSocket, path, ...dialOptions } = options
     const WebSocketClass = webSocket ?? (globalThis.WebSocket as StandardWebSocketClass | undefined)
     if (WebSocketClass === undefined) {
@@ -58,6 +59,7 @@ export class WebSocketClient implements Transport {
         'is required because this environment has no WebSocket. On Node.js 20, use WebSocketTransport instead',
       )
     }
+
     const scheme = secure ? 'wss' : 'ws'
     const urlPath = resolvePath(path)
     this.#dialer = new StreamDialer(wsTransportName, dialOptions, browserMac)

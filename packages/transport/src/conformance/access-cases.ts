@@ -43,9 +43,11 @@ export const accessCases: readonly TransportCase[] = [
 function attempt(name: string, { peer, listener, memberId = 1, admitted }: Attempt): TransportCase {
   const run = async ({ createTransport, host }: TransportSetup): Promise<void> => {
     assert.ok(createTransport, "the setup needs createTransport, unless the capability 'secrets' is listed as unsupported")
+
     const server = createTransport(listener ?? { secrets: { members: [current, previous], clients: { shop: [ofShop] } } })
     const client = createTransport(peer)
     const seen: unknown[] = []
+
     try {
       const { address, requiresProof } = await server.listen(
         { host, port: 0 },
@@ -55,17 +57,20 @@ function attempt(name: string, { peer, listener, memberId = 1, admitted }: Attem
         },
         { memberId: 1 },
       )
+
       const asking = client
         .connect(address, { memberId, timeout: 5000 })
         .then((connection) => connection.request(1, [], { timeout: 5000 }))
       if (admitted === undefined)
         assert.match(String((await rejection(asking)).code), /^COPYCAT_TRANSPORT_(AUTHENTICATION|HANDSHAKE)$/)
       else await asking
+
       assert.deepEqual(seen, admitted === undefined ? [] : [admitted])
       assert.equal(requiresProof, true, 'a server with secrets must report requiresProof')
     } finally {
       await Promise.all([client.close(), server.close()])
     }
   }
+
   return { name, needs: 'secrets', run }
 }

@@ -19,6 +19,7 @@ export const closingCases: readonly TransportCase[] = [
           }),
         ),
     )
+
     client.close()
     assert.deepEqual(await Promise.all(closed), [{}, {}])
     assert.deepEqual(told.sort(), ['client', 'server'])
@@ -32,6 +33,7 @@ export const closingCases: readonly TransportCase[] = [
   }),
   withPair('both sides can close at the same time, and twice', async ({ client, server }) => {
     const closed = [closing(client), closing(server)]
+
     client.close()
     server.close()
     client.close()
@@ -43,10 +45,12 @@ export const closingCases: readonly TransportCase[] = [
     const story: string[] = []
     server.handle(1, (body) => story.push(text(body.subarray(0, 1))))
     const closed = closing(server).then(() => story.push('end'))
+
     client.send(1, [bytes('a')])
     client.send(1, [new Uint8Array(900_000).fill(98)])
     client.send(1, [bytes('c')])
     client.close()
+
     await closed
     assert.deepEqual(story, ['a', 'b', 'c', 'end'])
   }),
@@ -65,6 +69,7 @@ export const closingCases: readonly TransportCase[] = [
       rejectsWith(client.request(1, [], { timeout: 5000 }), 'COPYCAT_TRANSPORT_CONNECTION_CLOSED', 'unknown'),
       rejectsWith(server.request(1, [], { timeout: 5000 }), 'COPYCAT_TRANSPORT_CONNECTION_CLOSED', 'unknown'),
     ]
+
     await arrived.promise
     client.close()
     await Promise.all(failed)
@@ -72,6 +77,7 @@ export const closingCases: readonly TransportCase[] = [
   withPair('after the end, a request fails as not applied, and send returns false', async ({ client }) => {
     const closed = closing(client)
     client.close()
+
     await rejectsWith(client.request(1, [], { timeout: 5000 }), 'COPYCAT_TRANSPORT_CONNECTION_CLOSED', 'not-applied')
     await closed
     await rejectsWith(client.request(1, [], { timeout: 5000 }), 'COPYCAT_TRANSPORT_CONNECTION_CLOSED', 'not-applied')
@@ -81,6 +87,7 @@ export const closingCases: readonly TransportCase[] = [
     const closed = closing(client)
     client.close()
     await closed
+
     let isWithin = true
     const again = deferred<boolean>()
     client.onClose(() => again.resolve(isWithin))
@@ -92,6 +99,7 @@ export const closingCases: readonly TransportCase[] = [
     server.handle(1, (_, respond) => responder.resolve(() => respond?.([bytes('too late')])))
     const failed = rejectsWith(client.request(1, [], { timeout: 5000 }), 'COPYCAT_TRANSPORT_CONNECTION_CLOSED')
     const answer = await responder.promise
+
     const closed = closing(server)
     client.close()
     await Promise.all([failed, closed])
@@ -103,6 +111,7 @@ export const closingCases: readonly TransportCase[] = [
       calls += 1
       server.close()
     })
+
     const closed = closing(client)
     for (let count = 0; count < 10; count++) client.send(1, [])
     await closed
@@ -122,6 +131,7 @@ export const closingCases: readonly TransportCase[] = [
       await setup.client.close()
       await closed
       await rejectsWith(setup.client.connect(address), 'COPYCAT_CLOSED', 'not-applied')
+
       await setup.server.close()
       await setup.server.close()
       await rejectsWith(

@@ -32,10 +32,12 @@ export const clusterCases: readonly TransportCase[] = [
         )
         return address.port
       }
+
       const ask = async (transport: Transport, memberId: number, port: number): Promise<string> => {
         const connection = await transport.connect({ host, port }, { memberId })
         return text(await connection.request(1, [], { timeout: 5000 }))
       }
+
       const ports = [await listen(server, 1), await listen(client, 2)] as const
       assert.deepEqual(await Promise.all([ask(client, 1, ports[0]), ask(server, 2, ports[1])]), ['1 to member', '2 to member'])
     },

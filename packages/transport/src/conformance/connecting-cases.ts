@@ -33,6 +33,7 @@ export const connectingCases: readonly TransportCase[] = [
     async run({ server, client, host }) {
       const first = await server.listen({ host, port: 0 }, () => {})
       await first.close()
+
       const second = await server.listen(first.address, () => {})
       assert.deepEqual(second.address, first.address)
       assert.equal((await client.connect(second.address)).isOpen, true)
@@ -58,6 +59,7 @@ export const connectingCases: readonly TransportCase[] = [
     async run({ server, client, host }) {
       const { address } = await server.listen({ host, port: 0 }, () => {})
       const reason = new Error('changed my mind')
+
       const error = await rejection(client.connect(address, { signal: AbortSignal.abort(reason) }))
       assert.equal(error.cause, reason)
       assert.equal(error.outcome, 'not-applied')
@@ -69,6 +71,7 @@ export const connectingCases: readonly TransportCase[] = [
       const { address } = await server.listen({ host, port: 0 }, () => {})
       const controller = new ContextFreeAbortController()
       const reason = new Error('changed my mind')
+
       const failed = rejection(client.connect(address, { signal: controller.signal }))
       controller.abort(reason)
       assert.equal((await failed).cause, reason)
@@ -82,6 +85,7 @@ export const connectingCases: readonly TransportCase[] = [
         connection.handle(1, (body) => seen.resolve(text(body)))
         connection.send(2, [bytes('from the server')])
       })
+
       const seenByClient = deferred<string>()
       client.handle(2, (body) => seenByClient.resolve(text(body)))
       client.send(1, [bytes('from the client')])
@@ -96,6 +100,7 @@ export const connectingCases: readonly TransportCase[] = [
         const own = String(count++)
         connection.handle(1, (_, respond) => respond?.([bytes(own)]))
       })
+
       const connections = await Promise.all(Array.from({ length: 20 }, () => client.connect(address)))
       const answers = await Promise.all(connections.map((connection) => connection.request(1, [], { timeout: 5000 }).then(text)))
       assert.equal(new Set(answers).size, 20)
@@ -109,6 +114,7 @@ export const connectingCases: readonly TransportCase[] = [
       for (let round = 0; round < 3; round++) {
         const connection = await client.connect(listening.address)
         assert.equal(text(await connection.request(1, [], { timeout: 5000 })), 'here')
+
         await listening.close()
         await rejectsWith(client.connect(listening.address), 'COPYCAT_TRANSPORT_CONNECT_FAILED', 'not-applied')
         listening = await server.listen(listening.address, serve)
@@ -121,6 +127,7 @@ export const connectingCases: readonly TransportCase[] = [
       const { address } = await server.listen({ host, port: 0 }, (connection) =>
         connection.handle(1, (body, respond) => respond?.([body.slice()])),
       )
+
       for (let number = 0; number < 100; number++) {
         const connection = await client.connect(address)
         assert.deepEqual([...(await connection.request(1, [new Uint8Array([number])], { timeout: 5000 }))], [number])
@@ -134,11 +141,13 @@ export const connectingCases: readonly TransportCase[] = [
       const accepted = deferred<Connection>()
       const { address } = await server.listen({ host, port: 0 }, accepted.resolve)
       const [one, other] = await Promise.all([client.connect(address), client.connect(address)])
+
       const closed = deferred<void>()
       one.onClose(() => closed.resolve())
       one.close()
       await closed.promise
       await accepted.promise
+
       assert.equal(one.isOpen, false)
       assert.equal(other.isOpen, true)
       await rejectsWith(other.request(1, [], { timeout: 5000 }), 'COPYCAT_TRANSPORT_REMOTE_FAILURE', 'not-applied')

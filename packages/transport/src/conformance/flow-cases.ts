@@ -19,12 +19,14 @@ export const flowCases: readonly TransportCase[] = [
       server.handle(2, (_, respond) => respond?.([]))
       const drained = deferred<void>()
       client.onDrain(() => drained.resolve())
+
       let sent = 1
       while (client.send(1, [chunk])) sent += 1
       assert.ok(
         sent * chunk.length > 512 * 1024 && sent * chunk.length < 2 * 1024 * 1024,
         `false after ${sent * chunk.length} bytes`,
       )
+
       await drained.promise
       assert.equal(client.send(1, [chunk]), true)
       await client.request(2, [], { timeout: 5000 })
@@ -36,11 +38,13 @@ export const flowCases: readonly TransportCase[] = [
     client.onClose(closed.resolve)
     const closedThere = deferred<CloseReason>()
     server.onClose(closedThere.resolve)
+
     let sent = 0
     while (client.isOpen) {
       client.send(1, [chunk])
       sent += 1
     }
+
     assert.ok(
       sent * chunk.length > 15 * 1024 * 1024 && sent * chunk.length < 18 * 1024 * 1024,
       `disconnected after ${sent * chunk.length} bytes`,
@@ -55,6 +59,7 @@ export const flowCases: readonly TransportCase[] = [
       received += body.length
     })
     server.handle(2, (_, respond) => respond?.([]))
+
     await pumped(client, 512)
     await client.request(2, [], { timeout: 10_000 })
     assert.equal(received, 512 * chunk.length)
@@ -64,6 +69,7 @@ export const flowCases: readonly TransportCase[] = [
     client.handle(1, (body) => (received.client += body.length))
     server.handle(1, (body) => (received.server += body.length))
     for (const end of [client, server]) end.handle(2, (_, respond) => respond?.([]))
+
     await Promise.all([client, server].map((end) => pumped(end, 200)))
     await Promise.all([client, server].map((end) => end.request(2, [], { timeout: 10_000 })))
     assert.deepEqual(received, { client: 200 * chunk.length, server: 200 * chunk.length })
@@ -71,6 +77,7 @@ export const flowCases: readonly TransportCase[] = [
   withPair('a full connection does not delay another one', async ({ client, server, address, setup }) => {
     server.handle(1, () => {})
     const other = await setup.client.connect(address)
+
     while (client.send(1, [chunk]));
     await rejectsWith(other.request(1, [], { timeout: 5000 }), 'COPYCAT_TRANSPORT_REMOTE_FAILURE')
     assert.equal(client.isOpen, true)
@@ -87,6 +94,7 @@ export const flowCases: readonly TransportCase[] = [
             (error: { code?: string }) => String(error.code),
           ),
         )
+
       assert.ok(outcomes.length > 240 && outcomes.length < 290, `disconnected after ${outcomes.length} requests`)
       assert.deepEqual(new Set(await Promise.all(outcomes)), new Set(['COPYCAT_TRANSPORT_CONNECTION_CLOSED']))
     },
@@ -94,6 +102,7 @@ export const flowCases: readonly TransportCase[] = [
   withPair('a small request is answered while large messages keep coming', async ({ client, server }) => {
     server.handle(1, () => {})
     server.handle(2, (_, respond) => respond?.([]))
+
     const sending = pumped(client, 300)
     for (let round = 0; round < 10; round++) await client.request(2, [], { timeout: 10_000 })
     await sending
@@ -111,6 +120,7 @@ function pumped(end: Connection, count: number): Promise<void> {
     }
     done.resolve()
   }
+
   end.onDrain(pump)
   pump()
   return done.promise

@@ -20,11 +20,13 @@ export const messageCases: readonly TransportCase[] = [
     const counts = new Array<number>(1000).fill(0)
     server.handle(1, (body) => (counts[new DataView(body.buffer, body.byteOffset).getUint32(0)]! += 1))
     server.handle(2, (_, respond) => respond?.([]))
+
     for (let number = 0; number < 1000; number++) {
       const body = new Uint8Array(4)
       new DataView(body.buffer).setUint32(0, number)
       client.send(1, [body])
     }
+
     await client.request(2, [], { timeout: 5000 })
     assert.deepEqual(counts, new Array<number>(1000).fill(1))
   }),
@@ -41,6 +43,7 @@ export const messageCases: readonly TransportCase[] = [
       order.push(body.length)
       respond?.([body.subarray(0, 1).slice()])
     })
+
     const large = pattern(15 * 1024 * 1024, 3)
     await Promise.all([[bytes('a')], [large], [bytes('b')]].map((parts) => client.request(1, parts, { timeout: 20_000 })))
     assert.deepEqual(order, [1, large.length, 1])
@@ -48,6 +51,7 @@ export const messageCases: readonly TransportCase[] = [
   withPair('a message of exactly the largest size arrives, in both directions', async ({ client, server }) => {
     server.handle(1, (body, respond) => respond?.([body.slice()]))
     assert.deepEqual([client.maxMessageBytes, server.maxMessageBytes], [16 * 1024 * 1024, 16 * 1024 * 1024])
+
     const largest = pattern(client.maxMessageBytes, 9)
     // A small message that is still queued must not count against it.
     const small = client.request(1, [bytes('small')], { timeout: 20_000 })
@@ -65,6 +69,7 @@ export const messageCases: readonly TransportCase[] = [
       pattern(70_000, 6),
       pattern(7, 7),
     ]
+
     const joined = new Uint8Array(await new Blob(parts.map((part) => part.slice())).arrayBuffer())
     assert.deepEqual(plain(await client.request(1, parts, { timeout: 5000 })), joined)
   }),
@@ -79,6 +84,7 @@ export const messageCases: readonly TransportCase[] = [
       body.fill(0)
       respond?.([bytes('done')])
     })
+
     const sent = bytes('precious')
     await client.request(1, [sent], { timeout: 5000 })
     assert.equal(text(sent), 'precious')
@@ -89,6 +95,7 @@ export const messageCases: readonly TransportCase[] = [
       kept.push(text(body))
       respond?.([])
     })
+
     const part = bytes('first!')
     await client.request(1, [part], { timeout: 5000 })
     part.set(bytes('second'))
@@ -102,6 +109,7 @@ export const messageCases: readonly TransportCase[] = [
       kept.push(body)
       respond?.([body])
     })
+
     for (const size of [5, 3_000, 100_000, 5]) {
       const letter = String.fromCharCode(97 + expected.length)
       const part = bytes(letter.repeat(size))
@@ -109,6 +117,7 @@ export const messageCases: readonly TransportCase[] = [
       part.fill(0)
       expected.push(letter.repeat(size), letter.repeat(size))
     }
+
     assert.deepEqual(kept.map(text), expected)
   }),
   withPair('handlers and settled requests get bytes whose slice is a copy', async ({ client, server }) => {
@@ -117,6 +126,7 @@ export const messageCases: readonly TransportCase[] = [
       copied.resolve(body.slice().buffer !== body.buffer)
       respond?.([bytes('answer')])
     })
+
     const answer = await client.request(1, [bytes('question')], { timeout: 5000 })
     assert.equal(await copied.promise, true)
     assert.notEqual(answer.slice().buffer, answer.buffer)
@@ -150,6 +160,7 @@ async function inOrder(from: Connection, to: Connection): Promise<void> {
     take(body)
     respond?.([])
   })
+
   const requests: Promise<unknown>[] = []
   for (let number = 0; number < 500; number++) {
     const body = new Uint8Array(number % 50 === 7 ? 100_000 : 4 + (number % 40))
@@ -158,6 +169,7 @@ async function inOrder(from: Connection, to: Connection): Promise<void> {
     else from.send(10, [body])
     if (number % 100 === 99) await requests.at(-1)
   }
+
   await from.request(11, [new Uint8Array([0, 0, 1, 244])], { timeout: 10_000 })
   await Promise.all(requests)
   assert.deepEqual(

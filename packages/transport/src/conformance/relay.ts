@@ -24,6 +24,7 @@ export class Relay {
     const links: [Wire, Promise<Wire>][] = []
     let add = (near: Wire, far: Promise<Wire>): void => void links.push([near, far])
     const listener = await access.listen((near) => add(near, access.dial(server)))
+
     const relay = new Relay(listener)
     add = (near, far) => relay.join(near, far)
     for (const [near, far] of links) add(near, far)
@@ -75,10 +76,12 @@ class Link {
     near.onEnd(() => {
       if (passesEnds()) this.far?.end()
     })
+
     far.then(
       (wire) => {
         this.far = wire
         if (this.isDestroyed) return wire.destroy()
+
         wire.onData((chunk) => this.passAll('to-client', shape(chunk, 'to-client')))
         wire.onEnd(() => {
           if (passesEnds()) near.end()

@@ -10,6 +10,7 @@ import type { TransportCase } from './transport-setup.ts'
 export const requestCases: readonly TransportCase[] = [
   withPair('a thousand pending requests settle, each once and with its own response', async ({ client, server }) => {
     server.handle(1, (body, respond) => respond?.([body.slice()]))
+
     let settled = 0
     const answers = await Promise.all(
       Array.from({ length: 1000 }, (_, number) =>
@@ -19,6 +20,7 @@ export const requestCases: readonly TransportCase[] = [
           .finally(() => settled++),
       ),
     )
+
     assert.deepEqual(
       answers,
       Array.from({ length: 1000 }, (_, number) => String(number)),
@@ -32,12 +34,14 @@ export const requestCases: readonly TransportCase[] = [
       if (waiting.length < 50) return
       void Promise.resolve().then(() => waiting.reverse().forEach((one) => one.respond([one.body])))
     })
+
     const order: string[] = []
     const ask = async (number: number): Promise<string> => {
       const answer = text(await client.request(1, [bytes(String(number))], { timeout: 5000 }))
       order.push(answer)
       return answer
     }
+
     const answers = await Promise.all(Array.from({ length: 50 }, (_, number) => ask(number)))
     assert.deepEqual(
       answers,
@@ -66,6 +70,7 @@ export const requestCases: readonly TransportCase[] = [
   withPair('requests of the accepting side time out too, also while other messages arrive', async ({ client, server }) => {
     client.handle(1, () => {})
     client.handle(2, (_, respond) => respond?.([]))
+
     let isSilent = false
     const failed = rejectsWith(server.request(1, [], { timeout: 100 }), 'COPYCAT_TRANSPORT_REQUEST_TIMEOUT', 'unknown').then(
       () => (isSilent = true),
@@ -83,6 +88,7 @@ export const requestCases: readonly TransportCase[] = [
     const late = deferred<Respond>()
     server.handle(1, (_, respond) => late.resolve(respond!))
     server.handle(2, (_, respond) => respond?.([bytes('mine')]))
+
     await rejectsWith(client.request(1, [], { timeout: 20 }), 'COPYCAT_TRANSPORT_REQUEST_TIMEOUT')
     const respond = await late.promise
     respond([bytes('late')])
@@ -100,6 +106,7 @@ export const requestCases: readonly TransportCase[] = [
       throw new Error('boom')
     })
     server.handle(2, (_, respond) => respond?.([bytes('fine')]))
+
     const failed = rejectsWith(client.request(1, [], { timeout: 5000 }), 'COPYCAT_TRANSPORT_REMOTE_FAILURE', 'unknown')
     const answer = client.request(2, [], { timeout: 5000 })
     const [, fine] = await Promise.all([failed, answer])
@@ -110,6 +117,7 @@ export const requestCases: readonly TransportCase[] = [
       throw new Error('boom')
     })
     server.handle(2, (_, respond) => respond?.([bytes('fine')]))
+
     client.send(1, [])
     assert.equal(text(await client.request(2, [], { timeout: 5000 })), 'fine')
   }),
@@ -123,12 +131,14 @@ export const requestCases: readonly TransportCase[] = [
       respond?.([bytes('second')])
       throw new Error('after answering')
     })
+
     assert.equal(text(await client.request(1, [], { timeout: 5000 })), 'first')
     assert.equal(text(await client.request(1, [], { timeout: 5000 })), 'first')
   }),
   withPair('a message that is too large fails as not applied, and the connection stays open', async ({ client, server }) => {
     server.handle(1, (_, respond) => respond?.([bytes('fine')]))
     const huge = new Uint8Array(16 * 1024 * 1024 + 1)
+
     await rejectsWith(client.request(1, [huge], { timeout: 5000 }), 'COPYCAT_TRANSPORT_FRAME_TOO_LARGE', 'not-applied')
     assert.throws(() => client.send(1, [huge]), { code: 'COPYCAT_TRANSPORT_FRAME_TOO_LARGE' })
     assert.equal(text(await client.request(1, [], { timeout: 5000 })), 'fine')

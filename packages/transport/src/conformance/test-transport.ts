@@ -56,6 +56,7 @@ export function testTransport(options: TransportSuiteOptions): void {
     { test: true, create: true, unsupported: true } satisfies OptionRules<TransportSuiteOptions>,
     'testTransport(options)',
   )
+
   const { test, create, unsupported = [] } = options
   test.describe('conforms to the transport contract', () => {
     for (const { name, needs, run } of allCases) {
@@ -64,6 +65,7 @@ export function testTransport(options: TransportSuiteOptions): void {
         test.it.skip?.(`${name} (does not apply: ${missing.reason})`, async () => {})
         continue
       }
+
       test.it(name, async () => {
         const setup = await create()
         try {

@@ -67,6 +67,7 @@ export async function connectPair(
     prepare?.(connection)
     accepted.resolve(connection)
   })
+
   const client = await setup.client.connect(route === undefined ? listening.address : await route(listening.address))
   return { setup, client, server: await accepted.promise, address: listening.address, closeServer: () => listening.close() }
 }

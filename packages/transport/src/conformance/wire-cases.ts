@@ -48,6 +48,7 @@ export const wireCases: readonly TransportCase[] = [
       const closed = closing(client)
       const closedThere = closing(server)
       const open = rejectsWith(client.request(1, [], { timeout: Infinity }), 'COPYCAT_TRANSPORT_CONNECTION_CLOSED', 'unknown')
+
       relay.inject('to-server', garbage)
       await open
       assert.ok((await closedThere).error !== undefined, 'the side that read garbage reports it as the reason')
@@ -60,6 +61,7 @@ export const wireCases: readonly TransportCase[] = [
       server.handle(1, () => {})
       const closed = closing(client)
       const open = rejectsWith(client.request(1, [], { timeout: Infinity }), 'COPYCAT_TRANSPORT_CONNECTION_CLOSED', 'unknown')
+
       relay.inject('to-client', garbage)
       await open
       assert.ok((await closed).error !== undefined, 'the side that read garbage reports it as the reason')
@@ -69,6 +71,7 @@ export const wireCases: readonly TransportCase[] = [
     const seen: string[] = []
     server.handle(1, (body) => seen.push(text(body)))
     const closed = closing(server)
+
     relay.shape = (chunk) => [chunk.with(chunk.length >> 1, chunk[chunk.length >> 1]! ^ 0x10)]
     client.send(1, [pattern(1000, 1)])
     assert.ok((await closed).error !== undefined)
@@ -77,6 +80,7 @@ export const wireCases: readonly TransportCase[] = [
   withRelay('an incomplete message reaches no handler', async ({ client, server, relay }) => {
     let handled = 0
     server.handle(1, () => (handled += 1))
+
     const arrived = deferred<void>()
     let left = 500_000
     relay.shape = (chunk, direction) => {
@@ -86,6 +90,7 @@ export const wireCases: readonly TransportCase[] = [
       if (left <= 0) arrived.resolve()
       return [passed]
     }
+
     const closed = closing(server)
     client.send(1, [pattern(1_000_000, 5)])
     await arrived.promise
@@ -99,6 +104,7 @@ export const wireCases: readonly TransportCase[] = [
     // The side that detects the fault first closes the connection. The relay hides that, so the other side must detect it by
     // itself.
     relay.passesEnds = false
+
     const closed = [closing(client), closing(server)]
     await rejectsWith(client.request(1, [], { timeout: Infinity }), 'COPYCAT_TRANSPORT_CONNECTION_CLOSED', 'unknown')
     for (const { error } of await Promise.all(closed)) assert.ok(error !== undefined, 'a silent end has a reason')
@@ -107,6 +113,7 @@ export const wireCases: readonly TransportCase[] = [
     const seen: number[] = []
     server.handle(1, (body) => seen.push(body[0]!))
     server.handle(2, (_, respond) => respond?.([]))
+
     const held: Uint8Array[] = []
     relay.shape = (chunk, direction) => {
       if (direction === 'to-client') return [chunk]
@@ -116,6 +123,7 @@ export const wireCases: readonly TransportCase[] = [
     for (let number = 0; number < 100; number++) client.send(1, [new Uint8Array([number])])
     await client.request(2, [], { timeout: 100 }).catch(() => {})
     assert.deepEqual(seen, [])
+
     relay.shape = (chunk) => [chunk]
     for (const chunk of held) relay.inject('to-server', chunk)
     await client.request(2, [], { timeout: 5000 })
@@ -128,6 +136,7 @@ export const wireCases: readonly TransportCase[] = [
     const closed = closing(client)
     relay.cut()
     await closed
+
     const again = await setup.client.connect(relay.address)
     assert.equal((await again.request(9, [], { timeout: 5000 })).length, 0)
     await rejectsWith(client.request(9, [], { timeout: 5000 }), 'COPYCAT_TRANSPORT_CONNECTION_CLOSED', 'not-applied')
@@ -170,6 +179,7 @@ async function relayed(setup: Pair['setup'], body: (pair: RelayedPair) => Promis
       return relay.address
     },
   )
+
   try {
     await body({ ...pair, relay: relay! })
   } finally {
@@ -186,11 +196,13 @@ function withUnknownPeer(name: string, act: (wire: Wire, handshake: Uint8Array) 
       const handshake = await handshakeOf(setup)
       const { client, server, address } = await connectPair(setup)
       server.handle(1, (body, respond) => respond?.([body.slice()]))
+
       const wire = await setup.wire!.dial(address)
       const ended = deferred<void>()
       wire.onData(() => {})
       wire.onEnd(() => ended.resolve())
       await act(wire, handshake)
+
       const answers = await Promise.all(
         [1, 2, 3].map((number) => client.request(1, [new Uint8Array([number])], { timeout: 5000 })),
       )
@@ -198,6 +210,7 @@ function withUnknownPeer(name: string, act: (wire: Wire, handshake: Uint8Array) 
         answers.map((answer) => answer[0]),
         [1, 2, 3],
       )
+
       await ended.promise
       assert.equal((await client.request(1, [], { timeout: 5000 })).length, 0)
     },
@@ -210,6 +223,7 @@ async function handshakeOf({ client, wire }: Pair['setup']): Promise<Uint8Array>
   const listener = await wire!.listen((accepted) => accepted.onData((chunk) => heard.resolve(chunk)))
   const dial = client.connect(listener.address).catch(() => {})
   const handshake = await heard.promise
+
   await listener.close()
   await dial
   return handshake
@@ -230,6 +244,7 @@ function singleBytes(chunk: Uint8Array): Uint8Array[] {
 function unevenPieces(): Shape {
   const sizes = [1, 7, 2, 1000, 16, 3, 4096, 15, 1, 20_000, 17]
   let turn = 0
+
   return (chunk) => {
     const pieces: Uint8Array[] = []
     for (let at = 0; at < chunk.length; turn++) {

@@ -38,6 +38,7 @@ export class FairQueue<Client, Item> {
   shift(client: Client): Item | undefined {
     const list = this.lists.get(client)
     if (list === undefined) return undefined
+
     const item = list.shift()
     this.lists.delete(client)
     if (list.length > 0) this.lists.set(client, list)

@@ -51,6 +51,7 @@ export class Quota<Client = string> {
   /** Whether `count` more items of `bytes` bytes stay within the limit and within this client's fair share. */
   fitsShare(count: number, bytes: number, client: Client): boolean {
     if (!this.fits(count, bytes)) return false
+
     const own = this.usageOf(client)
     if (own.count === 0) return true
     return own.count + count <= this.fairShare(client, 'count') && own.bytes + bytes <= this.fairShare(client, 'bytes')
@@ -64,12 +65,14 @@ export class Quota<Client = string> {
     this.all.count += count
     this.all.bytes += bytes
     if (client === undefined) return
+
     this.clients ??= new Map()
     const own = this.clients.get(client)
     if (own === undefined) {
       if (count > 0) this.clients.set(client, { count, bytes })
       return
     }
+
     own.count += count
     own.bytes += bytes
     if (own.count <= 0) this.clients.delete(client)

@@ -84,6 +84,7 @@ export class TimeSlice {
   count(mustMeasure: boolean = false): SliceMeasurement | undefined {
     this.operations += 1
     if (this.operations < this.measureEvery && !mustMeasure) return undefined
+
     const { measurement } = this
     measurement.operations = this.operations
     measurement.millis = this.measure()

@@ -20,6 +20,7 @@ export abstract class VirtualClock {
   timer(at: number, callback: () => void): Timer {
     const timer = { setAt: this.now, at, callback }
     this.timers.splice(this.countDueBy(at), 0, timer)
+
     return {
       cancel: () => {
         const place = this.timers.indexOf(timer)

@@ -15,6 +15,7 @@ export function threadModule(specifier: string, from: string): string {
   const file = from.startsWith('file:') ? fileURLToPath(from) : from
   const name = path.basename(specifier)
   const { resolve } = createRequire(file)
+
   for (const place of [`./${name}${path.extname(file)}`, `./${name}.js`, specifier]) {
     try {
       return pathToFileURL(resolve(place)).href
@@ -22,6 +23,7 @@ export function threadModule(specifier: string, from: string): string {
       // Not found: try the next location.
     }
   }
+
   const rule = `must run next to ${name}.js or an installed package: add the entry point ${specifier} to the bundle`
   throw new ConfigurationError('thread', file, rule)
 }
@@ -34,6 +36,7 @@ export function moduleUrl(module: URL | string, option: string): string {
   if (module instanceof URL) return module.href
   if (path.isAbsolute(module)) return pathToFileURL(module).href
   if (URL.canParse(module)) return module
+
   const rule = "must be a URL or an absolute path: new URL('./file.js', import.meta.url), import.meta.resolve('package')"
   throw new ConfigurationError(option, module, `${rule} or require.resolve('package')`)
 }
