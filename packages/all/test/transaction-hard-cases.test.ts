@@ -88,7 +88,7 @@ class LoggedSeats extends Seats {
   }
 }
 
-/** Runs `body` behind a write, and expects that it fails without any effect. @returns the error. */
+/** Runs `body` after a write, and expects that it fails without any effect. @returns the error. */
 async function refusal({ copycat, orders }: Shop, body: (t: Transaction) => unknown): Promise<unknown> {
   const call = copycat.transaction((t) => {
     t.on(orders).set(0, 'must not be stored')

@@ -323,8 +323,10 @@ export function encodeSnapshotRead({ index, offset }: SnapshotRead): Uint8Array 
  */
 export function decodeSnapshotRead(bytes: Uint8Array): SnapshotRead {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
-  const [index, offset] = bytes.length === 16 ? [view.getBigUint64(0, true), view.getBigUint64(8, true)] : [-1n, -1n]
-  if (index < 0n || index > Number.MAX_SAFE_INTEGER || offset > Number.MAX_SAFE_INTEGER)
+  const isComplete = bytes.length === 16
+  const index = isComplete ? view.getBigUint64(0, true) : 0n
+  const offset = isComplete ? view.getBigUint64(8, true) : 0n
+  if (!isComplete || index > Number.MAX_SAFE_INTEGER || offset > Number.MAX_SAFE_INTEGER)
     throw new ProtocolError('the request for a part of a snapshot is malformed')
 
   return { index: Number(index), offset: Number(offset) }

@@ -42,7 +42,7 @@ const loneSurrogates = /[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[
  */
 export function encodeError(error: CopycatError): Uint8Array {
   const out = HeapBuffer.allocate(256, maxErrorBytes)
-  const datum = error instanceof NotLeaderError ? (error.leader ?? 0) : error instanceof SequenceError ? error.expected : 0
+  const datum = datumOf(error)
   const data = dataOf(error)
 
   out
@@ -52,6 +52,11 @@ export function encodeError(error: CopycatError): Uint8Array {
     .writeSafeInteger(datum)
   if (data !== undefined) out.writeBytes(data)
   return out.flip().readBytes(out.remaining)
+}
+
+function datumOf(error: CopycatError): number {
+  if (error instanceof NotLeaderError) return error.leader ?? 0
+  return error instanceof SequenceError ? error.expected : 0
 }
 
 function dataOf(error: CopycatError): Uint8Array | undefined {

@@ -97,7 +97,7 @@ it.each<[Schedule, number[]]>([
   expect(await queue.schedules()).toMatchObject([{ skipped: 0 }])
 })
 
-describe('health names a job that waits behind one that hangs,', () => {
+describe('health names a job that waits for one that hangs,', () => {
   it('because it has taken its key', async () => {
     const { shop, queue, hand } = await openShop()
     await hand(10)

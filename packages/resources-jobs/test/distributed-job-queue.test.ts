@@ -40,7 +40,7 @@ describe('a job', () => {
     expect(started).toEqual([...'2413650'])
   })
 
-  it('a delayed job starts in time, also after snapshots and behind one with a longer delay (Z19)', async () => {
+  it('a delayed job starts in time, also after snapshots and after one with a longer delay (Z19)', async () => {
     const { shop, queue, hand } = await openShop()
     const { started } = await hand(5)
     const { id } = await queue.add('late', { delay: 5_000 })
@@ -293,7 +293,7 @@ describe('groups', () => {
     const ahead = await queue.addBulk([1, 2].map(() => ({ data: 'cancelled', group: 'g' })))
     await queue.add('first', { group: 'g' })
     await queue.add('second', { group: 'g', key: 'k', onDuplicate: 'replace' })
-    // Only now does the group have room for 'first', which is queued behind all jobs that were added so far.
+    // Only now does the group have room for 'first', which is queued after all jobs that were added so far.
     for (const { id } of ahead) await queue.cancel(id)
     for (const at of [0, 1]) await runs[at]!.succeed()
     expect(started()).toEqual(['old', 'first', 'second'])

@@ -22,7 +22,11 @@ export function checkHashes(parts: readonly unknown[], step: number): void {
   let comparisons = 0
   for (let i = 1; i < parts.length; i += step) {
     const key = parts[i]
-    if (typeof key === 'number' || typeof key === 'bigint') comparisons += chains[hashOf(key) & (chains.length - 1)]!++
+    if (typeof key !== 'number' && typeof key !== 'bigint') continue
+
+    const bucket = hashOf(key) & (chains.length - 1)
+    comparisons += chains[bucket]!
+    chains[bucket]! += 1
   }
 
   if (comparisons > count * comparisonsPerKey)

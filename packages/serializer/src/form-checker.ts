@@ -14,7 +14,8 @@ const lengths = Uint8Array.from({ length: 256 }, (_, token) => {
   if (token < 0x80 || token >= 0xe0 || token === 0xc0 || token === 0xc2 || token === 0xc3) return 1
   if (token >= 0xa0 && token < 0xc0) return token - 0x9f
   if (token === 0xca) return 5
-  return token >= 0xcb && token < 0xd4 ? 1 + (token === 0xcb ? 8 : 1 << (token & 3)) : 0
+  if (token === 0xcb) return 9
+  return token >= 0xcc && token < 0xd4 ? 1 + (1 << (token & 3)) : 0
 })
 
 /**

@@ -69,7 +69,8 @@ export abstract class PooledObject implements ReferenceCounted {
   /** @throws {ReleasedBufferError} if the object has returned to its pool. */
   release(): boolean {
     this.#check()
-    if (--this.#references > 0) return false
+    this.#references--
+    if (this.#references > 0) return false
 
     this.#home.recycle(this)
     return true

@@ -181,7 +181,9 @@ function typeOptions<T>(
     throw new RegistrationError(`register a class with an id, a TypeSerializer or options, not with ${String(second)}`)
   }
 
-  if (second === undefined || typeof second === 'number') return second === undefined ? {} : { id: second }
+  if (second === undefined) return {}
+  if (typeof second === 'number') return { id: second }
+
   const isSerializer = typeof second === 'function' || 'write' in second || 'read' in second
   return isSerializer ? ({ serializer: second, ...(id !== undefined && { id }) } as TypeOptions) : (second as TypeOptions)
 }

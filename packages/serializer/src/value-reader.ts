@@ -215,11 +215,12 @@ export class ValueReader {
       throw new SerializationError('an operation must not contain errors, regular expressions or URLs')
 
     this.#charge(type.cost)
-    const at = this.#objects.push(undefined) - 1
+    const number = this.#objects.length
+    this.#objects.push(undefined)
     if (type.fill === undefined) this.#completeParts(parts)
     this.#charge(type.check?.(parts) ?? 0)
     const value = type.make(parts)
-    this.#objects[at] = value
+    this.#objects[number] = value
 
     if (type.fill !== undefined) {
       this.#completeParts(parts)
@@ -244,16 +245,17 @@ export class ValueReader {
 
   #instance(registered: RegisteredClass, parts: unknown[]): unknown {
     const { serializer, methods } = registered
-    const at = this.#objects.push(undefined) - 1
+    const number = this.#objects.length
+    this.#objects.push(undefined)
     if (serializer !== undefined) {
       const value = this.#readBody(parts, (input) => serializer.read(input, this.#serializer))
-      this.#objects[at] = value
+      this.#objects[number] = value
       return value
     }
 
     const instance = registered.create()
     if (registered.isPooled) this.#acquired.push(instance as ReferenceCounted)
-    this.#objects[at] = instance
+    this.#objects[number] = instance
 
     if (methods === undefined) this.#setFields(registered, instance as Record<string, unknown>, parts)
     else this.#readBody(parts, (input) => methods.readObject.call(instance, input, this.#serializer))

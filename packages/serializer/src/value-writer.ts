@@ -302,7 +302,9 @@ export class ValueWriter {
     }
 
     this.#grow(output.position)
-    parts.push((this.#objects?.count ?? 0) - count, new RawBytes(new Uint8Array(output.bytes.subarray(0, output.position))))
+    const objectCount = (this.#objects?.count ?? 0) - count
+    const body = new Uint8Array(output.bytes.subarray(0, output.position))
+    parts.push(objectCount, new RawBytes(body))
 
     // Reuse the output buffer for later values, unless it has grown or the custom serializer changed its settings.
     if (output.capacity <= 4096 && output.endian === 'little' && output.limit === output.maxCapacity)

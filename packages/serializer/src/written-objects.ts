@@ -19,7 +19,10 @@ export class WrittenObjects {
    */
   find(value: object): number | undefined {
     const number = this.#numbers.get(value)
-    if (number === undefined) this.#numbers.set(value, this.#objects.push(value) - 1)
+    if (number === undefined) {
+      this.#numbers.set(value, this.#objects.length)
+      this.#objects.push(value)
+    }
     if (number === unfinished) {
       throw new SerializationError(
         `a ${nameOf(Object.getPrototypeOf(value) as object)} contains itself: `

@@ -76,7 +76,7 @@ describe('reading hostile bytes', () => {
           if (!refuses(bytes.subarray(0, end))) throw new Error(`${end} of ${bytes.length} bytes were a value`)
         }
         for (const extra of [0, 0x80, 0xc9]) {
-          if (!refuses(Uint8Array.from([...bytes, extra]))) throw new Error(`a value with ${extra} behind it was one`)
+          if (!refuses(Uint8Array.from([...bytes, extra]))) throw new Error(`a value with ${extra} after it was one`)
         }
       }),
       { numRuns: 300 },

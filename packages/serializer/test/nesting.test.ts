@@ -71,7 +71,7 @@ const containers: Readonly<Record<string, (value: unknown) => unknown>> = {
 }
 
 /** Values before another one must not affect its level. */
-const behindOthers = (value: unknown): unknown => [new Error('e'), new Node(1), new Fault('f'), new Map(), value]
+const afterOthers = (value: unknown): unknown => [new Error('e'), new Node(1), new Fault('f'), new Map(), value]
 
 describe('nested values', () => {
   it.each(Object.entries(containers))('have the same limit for reading and writing: %s', (_name, contain) => {
@@ -83,7 +83,7 @@ describe('nested values', () => {
   })
 
   it('can be read if they can be written, in any combination', () => {
-    const chain = fc.array(fc.constantFrom(...Object.values(containers), behindOthers), { minLength: 6, maxLength: 12 })
+    const chain = fc.array(fc.constantFrom(...Object.values(containers), afterOthers), { minLength: 6, maxLength: 12 })
     const leaf = fc.oneof(anyValue, fc.constantFrom('\ud800', 2n ** 70n, { '\ud800': 1 }))
     let written = 0
     fc.assert(

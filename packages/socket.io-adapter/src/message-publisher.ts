@@ -85,8 +85,10 @@ export class MessagePublisher {
   private takeBatch(): WaitingMessage[] {
     let count = 0
     let total = 0
-    do total += this.waiting[count++]!.bytes.length + overheadBytes
-    while (count < Math.min(this.waiting.length, maxBatch) && total + this.waiting[count]!.bytes.length <= batchBytes)
+    do {
+      total += this.waiting[count]!.bytes.length + overheadBytes
+      count += 1
+    } while (count < Math.min(this.waiting.length, maxBatch) && total + this.waiting[count]!.bytes.length <= batchBytes)
 
     this.waitingBytes -= total
     return this.waiting.splice(0, count)

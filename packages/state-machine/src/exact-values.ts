@@ -90,8 +90,8 @@ class Inspection {
 
     for (const views of this.views.values()) {
       views.sort((a, b) => a.start - b.start)
-      const at = views.findIndex(({ start }, index) => index > 0 && start < views[index - 1]!.end)
-      if (at > 0) reject(views[at]!.place, `it shares its memory with ${pathOf(views[at - 1]!.place)}`)
+      const overlap = views.findIndex(({ start }, index) => index > 0 && start < views[index - 1]!.end)
+      if (overlap > 0) reject(views[overlap]!.place, `it shares its memory with ${pathOf(views[overlap - 1]!.place)}`)
     }
   }
 
@@ -126,8 +126,9 @@ class Inspection {
   private visitEntries(place: Place): void {
     let at = 0
     for (const [key, item] of (place.value as Map<unknown, unknown>).entries()) {
-      this.add(key, place, at++, 'keys')
+      this.add(key, place, at, 'keys')
       this.add(item, place, key, 'get')
+      at += 1
     }
   }
 

@@ -16,7 +16,8 @@ export function* forEachInSlices<T>(items: Iterable<T>, visit: (item: T) => void
   let count = 0
   for (const item of items) {
     visit(item)
-    if (++count % itemsPerSlice === 0) yield
+    count += 1
+    if (count % itemsPerSlice === 0) yield
   }
 }
 

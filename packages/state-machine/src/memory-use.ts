@@ -118,7 +118,8 @@ function memoryOfFlat(value: unknown): number | undefined {
   let fields = 0
   for (const name in value) {
     const field = (value as Record<string, unknown>)[name]
-    if (isObject(field) || ++fields > maxFields) return undefined
+    fields += 1
+    if (isObject(field) || fields > maxFields) return undefined
 
     // Count the field names too: objects of one shape share them, but a client may choose different names for each object.
     bytes += sizes.field + name.length + memoryOfPrimitive(field)

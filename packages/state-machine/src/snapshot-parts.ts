@@ -92,7 +92,10 @@ export function* installParts(parts: Iterable<Installable>, chunks: Iterable<Uin
   }
 
   let count = 0
-  for (const part of parts) yield* installationOf(part, chunksOf(count++))
+  for (const part of parts) {
+    yield* installationOf(part, chunksOf(count))
+    count += 1
+  }
   if (current !== undefined)
     throw new RangeError(`the snapshot has an unexpected part ${current.part}; this state has ${count} parts`)
 }

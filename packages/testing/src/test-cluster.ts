@@ -114,7 +114,8 @@ export class TestCluster implements AsyncDisposable {
   async client(options: TestClientOptions = {}): Promise<CopycatClient> {
     this.settlingTime = Math.max(this.settlingTime, 2 * (options.sessionTimeout ?? 0))
 
-    const life = this.begin(`client-${++this.starts}`)
+    this.starts += 1
+    const life = this.begin(`client-${this.starts}`)
     const members = this.members.map((id) => `${hostOf(id)}:${port}`)
     const opening = CopycatClient.open({
       ...options,
@@ -272,9 +273,8 @@ export class TestCluster implements AsyncDisposable {
 
     for (const { process } of [...clients.map(([, life]) => life), ...lives]) process.resume()
     await this.until(Promise.all(clients.map(([client, { transport }]) => client.close().finally(() => transport.close()))))
-    await this.until(
-      Promise.all([...lives.map(({ replica, transport }) => replica.close().finally(() => transport.close())), ...this.ending]),
-    )
+    const closing = lives.map(({ replica, transport }) => replica.close().finally(() => transport.close()))
+    await this.until(Promise.all([...closing, ...this.ending]))
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -73,7 +73,7 @@ export class Admission {
   private readonly handshaking = new Set<Holder>()
   private readonly clients: ClientConnections
   private readonly scheduler: ConnectionScheduler
-  /** Members have their own scheduler, so that Raft messages never wait behind clients. */
+  /** Members have their own scheduler, so that Raft messages never wait for clients. */
   private readonly memberScheduler: ConnectionScheduler
 
   constructor(

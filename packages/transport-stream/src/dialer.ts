@@ -51,7 +51,8 @@ export class Dialer {
       const connected = (connection: Connection): void => {
         if (isSettled) return connection.close()
         settle()
-        resolve((open = connection))
+        open = connection
+        resolve(connection)
       }
 
       const failed = (error: Error): void => {

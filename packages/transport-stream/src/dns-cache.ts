@@ -74,7 +74,8 @@ export class DnsCache {
     const { names, context } = this
     const name = names.get(host) ?? { host }
     names.delete(host)
-    if (names.set(host, name).size > maxNames) names.delete(names.keys().next().value!)
+    names.set(host, name)
+    if (names.size > maxNames) names.delete(names.keys().next().value!)
 
     name.pending ??= withoutAsyncContext(() => this.refresh(name))
     const fresh = name.pending
@@ -117,7 +118,12 @@ export class DnsCache {
   private startNext(): void {
     const { queue } = this
     const quick = queue.findIndex(({ name }) => name.isSlow === false)
-    if (this.running > 1 || queue.length === 0) this.running -= 1
-    else queue.splice(Math.max(quick, 0), 1)[0]!.start()
+    if (this.running > 1 || queue.length === 0) {
+      this.running -= 1
+      return
+    }
+
+    const [next] = queue.splice(Math.max(quick, 0), 1)
+    next!.start()
   }
 }

@@ -16,7 +16,7 @@ export class Heartbeat {
 
   /**
    * @param sentBytes how many bytes the network has accepted so far.
-   * @param isStuck whether bytes are still queued. A ping would wait behind them. If the peer accepts bytes, it is alive, even if
+   * @param isStuck whether bytes are still queued. A ping would wait for them. If the peer accepts bytes, it is alive, even if
    * it needs
    * long for a large message.
    */

@@ -57,7 +57,10 @@ export class SocketUpgrades {
       destroy: () => void socket.destroy(),
       upgrade: (opened) => {
         // A socket without an address has already been closed by the peer.
-        if (socket.remoteAddress === undefined) return void socket.destroy()
+        if (socket.remoteAddress === undefined) {
+          socket.destroy()
+          return
+        }
 
         const ends = endsOf(socket)
         this.#waiting.set(ends, opened)

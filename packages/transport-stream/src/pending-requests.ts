@@ -89,7 +89,7 @@ export class PendingRequests {
 
   /**
    * Fails all requests because the connection has ended, oldest first.
-   * @param sentBytes number of queued bytes that were sent. Requests behind them were never sent.
+   * @param sentBytes number of queued bytes that were sent. Requests after them were never sent.
    */
   failAll(sentBytes: number, message: string, cause: Error | undefined): void {
     const open = this.open()

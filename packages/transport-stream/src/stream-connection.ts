@@ -15,7 +15,7 @@ import { closeTimeout, frameTimeoutDefault, queuedBytesHigh, maxQueuedBytesOf, r
 import type { StreamConnectionOptions, StreamLimits } from './stream-options.ts'
 
 /**
- * Most bytes that are given to the stream at once. A ping waits behind at most this many bytes, and progress is measured in these
+ * Most bytes that are given to the stream at once. A ping waits for at most this many bytes, and progress is measured in these
  * steps.
  */
 const maxWriteBytes = 262_144
@@ -195,7 +195,8 @@ export class StreamConnection extends BaseConnection {
     this.#isFlushScheduled = false
     while (!this.#isBlocked && this.#outgoing.bytes > 0 && this.state !== 'closed') {
       this.#isPongQueued = false
-      if (!this.#write(this.#outgoing.take(buggify('stream-connection.small-write') ? 16 : maxWriteBytes))) this.#isBlocked = true
+      const parts = this.#outgoing.take(buggify('stream-connection.small-write') ? 16 : maxWriteBytes)
+      if (!this.#write(parts)) this.#isBlocked = true
     }
 
     this.#streamQueuedBytes = this.stream.queuedBytes
@@ -381,8 +382,10 @@ export class StreamConnection extends BaseConnection {
     // Deliver the messages first that arrived before the end.
     if (this.#held !== undefined) return this.context.nextTurn(() => this.#streamEnded(reason))
     if (this.state === 'closing') return this.finish({})
-    if (this.state === 'handshake') cover('stream-connection.ended-in-handshake')
-    if (this.state === 'handshake') return this.#endedInHandshake(reason)
+    if (this.state === 'handshake') {
+      cover('stream-connection.ended-in-handshake')
+      return this.#endedInHandshake(reason)
+    }
 
     if (this.#decoder.partialBytes > 0) {
       cover('stream-connection.ended-within-frame')

@@ -104,7 +104,7 @@ export abstract class StreamTransport implements Transport {
       options: { ...this.#dialer.options, memberId },
       limits: this.#limits,
       access: this.#dialer.access,
-      bind: (at, accept) => this.bind(at, accept),
+      bind: (local, accept) => this.bind(local, accept),
       certificateEnd: () => this.certificateEnd,
       onConnection,
       onWrongSecret,

@@ -72,7 +72,10 @@ export class TcpTransport extends StreamTransport {
   }
 
   protected dial(address: Address, signal: AbortSignal): Promise<OpenedStream> {
-    const tls = this.#tls ?? (this.hasSecrets ? (this.#throwawayDialing ??= new ThrowawayDialing()) : undefined)
+    const needsThrowaway = this.#tls === undefined && this.hasSecrets
+    if (needsThrowaway) this.#throwawayDialing ??= new ThrowawayDialing()
+    const tls = needsThrowaway ? this.#throwawayDialing : this.#tls
+
     const socket = openSocket(address, tls, this.#names.lookup)
     this.#track(socket)
     signal.addEventListener('abort', () => socket.destroy())
@@ -93,7 +96,8 @@ export class TcpTransport extends StreamTransport {
       else accept(this.#pendingTls(socket))
     })
 
-    return { ...(await listenOn(server, address)), identifiesPeers: tls?.requestCert === true }
+    const listener = await listenOn(server, address)
+    return { ...listener, identifiesPeers: tls?.requestCert === true }
   }
 
   override async connect(address: Address, options?: ConnectOptions): Promise<Connection> {
@@ -149,7 +153,9 @@ export class TcpTransport extends StreamTransport {
 
   #startTls(socket: Socket): void {
     this.#prepareTlsServer()
-      .then((server) => socket.destroyed || server.emit('connection', socket))
+      .then((server) => {
+        if (!socket.destroyed) server.emit('connection', socket)
+      })
       .catch((error: unknown) => {
         this.logger.warn(`connection with ${peerOf(socket)} ended: cannot start TLS: ${(error as Error).message}`)
         socket.destroy()

@@ -18,7 +18,8 @@ export class AbortListeners {
   add(signal: AbortSignal, callback: () => void): Listener {
     let listeners = this.bySignal.get(signal)
     if (listeners === undefined) {
-      this.bySignal.set(signal, (listeners = new Listeners(this.logger)))
+      listeners = new Listeners(this.logger)
+      this.bySignal.set(signal, listeners)
       signal.addEventListener('abort', this.fired, { once: true })
     }
 

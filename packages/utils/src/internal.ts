@@ -29,5 +29,5 @@ export { Opening } from './opening.ts'
 export { requestMemoryLimits } from './flow/request-memory-limits.ts'
 export { fairShare } from './share.ts'
 
-// The priority queue behind timers.
+// The priority queue that orders timers.
 export { Heap } from './heap.ts'

@@ -119,7 +119,9 @@ export function loggerOf(target: LoggerTarget, name: string, clock?: Pick<Contex
 
     return (message, details) => {
       try {
-        const line = `${target === globalThis.console ? `${now()} ` : ''}${name === '' ? '' : `${name}: `}${printable(message)}`
+        const time = target === globalThis.console ? `${now()} ` : ''
+        const prefix = name === '' ? '' : `${name}: `
+        const line = `${time}${prefix}${printable(message)}`
         const result = writeTo(target, level, line, printableDetails(details))
         // An asynchronous logger may fail later; nobody else would handle its rejection.
         if (result instanceof Promise) result.catch(() => undefined)

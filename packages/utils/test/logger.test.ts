@@ -138,7 +138,7 @@ describe('loggerOf', () => {
     await new Promise((resolve) => setImmediate(resolve))
   })
 
-  it('gives pino the error first, which it would drop behind the message', () => {
+  it('gives pino the error first, which it would drop after the message', () => {
     const lines: unknown[][] = []
     const pino = { bindings: () => ({}), error: (...line: unknown[]) => void lines.push(line) }
     const error = new Error('no space left')

@@ -156,7 +156,7 @@ describe('SystemContext', () => {
     await new Promise((resolve) => setTimeout(resolve, 1))
     collectGarbage()
     const ours = new SystemContext().channel(name)
-    // Node.js now cleans up behind what was collected.
+    // Node.js now cleans up after what was collected.
     await new Promise((resolve) => setTimeout(resolve, 50))
     expect(channel(name)).toBe(ours)
   })

@@ -104,7 +104,8 @@ function define<Input, Result>(
   }
 
   // Error messages name the class.
-  return Object.assign(Object.defineProperty(Defined, 'name', { value: name }), flags)
+  Object.defineProperty(Defined, 'name', { value: name })
+  return Object.assign(Defined, flags)
 }
 
 /** An object of fields may have one that is called `read`, but that one is no function. */

@@ -264,10 +264,11 @@ export class Attempt implements JobControls, StepOwner {
   stop(stop: StopReason): void {
     if (stop === '') return
 
+    const action = stop === 'cancel' ? 'cancelled' : 'requeued'
     const reason =
       stop === 'timeout'
         ? new TimeoutError(`${this.description} exceeded its attemptTimeout`)
-        : new AbortedError(`${this.description} was ${stop === 'cancel' ? 'cancelled' : 'requeued'}`)
+        : new AbortedError(`${this.description} was ${action}`)
     if (stop === 'timeout' && this.failure === undefined) this.failed(reason)
     this.interrupt(reason, 'stopped')
   }

@@ -183,7 +183,8 @@ export class Worker<T, R> implements JobWorker {
       else if (this.running.size < this.places && this.lock.isHeld) {
         this.waiting.delete(attempt)
         this.running.set(attempt, undefined)
-        void (attempt.assignment === undefined ? this.readAssignment(attempt) : this.run(attempt))
+        if (attempt.assignment === undefined) void this.readAssignment(attempt)
+        else void this.run(attempt)
       }
     }
   }

@@ -64,7 +64,9 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
       (commit) => {
         const result = handler.call(this, commit)
         // Only the last part of a transaction proceeds. Otherwise one part could start a job that a later part cancels.
-        if (this.transaction.index !== commit.index || --this.transaction.partsLeft === 0) this.proceed(commit)
+        const isPart = this.transaction.index === commit.index
+        if (isPart) this.transaction.partsLeft -= 1
+        if (!isPart || this.transaction.partsLeft === 0) this.proceed(commit)
         return result
       }
 

@@ -53,7 +53,10 @@ export class QueueState {
   get parts(): Snapshottable[] {
     const small = new SnapshotList<object>(
       () => [this.settings, { ...this.counters }],
-      (items) => ([this.settings, this.counters] = items as [Settings, Counters]),
+      ([settings, counters]) => {
+        this.settings = settings as Settings
+        this.counters = counters as Counters
+      },
     )
 
     const tables = [this.jobs, this.keys, this.ready, this.window, this.workers, this.waiters, this.scheduledJobs]

@@ -117,7 +117,8 @@ export class Schedules {
       const id = this.queue.scheduledJobs.oldestOf(name)
       const message = `the schedule '${name}' is skipping occurrences because job ${id} has not finished`
       yield { code: 'COPYCAT_SCHEDULE_SKIPPING', message, since: skippingSince + maxSkipping }
-      if (++count === maxProblems) return
+      count += 1
+      if (count === maxProblems) return
     }
   }
 

@@ -30,7 +30,8 @@ export class SortedKeys {
 
     // For keys added in ascending order, split at the end, so that chunks stay full. Otherwise split in the middle.
     const isAppending = at === chunks.length - 1 && place === chunk.length - 1
-    chunks.splice(at + 1, 0, chunk.splice(isAppending ? chunk.length - 1 : chunk.length >>> 1))
+    const tail = chunk.splice(isAppending ? chunk.length - 1 : chunk.length >>> 1)
+    chunks.splice(at + 1, 0, tail)
   }
 
   /** Removes a key, if it is in the list. */
@@ -86,7 +87,8 @@ export class SortedKeys {
       yield current
 
       while (this.chunks[at] === chunk && chunk[place] === current && place + 1 < chunk.length) {
-        current = chunk[++place]!
+        place += 1
+        current = chunk[place]!
         yield current
       }
 

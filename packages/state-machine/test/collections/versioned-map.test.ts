@@ -101,7 +101,7 @@ describe('VersionedMap', () => {
     }
   })
 
-  it('visits keys that are added behind the current one, and none that were deleted', () => {
+  it('visits keys that are added after the current one, and none that were deleted', () => {
     const map = new VersionedMap<number>()
     for (const name of ['b', 'd', 'f']) map.set(name, 0)
     const seen: string[] = []

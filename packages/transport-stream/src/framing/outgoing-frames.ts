@@ -5,7 +5,7 @@ import type { Checksum, FrameKind } from './frame.ts'
 import { frameChecksum } from './frame-checksum.ts'
 
 /**
- * Message parts up to this many bytes are copied behind their frame header. That is cheaper than a separate buffer in the write.
+ * Message parts up to this many bytes are copied after their frame header. That is cheaper than a separate buffer in the write.
  */
 const maxCopiedPartBytes = 4096
 const minSlabBytes = 2048
@@ -84,7 +84,7 @@ export class OutgoingFrames {
     this.slabEnd = at
   }
 
-  /** Queues a ping or pong ahead of all batches whose sending has not begun, but behind earlier urgent frames. */
+  /** Queues a ping or pong ahead of all batches whose sending has not begun, but after earlier urgent frames. */
   addUrgent(kind: FrameKind): void {
     this.closeRun(true)
     const place = this.startsBatch.indexOf(true)
@@ -112,7 +112,10 @@ export class OutgoingFrames {
 
     let room = maxBytes
     let count = 0
-    while (count < this.pieces.length && this.pieces[count]!.length <= room) room -= this.pieces[count++]!.length
+    while (count < this.pieces.length && this.pieces[count]!.length <= room) {
+      room -= this.pieces[count]!.length
+      count += 1
+    }
     const taken = this.pieces.splice(0, count)
     this.startsBatch.splice(0, count)
 

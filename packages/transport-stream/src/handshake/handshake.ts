@@ -218,7 +218,9 @@ export class Handshake {
   private proofInput(): ProofInput {
     const own = { preface: this.initialBytes.subarray(0, prefaceBytes), nonce: this.initialBytes.subarray(prefaceBytes) }
     const peer = { preface: this.reader.bytes, nonce: this.peerNonce! }
-    const [dialing, accepting] = this.#options.role === 'dialing' ? [own, peer] : [peer, own]
+    const isDialing = this.#options.role === 'dialing'
+    const dialing = isDialing ? own : peer
+    const accepting = isDialing ? peer : own
 
     return {
       dialingPreface: dialing.preface,

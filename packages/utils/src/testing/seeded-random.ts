@@ -83,7 +83,9 @@ export class SeededRandom implements Random {
     const result = [...values]
     for (let at = result.length - 1; at > 0; at--) {
       const other = this.integer(at + 1)
-      ;[result[at], result[other]] = [result[other]!, result[at]!]
+      const value = result[at]!
+      result[at] = result[other]!
+      result[other] = value
     }
     return result
   }

@@ -17,7 +17,7 @@ describe('FairQueue', () => {
     expect([queue.isEmpty, queue.has('a'), queue.shift('a')]).toEqual([true, false, undefined])
   })
 
-  it('keeps an item that is put back before the others of its client, but behind the other clients', () => {
+  it('keeps an item that is put back before the others of its client, but after the other clients', () => {
     const queue = queueOf('a1', 'a2', 'b1')
     queue.unshift('a', queue.shift('a')!)
     expect(serve(queue)).toEqual(['b1', 'a1', 'a2'])
