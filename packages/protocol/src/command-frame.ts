@@ -36,19 +36,19 @@ export function checkCommandFrame(bytes: Uint8Array, view: DataView): CommandFra
   const firstSequence = readSafeInteger(view, 8)
   const count = view.getUint32(16, true)
 
-  let at = commandFrameHeaderBytes
+  let offset = commandFrameHeaderBytes
   for (let record = 0; record < count; record++) {
     if (
-      !isRecord(view, at, bytes.length)
-      || recordSession(view, at) !== session
-      || recordSequence(view, at) !== firstSequence + record
+      !isRecord(view, offset, bytes.length)
+      || recordSession(view, offset) !== session
+      || recordSequence(view, offset) !== firstSequence + record
     ) {
       throw new ProtocolError(`record ${record} of a command frame is malformed`)
     }
-    at = recordEnd(view, at)
+    offset = recordEnd(view, offset)
   }
 
-  if (count === 0 || firstSequence === 0 || at !== bytes.length)
+  if (count === 0 || firstSequence === 0 || offset !== bytes.length)
     throw new ProtocolError('a command frame does not match its header')
   return { session, firstSequence, count }
 }

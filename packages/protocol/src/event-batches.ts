@@ -48,17 +48,17 @@ export function encodeEvents({ session, binding, batches }: EventsMessage): Uint
   writeSafeInteger(view, 0, session)
   view.setUint32(8, binding, true)
 
-  let at = messageHeaderBytes
+  let offset = messageHeaderBytes
   for (const { index, previousIndex, events } of batches) {
-    writeSafeInteger(view, at, index)
-    writeSafeInteger(view, at + 8, previousIndex)
-    view.setUint32(at + 16, events.length, true)
-    at += batchHeaderBytes
+    writeSafeInteger(view, offset, index)
+    writeSafeInteger(view, offset + 8, previousIndex)
+    view.setUint32(offset + 16, events.length, true)
+    offset += batchHeaderBytes
 
     for (const event of events) {
-      view.setUint32(at, event.length, true)
-      bytes.set(event, at + 4)
-      at += 4 + event.length
+      view.setUint32(offset, event.length, true)
+      bytes.set(event, offset + 4)
+      offset += 4 + event.length
     }
   }
 
@@ -80,20 +80,20 @@ export function decodeEvents(bytes: Uint8Array): EventsMessage {
   if (bytes.length < messageHeaderBytes) throw new ProtocolError('an event message is truncated')
 
   const batches: EventBatch[] = []
-  for (let at = messageHeaderBytes; at < bytes.length;) {
-    if (at + batchHeaderBytes > bytes.length) throw new ProtocolError('a batch of events is truncated')
+  for (let offset = messageHeaderBytes; offset < bytes.length;) {
+    if (offset + batchHeaderBytes > bytes.length) throw new ProtocolError('a batch of events is truncated')
 
-    const index = readSafeInteger(view, at)
-    const previousIndex = readSafeInteger(view, at + 8)
-    const count = view.getUint32(at + 16, true)
-    at += batchHeaderBytes
+    const index = readSafeInteger(view, offset)
+    const previousIndex = readSafeInteger(view, offset + 8)
+    const count = view.getUint32(offset + 16, true)
+    offset += batchHeaderBytes
 
     const events: Uint8Array[] = []
     while (events.length < count) {
-      const end = at + 4 > bytes.length ? Infinity : at + 4 + view.getUint32(at, true)
+      const end = offset + 4 > bytes.length ? Infinity : offset + 4 + view.getUint32(offset, true)
       if (end > bytes.length) throw new ProtocolError('an event is truncated')
-      events.push(bytes.subarray(at + 4, end))
-      at = end
+      events.push(bytes.subarray(offset + 4, end))
+      offset = end
     }
 
     batches.push({ index, previousIndex, events })

@@ -151,7 +151,7 @@ export function operationTypeOf<O extends Operation<unknown>>(operation: O): Ope
 export function writeOperation<O extends Operation<unknown>>(operation: O, out: BufferOutput, serializer: Serializer): void {
   const type = operationTypeOf(operation)
   out.writeUint8(type.operation.length)
-  for (let at = 0; at < type.operation.length; at++) out.writeUint8(type.operation.charCodeAt(at))
+  for (let index = 0; index < type.operation.length; index++) out.writeUint8(type.operation.charCodeAt(index))
 
   if (type.codec !== undefined) type.codec.write(operation, out)
   else serializer.writeOperation({ ...operation }, out)

@@ -54,12 +54,12 @@ export function checkQueryFrame(bytes: Uint8Array, view: DataView): QueryFrame {
   if (consistency === undefined) throw new ProtocolError(`a query frame has the unknown consistency level ${view.getUint8(24)}`)
 
   const count = view.getUint32(29, true)
-  let at = queryFrameHeaderBytes
+  let offset = queryFrameHeaderBytes
   for (let query = 0; query < count; query++) {
-    if (at + 4 > bytes.length) throw new ProtocolError('a query frame is truncated')
-    at += 4 + view.getUint32(at, true)
+    if (offset + 4 > bytes.length) throw new ProtocolError('a query frame is truncated')
+    offset += 4 + view.getUint32(offset, true)
   }
-  if (count === 0 || at !== bytes.length) throw new ProtocolError('a query frame does not match its header')
+  if (count === 0 || offset !== bytes.length) throw new ProtocolError('a query frame does not match its header')
 
   return {
     session: readSafeInteger(view, 0),

@@ -161,9 +161,9 @@ export function resultsAppliedIndex(bytes: Uint8Array): number {
   return indexAt(bytes, 1)
 }
 
-function indexAt(bytes: Uint8Array, at: number): number {
+function indexAt(bytes: Uint8Array, offset: number): number {
   if (bytes[0] !== ok || bytes.length < resultsHeaderBytes) return 0
-  return readSafeInteger(new DataView(bytes.buffer, bytes.byteOffset, bytes.length), at)
+  return readSafeInteger(new DataView(bytes.buffer, bytes.byteOffset, bytes.length), offset)
 }
 
 /**
@@ -181,18 +181,18 @@ export function decodeResults(bytes: Uint8Array, expected: number, sink: ResultS
   if (count === 0 || count > expected || !isSound(bytes, view, count))
     throw new ProtocolError('a result frame is malformed', { outcome: 'unknown' })
 
-  let at = resultsHeaderBytes
+  let offset = resultsHeaderBytes
   for (let position = 0; position < count; position++) {
-    const kind = bytes[at]
+    const kind = bytes[offset]
     if (kind === resultNone) {
-      at += 1
+      offset += 1
       sink.value(position, undefined)
       continue
     }
 
-    const start = at + 5
-    at = start + view.getUint32(at + 1, true)
-    const content = bytes.subarray(start, at)
+    const start = offset + 5
+    offset = start + view.getUint32(offset + 1, true)
+    const content = bytes.subarray(start, offset)
     if (kind === resultError) sink.error(position, decodeError(content))
     else sink.value(position, content)
   }
@@ -201,12 +201,13 @@ export function decodeResults(bytes: Uint8Array, expected: number, sink: ResultS
 }
 
 function isSound(bytes: Uint8Array, view: DataView, count: number): boolean {
-  let at = resultsHeaderBytes
+  let offset = resultsHeaderBytes
   for (let result = 0; result < count; result++) {
-    const kind = bytes[at]
-    if (kind === resultNone) at += 1
-    else if ((kind === resultBytes || kind === resultError) && at + 5 <= bytes.length) at += 5 + view.getUint32(at + 1, true)
+    const kind = bytes[offset]
+    if (kind === resultNone) offset += 1
+    else if ((kind === resultBytes || kind === resultError) && offset + 5 <= bytes.length)
+      offset += 5 + view.getUint32(offset + 1, true)
     else return false
   }
-  return at === bytes.length
+  return offset === bytes.length
 }

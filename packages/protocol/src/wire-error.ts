@@ -83,7 +83,7 @@ export function decodeError(bytes: Uint8Array): CopycatError {
     const outcome = outcomes[input.readUint8()] ?? 'unknown'
     const message = input.readString()
     const datum = input.readSafeInteger()
-    if (!isApplicationCode(code) && code !== 'COPYCAT_APPLICATION') return errorOf(code, message, outcome, datum)
+    if (!isApplicationCode(code) && code !== 'COPYCAT_APPLICATION') return createError(code, message, outcome, datum)
 
     const data = input.remaining === 0 ? undefined : dataSerializer.readOperation(bytes, input.position, bytes.length)
     return new ApplicationError(message, { code, data, outcome })
@@ -92,7 +92,7 @@ export function decodeError(bytes: Uint8Array): CopycatError {
   }
 }
 
-function errorOf(code: string, message: string, outcome: Outcome, datum: number): CopycatError {
+function createError(code: string, message: string, outcome: Outcome, datum: number): CopycatError {
   switch (code) {
     case 'COPYCAT_NOT_LEADER':
       return new NotLeaderError(datum === 0 ? undefined : datum, { outcome })

@@ -389,7 +389,7 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
           throw new ConfigurationError('job', resource.path, `must come from the queue '${this.path}'`)
 
         parts.write(attempt.completion(result))
-        parts.onCommit(() => attempt.committed())
+        parts.onCommit(() => attempt.onCommitted())
       },
     }
   }

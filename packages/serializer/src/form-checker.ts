@@ -46,45 +46,45 @@ export class FormChecker {
     const maxLevels = this.#maxDepth - depth
     let level = 0
     let missing = 1
-    let at = start
+    let offset = start
     this.cost = 0
     this.parts = 0
 
     for (;;) {
-      if (at >= end) throw tooShort()
-      const token = bytes[at]!
+      if (offset >= end) throw tooShort()
+      const token = bytes[offset]!
       // Keys and values of a map alternate.
       if (missing < 0 && (missing & 1) === 0 && !isText(token)) throw new SerializationError('a key is not a string')
 
       const length = lengths[token]!
       if (length > 0) {
-        at += length
+        offset += length
         missing += missing < 0 ? 1 : -1
       } else if (token < 0xa0 || token >= 0xdc) {
         const isMap = token < 0x90 || token === 0xde || token === 0xdf
         const width = token < 0xa0 ? 0 : 2 << (token & 1)
-        const count = width === 0 ? token & 0x0f : unsigned(bytes, at + 1, width, end)
-        at += 1 + width
-        if (count * (isMap ? 2 : 1) > end - at) throw tooShort()
+        const count = width === 0 ? token & 0x0f : readUnsigned(bytes, offset + 1, width, end)
+        offset += 1 + width
+        if (count * (isMap ? 2 : 1) > end - offset) throw tooShort()
         if (level >= maxLevels) throw new SerializationError(`the value is nested deeper than ${this.#maxDepth} levels`)
 
         this.cost += costs.container + count * costs.slot
         this.parts += count
         open[level++] = missing
         missing = isMap ? count * -2 : count
-      } else if (token === 0xd4 && bytes[at + 1] === markType) {
-        if (bytes[at + 2] !== 0 || !isMarkContent(bytes[at + 3]!)) throw unknownExtension(markType)
+      } else if (token === 0xd4 && bytes[offset + 1] === markType) {
+        if (bytes[offset + 2] !== 0 || !isMarkContent(bytes[offset + 3]!)) throw unknownExtension(markType)
         this.cost += costs.leaf
-        at += 3
+        offset += 3
         continue
       } else {
-        at = this.#endOfLong(bytes, at, end)
+        offset = this.#endOfLong(bytes, offset, end)
         missing += missing < 0 ? 1 : -1
       }
 
       while (missing === 0) {
-        if (at > end) throw tooShort()
-        if (level === 0) return at
+        if (offset > end) throw tooShort()
+        if (level === 0) return offset
         missing = open[--level]!
         missing += missing < 0 ? 1 : -1
       }
@@ -92,57 +92,57 @@ export class FormChecker {
   }
 
   /** Returns the end offset of a length-prefixed value or of a MessagePack extension. */
-  #endOfLong(bytes: Uint8Array, at: number, end: number): number {
-    const token = bytes[at]!
+  #endOfLong(bytes: Uint8Array, offset: number, end: number): number {
+    const token = bytes[offset]!
     switch (token) {
       case 0xc4:
       case 0xc5:
       case 0xc6:
         this.cost += costs.binary
-        return at + 1 + lengthAfter(bytes, at + 1, 1 << (token - 0xc4), end)
+        return offset + 1 + lengthAfter(bytes, offset + 1, 1 << (token - 0xc4), end)
       case 0xc7:
       case 0xc8:
       case 0xc9: {
         const width = 1 << (token - 0xc7)
-        const length = lengthAfter(bytes, at + 1, width, end)
-        return this.#endOfExtension(bytes, at + 1 + width, length - width)
+        const length = lengthAfter(bytes, offset + 1, width, end)
+        return this.#endOfExtension(bytes, offset + 1 + width, length - width)
       }
       case 0xd9:
       case 0xda:
       case 0xdb:
-        return at + 1 + lengthAfter(bytes, at + 1, 1 << (token - 0xd9), end)
+        return offset + 1 + lengthAfter(bytes, offset + 1, 1 << (token - 0xd9), end)
       case 0xc1:
         throw new SerializationError('no valid value starts with the byte 0xc1')
       default:
-        return this.#endOfExtension(bytes, at + 1, 1 << (token - 0xd4))
+        return this.#endOfExtension(bytes, offset + 1, 1 << (token - 0xd4))
     }
   }
 
-  /** Returns the end offset of a MessagePack extension whose type byte is at `at`. */
-  #endOfExtension(bytes: Uint8Array, at: number, length: number): number {
-    const type = bytes[at]!
-    if (type === undefinedType && length === 1 && bytes[at + 1] === 0) return at + 2
+  /** Returns the end offset of a MessagePack extension whose type byte is at `offset`. */
+  #endOfExtension(bytes: Uint8Array, offset: number, length: number): number {
+    const type = bytes[offset]!
+    if (type === undefinedType && length === 1 && bytes[offset + 1] === 0) return offset + 2
 
     const isDate = type === dateType && (length === 1 || length === 4 || length === 8 || length === 12)
     if (!isDate && type !== rawType && (type !== bigintType || length === 0)) throw unknownExtension(type)
 
     this.cost += type === rawType ? costs.binary : costs.leaf
-    return at + 1 + length
+    return offset + 1 + length
   }
 }
 
-/** Reads the length prefix of `width` bytes at `at`. Returns the size in bytes of the prefix and its contents together. */
-function lengthAfter(bytes: Uint8Array, at: number, width: number, end: number): number {
-  const length = unsigned(bytes, at, width, end)
-  if (length > end - at - width) throw tooShort()
+/** Reads the length prefix of `width` bytes at `offset`. Returns the size in bytes of the prefix and its contents together. */
+function lengthAfter(bytes: Uint8Array, offset: number, width: number, end: number): number {
+  const length = readUnsigned(bytes, offset, width, end)
+  if (length > end - offset - width) throw tooShort()
   return width + length
 }
 
-function unsigned(bytes: Uint8Array, at: number, width: number, end: number): number {
-  if (width > end - at) throw tooShort()
+function readUnsigned(bytes: Uint8Array, offset: number, width: number, end: number): number {
+  if (width > end - offset) throw tooShort()
 
   let value = 0
-  for (let i = at; i < at + width; i++) value = value * 0x100 + bytes[i]!
+  for (let i = offset; i < offset + width; i++) value = value * 0x100 + bytes[i]!
   return value
 }
 

@@ -10,8 +10,12 @@ const declarations = /(?<!\.\s*|\bstatic\s*)#[\p{ID_Continue}$]+(?=[ \t]*[=;}\r\
  * @returns the name of the field, with its `#`.
  */
 export function findPrivateField(type: unknown): string | undefined {
-  for (let at = type; typeof at === 'function' && !countsReferences(at.prototype); at = Object.getPrototypeOf(at)) {
-    const source = Function.prototype.toString.call(at)
+  for (
+    let current = type;
+    typeof current === 'function' && !countsReferences(current.prototype);
+    current = Object.getPrototypeOf(current)
+  ) {
+    const source = Function.prototype.toString.call(current)
     if (!source.includes('.#')) continue
 
     const field = source

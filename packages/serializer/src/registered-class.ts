@@ -31,7 +31,7 @@ export function registeredClass(type: Type, options: TypeOptions, builtinPrototy
 
   const prototype = type.prototype as object
   const name = options.name ?? type.name
-  const serializer = serializerOf(type, options)
+  const serializer = resolveSerializer(type, options)
   const methods = serializer === undefined ? ownMethods(type) : undefined
   const isError = prototype instanceof Error
 
@@ -57,12 +57,12 @@ export function registeredClass(type: Type, options: TypeOptions, builtinPrototy
     fields: options.fields === undefined ? undefined : new Set(options.fields),
     create:
       pool === undefined
-        ? ((options.factory as (() => object) | undefined) ?? maker(type, methods !== undefined, isError))
+        ? ((options.factory as (() => object) | undefined) ?? defaultFactory(type, methods !== undefined, isError))
         : () => pool.acquire() as object,
   }
 }
 
-function serializerOf(type: Type, { serializer }: TypeOptions): TypeSerializer<unknown> | undefined {
+function resolveSerializer(type: Type, { serializer }: TypeOptions): TypeSerializer<unknown> | undefined {
   const made = typeof serializer === 'function' ? serializer(type) : serializer
   if (made === undefined || (typeof made.write === 'function' && typeof made.read === 'function')) return made
   throw new RegistrationError(`the serializer of class ${type.name} must have write and read`)
@@ -81,13 +81,19 @@ function ownMethods(type: Type): Serializable | undefined {
 /** Refuses classes whose contents would be lost silently: subclasses of built-in classes, and those with private fields. */
 function checkFields(type: Type, { fields }: TypeOptions, builtinPrototypes: ReadonlySet<unknown>): void {
   for (
-    let at = Object.getPrototypeOf(type.prototype) as object | null;
-    at !== null;
-    at = Object.getPrototypeOf(at) as object | null
+    let ancestor = Object.getPrototypeOf(type.prototype) as object | null;
+    ancestor !== null;
+    ancestor = Object.getPrototypeOf(ancestor) as object | null
   ) {
-    if (at === Object.prototype || !builtinPrototypes.has(at) || at instanceof Error || at === Error.prototype) continue
+    if (
+      ancestor === Object.prototype
+      || !builtinPrototypes.has(ancestor)
+      || ancestor instanceof Error
+      || ancestor === Error.prototype
+    )
+      continue
 
-    const builtin = (at as { constructor: { name: string } }).constructor.name
+    const builtin = (ancestor as { constructor: { name: string } }).constructor.name
     throw new RegistrationError(
       `class ${type.name} extends ${builtin}, whose contents are not in its fields: `
         + 'add writeObject and readObject, or use a TypeSerializer',
@@ -114,7 +120,7 @@ function staticPool(type: Type): TypePool<unknown> | undefined {
     : undefined
 }
 
-function maker(type: Type, isSerializable: boolean, isError: boolean): () => object {
+function defaultFactory(type: Type, isSerializable: boolean, isError: boolean): () => object {
   const construct = type as unknown as new () => object
   if (isSerializable) return () => new construct()
   // The engine must create errors: an object that only inherits from Error is not a real one.

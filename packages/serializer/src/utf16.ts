@@ -16,6 +16,7 @@ export function utf16Bytes(text: string): Uint8Array {
 export function utf16Text(bytes: Uint8Array): string {
   const units = Uint16Array.from({ length: bytes.length >> 1 }, (_, i) => bytes[i * 2]! | (bytes[i * 2 + 1]! << 8))
   let text = ''
-  for (let at = 0; at < units.length; at += unitsAtOnce) text += String.fromCharCode(...units.subarray(at, at + unitsAtOnce))
+  for (let offset = 0; offset < units.length; offset += unitsAtOnce)
+    text += String.fromCharCode(...units.subarray(offset, offset + unitsAtOnce))
   return text
 }

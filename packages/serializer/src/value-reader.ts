@@ -194,7 +194,7 @@ export class ValueReader {
 
     this.#depth++
     const isBuiltin = typeof type === 'number' && type >= minReservedId && type <= maxReservedId
-    const value = isBuiltin ? this.#builtin(type, parts) : this.#instance(this.#registered(type), parts)
+    const value = isBuiltin ? this.#readBuiltin(type, parts) : this.#readInstance(this.#registered(type), parts)
     this.#depth--
     return value
   }
@@ -208,7 +208,7 @@ export class ValueReader {
     return object
   }
 
-  #builtin(id: number, parts: unknown[]): object {
+  #readBuiltin(id: number, parts: unknown[]): object {
     const type: BuiltinType | undefined = this.#registry.builtinWithId(id)
     if (type === undefined) throw new SerializationError(`the id ${id} is not a known built-in type`)
     if (this.#partsLeft < Infinity && (id === builtinIds.error || interpretedIds.includes(id)))
@@ -243,7 +243,7 @@ export class ValueReader {
     )
   }
 
-  #instance(registered: RegisteredClass, parts: unknown[]): unknown {
+  #readInstance(registered: RegisteredClass, parts: unknown[]): unknown {
     const { serializer, methods } = registered
     const number = this.#objects.length
     this.#objects.push(undefined)
@@ -311,10 +311,10 @@ export class ValueReader {
 }
 
 /** Skips the padding after a value, if there is any. */
-function endOfPadding(bytes: Uint8Array, at: number, end: number): number {
-  if (end - at < 6 || bytes[at] !== 0xc9 || bytes[at + 5] !== paddingType) return at
+function endOfPadding(bytes: Uint8Array, offset: number, end: number): number {
+  if (end - offset < 6 || bytes[offset] !== 0xc9 || bytes[offset + 5] !== paddingType) return offset
 
-  const length = new DataView(bytes.buffer, bytes.byteOffset + at + 1, 4).getUint32(0)
-  if (at + 6 + length > end) throw tooShort()
-  return at + 6 + length
+  const length = new DataView(bytes.buffer, bytes.byteOffset + offset + 1, 4).getUint32(0)
+  if (offset + 6 + length > end) throw tooShort()
+  return offset + 6 + length
 }

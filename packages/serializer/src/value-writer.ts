@@ -59,7 +59,7 @@ export class ValueWriter {
     this.#size = 0
     this.#cost = 0
     try {
-      return this.#padded(pack(this.#prepare(value), isCopied), 0)
+      return this.#pad(pack(this.#prepare(value), isCopied), 0)
     } catch (error) {
       this.#depth = 0
       throw error
@@ -133,13 +133,13 @@ export class ValueWriter {
   #prepareAsItIs(value: unknown): unknown {
     switch (typeof value) {
       case 'string':
-        return this.#text(value)
+        return this.#prepareText(value)
       case 'number':
         // Normalize NaN, whose bit pattern depends on how it was calculated. -0 needs a `Mark`.
         if (Object.is(value, -0)) return this.#mark(0)
         return Number.isNaN(value) ? Number.NaN : value
       case 'object':
-        return value === null ? null : this.#object(value)
+        return value === null ? null : this.#prepareObject(value)
       case 'bigint':
         this.#cost += costs.leaf
         return value
@@ -151,69 +151,69 @@ export class ValueWriter {
     }
   }
 
-  #text(text: string): unknown {
+  #prepareText(text: string): unknown {
     this.#grow(text.length)
     return isPlainText(text) ? text : this.#mark(utf16Bytes(text), costs.binary)
   }
 
-  #object(value: object): unknown {
+  #prepareObject(value: object): unknown {
     const earlier = this.#objects?.find(value)
     if (earlier !== undefined) return this.#mark([builtinIds.reference, earlier], costs.container + 2 * costs.slot)
 
     const prototype = Object.getPrototypeOf(value) as object | null
-    if (prototype === Object.prototype || prototype === null) return this.#fields(value as Record<string, unknown>)
-    if (prototype === Array.prototype && Array.isArray(value)) return this.#array(value)
-    if (prototype === Uint8Array.prototype || prototype === nodeBufferPrototype) return this.#bytes(value as Uint8Array)
+    if (prototype === Object.prototype || prototype === null) return this.#prepareFields(value as Record<string, unknown>)
+    if (prototype === Array.prototype && Array.isArray(value)) return this.#prepareArray(value)
+    if (prototype === Uint8Array.prototype || prototype === nodeBufferPrototype) return this.#prepareBytes(value as Uint8Array)
 
     const registered = this.#registry.withPrototype(prototype)
-    if (registered !== undefined) return this.#instance(registered, value)
+    if (registered !== undefined) return this.#prepareInstance(registered, value)
     const builtin = this.#registry.builtinWithPrototype(prototype)
-    if (builtin !== undefined) return this.#builtin(builtin, value)
+    if (builtin !== undefined) return this.#prepareBuiltin(builtin, value)
 
-    if (prototype === Date.prototype) return this.#date(value as Date)
-    if (Array.isArray(value) && isArrayPrototype(prototype)) return this.#array(value)
-    if (isObjectPrototype(prototype)) return this.#fields(value as Record<string, unknown>)
+    if (prototype === Date.prototype) return this.#prepareDate(value as Date)
+    if (Array.isArray(value) && isArrayPrototype(prototype)) return this.#prepareArray(value)
+    if (isObjectPrototype(prototype)) return this.#prepareFields(value as Record<string, unknown>)
 
     const local = localPrototypeOf(prototype)
     // msgpackr recognizes only this realm's `Date` and `Uint8Array`, so convert those of other realms (`node:vm`, Jest).
-    if (local === Date.prototype) return this.#date(new Date((value as Date).getTime()))
-    if (local === Uint8Array.prototype) return this.#bytes(new Uint8Array(value as Uint8Array))
+    if (local === Date.prototype) return this.#prepareDate(new Date((value as Date).getTime()))
+    if (local === Uint8Array.prototype) return this.#prepareBytes(new Uint8Array(value as Uint8Array))
     const foreign = local && this.#registry.builtinWithPrototype(local)
-    if (foreign !== undefined) return this.#builtin(foreign, value)
+    if (foreign !== undefined) return this.#prepareBuiltin(foreign, value)
 
-    if (this.#isLenient && !('then' in prototype)) return this.#unregistered(value, prototype)
+    if (this.#isLenient && !('then' in prototype)) return this.#prepareUnregistered(value, prototype)
     throw notRegistered(prototype)
   }
 
-  #date(value: Date): Date {
+  #prepareDate(value: Date): Date {
     this.#cost += costs.leaf
     return value
   }
 
-  #bytes(value: Uint8Array): Uint8Array {
+  #prepareBytes(value: Uint8Array): Uint8Array {
     this.#grow(value.length)
     this.#cost += costs.binary
     return value
   }
 
   /** Writes an instance of an unknown class as plain data. It is copied, because msgpackr has rules of its own for classes. */
-  #unregistered(value: object, prototype: object): unknown {
-    if (Array.isArray(value)) return this.#array(Array.from(value))
+  #prepareUnregistered(value: object, prototype: object): unknown {
+    if (Array.isArray(value)) return this.#prepareArray(Array.from(value))
 
     const fields = dataFields(value)
-    if (Object.keys(fields).length > 0) return this.#fields(fields)
+    if (Object.keys(fields).length > 0) return this.#prepareFields(fields)
     throw new SerializationError(
       `an object of class ${nameOf(prototype)} has no enumerable fields and no toJSON, so it would arrive empty: `
         + 'add toJSON, or register the class',
     )
   }
 
-  #fields(value: Record<string, unknown>): unknown {
-    for (const key in value) if (key === '__proto__' || !isPlainText(key)) return this.#builtin(objectType, value)
-    return this.#plain(value)
+  #prepareFields(value: Record<string, unknown>): unknown {
+    for (const key in value) if (key === '__proto__' || !isPlainText(key)) return this.#prepareBuiltin(objectType, value)
+    return this.#preparePlain(value)
   }
 
-  #plain(value: Record<string, unknown>): unknown {
+  #preparePlain(value: Record<string, unknown>): unknown {
     let copy: Record<string, unknown> | undefined
     let count = 0
 
@@ -232,7 +232,7 @@ export class ValueWriter {
     return copy ?? value
   }
 
-  #array(value: readonly unknown[]): unknown {
+  #prepareArray(value: readonly unknown[]): unknown {
     const { length } = value
     let copy: unknown[] | undefined
 
@@ -250,7 +250,7 @@ export class ValueWriter {
     return copy ?? value
   }
 
-  #builtin(type: BuiltinType, value: object): Mark {
+  #prepareBuiltin(type: BuiltinType, value: object): Mark {
     const parts: unknown[] = [type.id]
     type.takeApart(value as never, parts)
 
@@ -266,7 +266,7 @@ export class ValueWriter {
     return this.#mark(parts)
   }
 
-  #instance(registered: RegisteredClass, value: object): Mark {
+  #prepareInstance(registered: RegisteredClass, value: object): Mark {
     const { id, name, serializer, methods, isError } = registered
     const parts: unknown[] = [id ?? name]
 
@@ -280,7 +280,7 @@ export class ValueWriter {
     } else {
       if (isError) this.#cost += costs.error
       for (const key of keysOf(registered, value))
-        parts.push(this.#text(key), this.#prepare((value as Record<string, unknown>)[key]))
+        parts.push(this.#prepareText(key), this.#prepare((value as Record<string, unknown>)[key]))
     }
     this.#leave(parts.length)
 
@@ -324,7 +324,7 @@ export class ValueWriter {
     if (objects !== undefined) this.#objects = new WrittenObjects()
     this.#output = undefined
     try {
-      return this.#padded(pack(this.#prepare(value), false), cost)
+      return this.#pad(pack(this.#prepare(value), false), cost)
     } finally {
       this.#depth = depth
       this.#objects = objects
@@ -336,7 +336,7 @@ export class ValueWriter {
    * Pads an encoded value if decoding it would exceed the reader's memory budget, which is proportional to the input size.
    * @param costBefore the value of `#cost` (estimated bytes of decoding memory) before this value was encoded.
    */
-  #padded(bytes: Uint8Array, costBefore: number): Uint8Array {
+  #pad(bytes: Uint8Array, costBefore: number): Uint8Array {
     if (bytes.length > this.#maxSize) throw this.#tooLarge()
 
     const missing = Math.ceil((this.#cost - costBefore - allocationFree) / allocationFactor) - bytes.length
@@ -403,7 +403,7 @@ function dataFields(value: object): Record<string, unknown> {
 
 /** Rejects a Map or Set in which `toJSON` has made two keys equal, because a reader would refuse the duplicate keys. */
 function checkDistinct(parts: readonly unknown[], step: number): void {
-  const keys = parts.slice(1).filter((_, at) => at % step === 0)
+  const keys = parts.slice(1).filter((_, index) => index % step === 0)
   if (new Set(keys).size < keys.length) throw new SerializationError('toJSON returns the same value for two keys of a Map or Set')
 }
 

@@ -73,7 +73,7 @@ export async function createAdapter(
 
   const publish = (message: unknown): Promise<void> => publisher.publish(() => encodeMessage(serializer, message))
   // Socket.IO calls this with `new`, so it cannot be an arrow function.
-  return function adapterOf(namespace) {
+  return function createNamespaceAdapter(namespace) {
     return new CopycatAdapter(namespace, heartbeats, publish, adapters)
   }
 }

@@ -124,11 +124,11 @@ class Inspection {
   }
 
   private visitEntries(place: Place): void {
-    let at = 0
+    let index = 0
     for (const [key, item] of (place.value as Map<unknown, unknown>).entries()) {
-      this.add(key, place, at, 'keys')
+      this.add(key, place, index, 'keys')
       this.add(item, place, key, 'get')
-      at += 1
+      index += 1
     }
   }
 
@@ -141,10 +141,10 @@ class Inspection {
     if (tag === 'Array') written = keys.lastIndexOf('length')
 
     const indexes = ArrayBuffer.isView(value) && 'length' in value ? Number(value.length) : 0
-    for (let at = indexes; at < keys.length; at++) {
-      const key = keys[at]!
+    for (let index = indexes; index < keys.length; index++) {
+      const key = keys[index]!
       // A stack differs from server to server anyway.
-      if ((tag === 'Error' && key === 'stack') || (tag === 'Array' && at === written)) continue
+      if ((tag === 'Error' && key === 'stack') || (tag === 'Array' && index === written)) continue
 
       if (typeof key === 'symbol') reject({ value, parent, key, step: 'property' }, 'its key is a symbol')
       const descriptor = Object.getOwnPropertyDescriptor(value, key)!
@@ -152,7 +152,7 @@ class Inspection {
 
       this.add(descriptor.value, parent, key, 'property')
       const isOrdinary = descriptor.enumerable! && (isFrozen || (descriptor.writable! && descriptor.configurable!))
-      if (at >= written || !isOrdinary) this.adjustments.push([value, 'property', key, descriptor])
+      if (index >= written || !isOrdinary) this.adjustments.push([value, 'property', key, descriptor])
     }
   }
 

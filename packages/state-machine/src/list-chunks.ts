@@ -15,10 +15,10 @@ export function* listChunks<T, Plain = T>(
   plain: (item: T) => Plain = (item) => item as unknown as Plain,
   bytesOf: (value: Plain) => number = (value) => serializer.encode(value).length,
 ): Generator<Uint8Array, undefined, undefined> {
-  for (let at = 0; at < items.length;) {
+  for (let index = 0; index < items.length;) {
     const list: Plain[] = []
-    for (let bytes = 0; at < items.length && bytes < chunkBytes; at++) {
-      list.push(plain(items[at]!))
+    for (let bytes = 0; index < items.length && bytes < chunkBytes; index++) {
+      list.push(plain(items[index]!))
       bytes += bytesOf(list.at(-1)!)
     }
     yield serializer.encode(list)

@@ -31,7 +31,7 @@ function hashObject(value: object, depth: number): number {
   if (kind === 'array') {
     const items = value as readonly unknown[]
     let hash = items.length
-    for (let at = 0; at < items.length; at++) hash = mixHash(hash, hashPlain(items[at], depth + 1))
+    for (let index = 0; index < items.length; index++) hash = mixHash(hash, hashPlain(items[index], depth + 1))
     return hash
   }
   if (kind !== 'object' && kind !== 'bare') return hashBytes(plainSerializer.encode(value))

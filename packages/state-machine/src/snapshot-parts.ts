@@ -44,26 +44,26 @@ export function partChunks(parts: Iterable<Pick<Snapshottable, 'snapshot'>>): Ha
     throw error
   }
 
-  let at = 0
+  let index = 0
   const iterator: HashedChunks & Detachable = {
     '~detach': () => {
       for (const [part, capture] of captures.entries()) captures[part] = detach(capture)
     },
     get stateHash() {
       let hash = captures.length
-      for (; at < captures.length; at++) hash = mixHash(hash, hashSnapshot({ [Symbol.iterator]: () => captures[at]! }))
+      for (; index < captures.length; index++) hash = mixHash(hash, hashSnapshot({ [Symbol.iterator]: () => captures[index]! }))
       return hash
     },
     [Symbol.iterator]: () => iterator,
     next: () => {
-      for (; at < captures.length; at++) {
-        const step = captures[at]!.next()
-        if (step.done !== true) return { done: false, value: numbered(at, step.value) }
+      for (; index < captures.length; index++) {
+        const step = captures[index]!.next()
+        if (step.done !== true) return { done: false, value: numbered(index, step.value) }
       }
       return { done: true, value: undefined }
     },
     return: () => {
-      for (; at < captures.length; at++) captures[at]!.return?.()
+      for (; index < captures.length; index++) captures[index]!.return?.()
       return { done: true, value: undefined }
     },
   }

@@ -48,7 +48,7 @@ export function hashText(text: string, maxCharacters: number = charactersDefault
   const { length } = text
   const step = length > maxCharacters ? Math.floor(length / maxCharacters) : 1
   let hash = length
-  for (let at = 0; at < length; at += step) hash = Math.imul(hash ^ text.charCodeAt(at), 0x0100_0193)
+  for (let offset = 0; offset < length; offset += step) hash = Math.imul(hash ^ text.charCodeAt(offset), 0x0100_0193)
   return hash
 }
 
@@ -56,13 +56,16 @@ export function hashText(text: string, maxCharacters: number = charactersDefault
 export function hashBytes(bytes: Uint8Array): number {
   const whole = bytes.length & ~3
   let hash = bytes.length
-  let at = 0
-  for (; at < whole; at += 4) {
-    hash = Math.imul(hash ^ (bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)), 0x85eb_ca6b)
+  let offset = 0
+  for (; offset < whole; offset += 4) {
+    hash = Math.imul(
+      hash ^ (bytes[offset]! | (bytes[offset + 1]! << 8) | (bytes[offset + 2]! << 16) | (bytes[offset + 3]! << 24)),
+      0x85eb_ca6b,
+    )
     hash ^= hash >>> 15
   }
 
-  for (; at < bytes.length; at++) hash = Math.imul(hash ^ bytes[at]!, 0x0100_0193)
+  for (; offset < bytes.length; offset++) hash = Math.imul(hash ^ bytes[offset]!, 0x0100_0193)
   return hash
 }
 

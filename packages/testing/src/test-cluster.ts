@@ -80,7 +80,7 @@ export class TestCluster implements AsyncDisposable {
     })
     this.time = options.time === 'virtual' ? new VirtualTime(options.ioTimeout, quietPeriods) : new RealTime()
 
-    this.members = Array.from({ length: options.size }, (_, at) => at + 1)
+    this.members = Array.from({ length: options.size }, (_, index) => index + 1)
     for (const id of this.members) this.disks.set(id, new MemoryFileSystem())
   }
 

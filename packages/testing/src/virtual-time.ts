@@ -75,7 +75,7 @@ export class VirtualTime extends VirtualClock implements PassingTime, Context {
   }
 
   advance(milliseconds: number): Promise<void> {
-    return this.alone(async () => {
+    return this.runAlone(async () => {
       const end = this.elapsed + milliseconds
       await this.settle()
       while (await this.step(end));
@@ -89,7 +89,7 @@ export class VirtualTime extends VirtualClock implements PassingTime, Context {
     }
     promise.then(done, done)
 
-    return this.alone(async () => {
+    return this.runAlone(async () => {
       const end = this.elapsed + timeout
       await this.settle()
 
@@ -102,7 +102,7 @@ export class VirtualTime extends VirtualClock implements PassingTime, Context {
   }
 
   /** Serializes calls of `advance` and `until`, so that only one moves the clock at a time. */
-  private alone<T>(work: () => Promise<T>): Promise<T> {
+  private runAlone<T>(work: () => Promise<T>): Promise<T> {
     const result = this.passing.then(work)
     this.passing = withoutAsyncContext(() =>
       result.then(

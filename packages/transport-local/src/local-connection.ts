@@ -138,10 +138,10 @@ export class LocalConnection extends BaseConnection {
       else this.dispatch(kind, type, correlation, bytes)
     }
 
-    this.peer!.drained()
+    this.peer!.notifyDrain()
   }
 
-  private drained(): void {
+  private notifyDrain(): void {
     if (!this.wantsDrain || this.state !== 'open' || !this.hasRoom) return
 
     this.wantsDrain = false

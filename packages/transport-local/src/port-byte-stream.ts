@@ -42,7 +42,7 @@ export class PortByteStream implements ByteStream {
     this.remoteAddress = remoteAddress
     // A port that arrived in a message inherits the async context of the port that delivered it. Do not pass that on.
     port.on('message', (message: PortMessage) => withoutAsyncContext(() => this.receive(message)))
-    port.on('close', () => withoutAsyncContext(() => this.gone()))
+    port.on('close', () => withoutAsyncContext(() => this.onPortClosed()))
   }
 
   /** Tells the other side that the address has no listener. */
@@ -108,7 +108,7 @@ export class PortByteStream implements ByteStream {
 
   private receive(message: PortMessage): void {
     if (typeof message === 'number') {
-      this.acknowledged(message)
+      this.onAcknowledged(message)
       return
     }
 
@@ -116,7 +116,7 @@ export class PortByteStream implements ByteStream {
     this.read()
   }
 
-  private acknowledged(bytes: number): void {
+  private onAcknowledged(bytes: number): void {
     this.unacknowledged -= bytes
     if (!this.isFull || this.unacknowledged > windowBytes / 2) return
 
@@ -133,31 +133,31 @@ export class PortByteStream implements ByteStream {
       } else {
         this.isRefused = message === 'refused'
         this.isClosing = true
-        this.ended({})
+        this.notifyClose({})
         this.port.close()
       }
     }
 
-    if (this.isClosed && !this.isPaused) this.endedByThread()
+    if (this.isClosed && !this.isPaused) this.onThreadEnded()
   }
 
   /** Called when the port is closed: by this side, by the other side, or because the other thread has ended. */
-  private gone(): void {
+  private onPortClosed(): void {
     this.isClosed = true
     this.unacknowledged = 0
-    if (!this.isPaused) this.endedByThread()
+    if (!this.isPaused) this.onThreadEnded()
   }
 
-  private endedByThread(): void {
+  private onThreadEnded(): void {
     const { error } = this
-    if (error === undefined && this.isClosing) this.ended({})
+    if (error === undefined && this.isClosing) this.notifyClose({})
     else {
       this.isLost = error === undefined
-      this.ended({ error: error ?? new Error('the other thread has exited') })
+      this.notifyClose({ error: error ?? new Error('the other thread has exited') })
     }
   }
 
-  private ended(reason: CloseReason): void {
+  private notifyClose(reason: CloseReason): void {
     const callback = this.closeCallback
     this.closeCallback = undefined
     callback?.(reason)

@@ -57,7 +57,7 @@ export class ThreadTransport extends StreamTransport {
     super('thread/1', { heartbeatInterval: Infinity, handshakeTimeout: Infinity, ...common })
 
     this.link = port
-    port.on('message', (message: DialMessage) => withoutAsyncContext(() => this.dialed(message)))
+    port.on('message', (message: DialMessage) => withoutAsyncContext(() => this.handleDial(message)))
     port.on('close', () => {
       this.isAlone = true
     })
@@ -92,7 +92,7 @@ export class ThreadTransport extends StreamTransport {
     this.link.close()
   }
 
-  private dialed({ address, port }: DialMessage): void {
+  private handleDial({ address, port }: DialMessage): void {
     const accept = this.listeners.get(placeOf(address))
     if (accept === undefined) return PortByteStream.refuse(port)
 

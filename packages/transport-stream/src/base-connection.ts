@@ -147,15 +147,15 @@ export abstract class BaseConnection implements Connection {
   }
 
   protected armTimer(): void {
-    const at = Math.min(this.phaseDeadline, this.pending.nextDeadline)
-    if (at >= this.timerAt) return
+    const deadline = Math.min(this.phaseDeadline, this.pending.nextDeadline)
+    if (deadline >= this.timerAt) return
 
     this.timer?.cancel()
-    this.timerAt = at
-    this.timer = this.context.timer(at, () => {
+    this.timerAt = deadline
+    this.timer = this.context.timer(deadline, () => {
       this.timer = undefined
       this.timerAt = Infinity
-      this.timerFired(at)
+      this.timerFired(deadline)
     })
   }
 

@@ -11,7 +11,7 @@ export function dialErrors(error: Error): readonly Error[] {
 }
 
 /** Wraps what a subclass has thrown, unless it is already one of Copycat's errors. */
-export function transportErrorOf(code: TransportError['code'], what: string, cause: unknown): Error {
+export function toTransportError(code: TransportError['code'], what: string, cause: unknown): Error {
   if (CopycatError.is(cause)) return cause
 
   const isError = typeof (cause as Partial<Error> | undefined)?.message === 'string'

@@ -51,7 +51,7 @@ export class DnsCache {
     { all }: { readonly all?: boolean | undefined },
     callback: (error: Error | null, address: string | Addresses, family?: number) => void,
   ): void => {
-    this.addressesOf(host).then(
+    this.findAddresses(host).then(
       (found) => (all === true ? callback(null, found) : callback(null, found[0]!.address, found[0]!.family)),
       (error: Error) => callback(error, []),
     )
@@ -70,7 +70,7 @@ export class DnsCache {
     this.queue.length = 0
   }
 
-  private addressesOf(host: string): Promise<Addresses> {
+  private findAddresses(host: string): Promise<Addresses> {
     const { names, context } = this
     const name = names.get(host) ?? { host }
     names.delete(host)

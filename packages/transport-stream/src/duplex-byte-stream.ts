@@ -34,10 +34,10 @@ export class DuplexByteStream implements ByteStream {
     socket.on('error', (error) => this.destroy(error))
     // The other side has ended the stream. It will not read any more.
     socket.on('end', () => {
-      this.closed({})
+      this.notifyClose({})
       socket.destroy()
     })
-    socket.on('close', () => this.closed(this.error === undefined ? {} : { error: this.error }))
+    socket.on('close', () => this.notifyClose(this.error === undefined ? {} : { error: this.error }))
   }
 
   get queuedBytes(): number {
@@ -91,7 +91,7 @@ export class DuplexByteStream implements ByteStream {
     this.#socket.destroy()
   }
 
-  private closed(reason: CloseReason): void {
+  private notifyClose(reason: CloseReason): void {
     const callback = this.closeCallback
     this.closeCallback = undefined
     callback?.(reason)

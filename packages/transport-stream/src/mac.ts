@@ -16,6 +16,6 @@ export function isSameDigest(a: Uint8Array, b: Uint8Array): boolean {
   if (a.length !== b.length) return false
 
   let difference = 0
-  for (let at = 0; at < a.length; at++) difference |= a[at]! ^ b[at]!
+  for (let index = 0; index < a.length; index++) difference |= a[index]! ^ b[index]!
   return difference === 0
 }

@@ -148,18 +148,19 @@ export class PendingRequests {
     this.requests = new Array<PendingRequest | undefined>(2 * requests.length).fill(undefined)
     this.correlations = new Array<number>(2 * requests.length).fill(0)
 
-    for (const [at, request] of requests.entries()) {
+    for (const [index, request] of requests.entries()) {
       if (request === undefined) continue
-      const slot = correlations[at]! & (this.requests.length - 1)
+      const slot = correlations[index]! & (this.requests.length - 1)
       this.requests[slot] = request
-      this.correlations[slot] = correlations[at]!
+      this.correlations[slot] = correlations[index]!
     }
   }
 
   /** All pending requests with their numbers, oldest first. */
   private open(): [number, PendingRequest][] {
     const open: [number, PendingRequest][] = [...this.stragglers]
-    for (const [at, request] of this.requests.entries()) if (request !== undefined) open.push([this.correlations[at]!, request])
+    for (const [index, request] of this.requests.entries())
+      if (request !== undefined) open.push([this.correlations[index]!, request])
 
     const ageOf = (correlation: number): number => (this.last - correlation) >>> 0
     return open.sort(([a], [b]) => ageOf(b) - ageOf(a))

@@ -5,7 +5,7 @@ import type { ByteStream } from './byte-stream.ts'
 import { batchHeaderBytes, FrameKind, frameHeaderBytes } from './framing/frame.ts'
 import type { Checksum } from './framing/frame.ts'
 import type { ConnectionLoad } from './connection-load.ts'
-import { transportErrorOf } from './dial-errors.ts'
+import { toTransportError } from './dial-errors.ts'
 import { FrameDecoder } from './framing/frame-decoder.ts'
 import { nonceBytes } from './handshake/authentication.ts'
 import { Handshake } from './handshake/handshake.ts'
@@ -93,8 +93,8 @@ export class StreamConnection extends BaseConnection {
     })
     this.phaseDeadline = this.context.monotonic() + this.#limits.handshakeTimeout
 
-    stream.onClose((reason) => this.#streamEnded(reason))
-    stream.onDrain(() => this.#streamDrained())
+    stream.onClose((reason) => this.#onStreamEnded(reason))
+    stream.onDrain(() => this.#onStreamDrained())
     stream.onData((chunk) => this.#receive(chunk))
 
     this.#isBlocked = !this.#write([this.#handshake.initialBytes])
@@ -215,12 +215,12 @@ export class StreamConnection extends BaseConnection {
     try {
       return this.stream.write(parts)
     } catch (cause) {
-      this.context.execute(() => this.fail(transportErrorOf('COPYCAT_TRANSPORT_CONNECTION_CLOSED', 'cannot write', cause)))
+      this.context.execute(() => this.fail(toTransportError('COPYCAT_TRANSPORT_CONNECTION_CLOSED', 'cannot write', cause)))
       return false
     }
   }
 
-  #streamDrained(): void {
+  #onStreamDrained(): void {
     this.#isBlocked = false
     this.#flushNow()
   }
@@ -312,13 +312,13 @@ export class StreamConnection extends BaseConnection {
   }
 
   #receiveFrame(kind: FrameKind, type: number, correlation: number, body: Uint8Array): void {
-    if (kind === FrameKind.ping) this.#pong()
+    if (kind === FrameKind.ping) this.#sendPong()
     else this.dispatch(kind, type, correlation, body)
     if (this.#load?.scheduler.isOver() === true) this.#decoder.pause()
   }
 
   /** One pong answers all pings since the previous pong, so that pings cannot fill the memory. */
-  #pong(): void {
+  #sendPong(): void {
     if (this.#isPongQueued || this.state !== 'open') return
 
     this.#isPongQueued = true
@@ -356,7 +356,7 @@ export class StreamConnection extends BaseConnection {
     }
 
     // The peer's pings are queued after its long message, so answer them in advance.
-    if (this.#hasProgressed) this.#pong()
+    if (this.#hasProgressed) this.#sendPong()
     this.#hasProgressed = false
 
     // The peer is alive: its data has arrived, and only waits for the scheduler.
@@ -377,14 +377,14 @@ export class StreamConnection extends BaseConnection {
     this.#scheduleFlush()
   }
 
-  #streamEnded(reason: CloseReason): void {
+  #onStreamEnded(reason: CloseReason): void {
     if (this.state === 'closed') return
     // Deliver the messages first that arrived before the end.
-    if (this.#held !== undefined) return this.context.nextTurn(() => this.#streamEnded(reason))
+    if (this.#held !== undefined) return this.context.nextTurn(() => this.#onStreamEnded(reason))
     if (this.state === 'closing') return this.finish({})
     if (this.state === 'handshake') {
       cover('stream-connection.ended-in-handshake')
-      return this.#endedInHandshake(reason)
+      return this.#onEndedInHandshake(reason)
     }
 
     if (this.#decoder.partialBytes > 0) {
@@ -403,7 +403,7 @@ export class StreamConnection extends BaseConnection {
     })
   }
 
-  #endedInHandshake(reason: CloseReason): void {
+  #onEndedInHandshake(reason: CloseReason): void {
     const error = this.#handshake.ended(reason.error)
     // A peer that sends nothing before it ends or resets the connection is a health check or a port scan. That is no reason for a
     // warning. Neither is a peer that cancels a valid attempt, as members do when they dial each other at the same time.

@@ -1,7 +1,7 @@
 import { type Address, type Connection, type ConnectOptions, TransportError, type TransportOptions } from '@copycat/transport'
 import { checkDuration, ContextFreeAbortController, definedOptions, SystemContext, warningLogger } from '@copycat/utils'
 import type { ByteStream } from './byte-stream.ts'
-import { transportErrorOf } from './dial-errors.ts'
+import { toTransportError } from './dial-errors.ts'
 import { Dialer } from './dialer.ts'
 import { Access, type AccessOptions } from './handshake/access.ts'
 import type { Mac } from './mac.ts'
@@ -86,7 +86,7 @@ export class StreamDialer {
       new Promise<ByteStream | OpenedStream>((resolve) => resolve(dial(attempt.signal)))
         .then((stream) => start('write' in stream ? { stream } : stream))
         .catch((cause: unknown) =>
-          failed(transportErrorOf('COPYCAT_TRANSPORT_CONNECT_FAILED', `cannot connect to ${place}`, cause)),
+          failed(toTransportError('COPYCAT_TRANSPORT_CONNECT_FAILED', `cannot connect to ${place}`, cause)),
         )
 
       return () => {

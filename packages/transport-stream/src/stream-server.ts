@@ -1,7 +1,7 @@
 import type { Address, Connection, ReachedLimit, TransportServer } from '@copycat/transport'
 import { type Timer, withoutAsyncContext } from '@copycat/utils'
 import { Admission, type AdmissionLimits } from './admission.ts'
-import { transportErrorOf } from './dial-errors.ts'
+import { toTransportError } from './dial-errors.ts'
 import { transportClosedError } from './dialer.ts'
 import type { Access } from './handshake/access.ts'
 import { OpenConnections } from './open-connections.ts'
@@ -35,7 +35,7 @@ export class StreamServer implements TransportServer {
     const { context, logger } = owner.options
     this.#owner = owner
     this.admission = new Admission(owner.limits, context, logger)
-    this.listener = new PausingListener((address, failed) => this.bind(address, failed), context, logger)
+    this.listener = new PausingListener((address, onError) => this.bind(address, onError), context, logger)
   }
 
   get address(): Address {
@@ -64,7 +64,7 @@ export class StreamServer implements TransportServer {
 
       const isTaken = (cause as { readonly code?: unknown } | undefined)?.code === 'EADDRINUSE'
       const code = isTaken ? 'COPYCAT_TRANSPORT_ADDRESS_IN_USE' : 'COPYCAT_TRANSPORT_LISTEN_FAILED'
-      throw transportErrorOf(code, `cannot listen on ${address.host}:${address.port}`, cause)
+      throw toTransportError(code, `cannot listen on ${address.host}:${address.port}`, cause)
     }
   }
 
@@ -73,7 +73,7 @@ export class StreamServer implements TransportServer {
     return this.closing
   }
 
-  private async bind(address: Address, failed: (error: Error) => void): Promise<BoundListener> {
+  private async bind(address: Address, onError: (error: Error) => void): Promise<BoundListener> {
     const listener = await this.#owner.bind(address, (stream) =>
       withoutAsyncContext(() => this.accept('write' in stream ? { stream } : stream)),
     )
@@ -85,7 +85,7 @@ export class StreamServer implements TransportServer {
       }
     }
 
-    listener.onError?.(failed)
+    listener.onError?.(onError)
     this.identifiesPeers = listener.identifiesPeers === true
     try {
       this.#owner.access.checkListening(listener.address.host, this.identifiesPeers)
@@ -115,7 +115,7 @@ export class StreamServer implements TransportServer {
     let hasEnded = false
     const forget = this.connections.add(() => (connection === undefined ? raw.destroy() : connection.close()))
 
-    const ended = (): void => {
+    const onEnded = (): void => {
       hasEnded = true
       timer?.cancel()
       admitted.ended()
@@ -133,7 +133,7 @@ export class StreamServer implements TransportServer {
         load: admitted.load,
       } as const
 
-      const opening = new TrackedConnection(opened, { ...options, ...own }, ended)
+      const opening = new TrackedConnection(opened, { ...options, ...own }, onEnded)
       connection = opening
       opening.onOpen((error) => {
         if (error === undefined && admitted.opened(opening.identity)) this.#owner.onConnection(opening)
@@ -143,7 +143,7 @@ export class StreamServer implements TransportServer {
 
     if (!('upgrade' in incoming)) return start(incoming)
 
-    incoming.onClose(ended)
+    incoming.onClose(onEnded)
     if (deadline !== Infinity)
       timer = context.timer(deadline, () => {
         logger.warn(

@@ -43,7 +43,7 @@ export class HandshakeQueue {
   private startWaiting(): void {
     for (const socket of this.waiting) {
       if (this.startedInTurn === handshakesPerTurn) return
-      if (this.startedInTurn === 0) this.context.nextTurn(() => this.nextTurn())
+      if (this.startedInTurn === 0) this.context.nextTurn(() => this.beginTurn())
       this.startedInTurn += 1
 
       this.makeRoom()
@@ -67,7 +67,7 @@ export class HandshakeQueue {
     if (isCounted && oldest.bytesWritten < minAnswerBytes) oldest.destroy()
   }
 
-  private nextTurn(): void {
+  private beginTurn(): void {
     this.startedInTurn = 0
     this.startWaiting()
   }

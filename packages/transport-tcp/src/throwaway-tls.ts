@@ -43,7 +43,7 @@ export class ThrowawayDialing implements DialingTls {
 
 /** Generates a P-256 key and a certificate, which exist only in the memory of this listener. */
 export async function createThrowawayAccepting(): Promise<AcceptingTls> {
-  const { key, certificate } = await selfSigned()
+  const { key, certificate } = await createSelfSigned()
   const session = { channelBinding: bindingOf(certificate.raw) }
   return {
     // Without tickets no session can be resumed, so every connection proves that this side has the certificate's key.
@@ -59,7 +59,7 @@ function bindingOf(certificate: Uint8Array): Uint8Array {
 }
 
 /** The smallest certificate of RFC 5280, section 4.1. Node.js can sign one, but cannot encode it. */
-async function selfSigned(): Promise<{ key: string; certificate: X509Certificate }> {
+async function createSelfSigned(): Promise<{ key: string; certificate: X509Certificate }> {
   // Loaded here, so that clients never load it. In the CommonJS build, `tsup.config.ts` turns this into `require`.
   const asn1 = await import('asn1js')
   const sequence = (...value: BaseBlock[]): BaseBlock => new asn1.Sequence({ value })

@@ -32,7 +32,7 @@ export class NodeByteStream implements ByteStream {
 
     webSocket.on('message', (data, isBinary) => this.receive(data, isBinary))
     webSocket.on('error', (error) => this.destroy(error))
-    webSocket.on('close', (code, reason) => this.closed(this.error ?? closeError(code, reason.toString())))
+    webSocket.on('close', (code, reason) => this.notifyClose(this.error ?? closeError(code, reason.toString())))
   }
 
   get queuedBytes(): number {
@@ -88,7 +88,7 @@ export class NodeByteStream implements ByteStream {
     this.received.push(new Uint8Array(data.buffer, data.byteOffset, data.byteLength))
   }
 
-  private closed(error: Error | undefined): void {
+  private notifyClose(error: Error | undefined): void {
     const callback = this.closeCallback
     this.closeCallback = undefined
     callback?.(error === undefined ? {} : { error })

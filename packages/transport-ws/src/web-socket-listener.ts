@@ -46,8 +46,8 @@ export class WebSocketListener {
         .writeHead(426, { Connection: 'close', Upgrade: 'websocket', 'Content-Type': 'text/plain' })
         .end('This is a WebSocket for Copycat.\n')
     })
-    server.on('clientError', (error: NodeJS.ErrnoException, socket) => this.failedEarly(error, socket as Socket))
-    server.on('tlsClientError', (error: NodeJS.ErrnoException, socket: Socket) => this.failedEarly(error, socket))
+    server.on('clientError', (error: NodeJS.ErrnoException, socket) => this.handleEarlyError(error, socket as Socket))
+    server.on('tlsClientError', (error: NodeJS.ErrnoException, socket: Socket) => this.handleEarlyError(error, socket))
 
     return server
   }
@@ -70,7 +70,7 @@ export class WebSocketListener {
     socket.end(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`)
   }
 
-  private failedEarly(error: NodeJS.ErrnoException, socket: Socket): void {
+  private handleEarlyError(error: NodeJS.ErrnoException, socket: Socket): void {
     const { logger } = this
     const from = socket.remoteAddress === undefined ? 'an unknown peer' : peerOf(socket)
     // A peer that closes without sending anything is a health check or a port scan. That is no reason for a warning.

@@ -20,7 +20,7 @@ export class AbortListeners {
     if (listeners === undefined) {
       listeners = new Listeners(this.logger)
       this.bySignal.set(signal, listeners)
-      signal.addEventListener('abort', this.fired, { once: true })
+      signal.addEventListener('abort', this.onAbort, { once: true })
     }
 
     const listener = listeners.add(callback)
@@ -29,12 +29,12 @@ export class AbortListeners {
       if (listeners.size > 0 || this.bySignal.get(signal) !== listeners) return
 
       this.bySignal.delete(signal)
-      signal.removeEventListener('abort', this.fired)
+      signal.removeEventListener('abort', this.onAbort)
     }
     return { close, [Symbol.dispose]: close }
   }
 
-  private readonly fired = ({ target }: Event): void => {
+  private readonly onAbort = ({ target }: Event): void => {
     const listeners = this.bySignal.get(target as AbortSignal)
     this.bySignal.delete(target as AbortSignal)
     listeners?.notify()

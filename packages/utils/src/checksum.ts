@@ -3,7 +3,7 @@ const table: Uint32Array = buildTable()
 /** CRC-32 (IEEE 802.3) in JavaScript, for platforms without zlib. It returns the same values as zlib. */
 export function checksumTable(bytes: Uint8Array, seed = 0): number {
   let crc = ~seed
-  for (let at = 0; at < bytes.length; at++) crc = (crc >>> 8) ^ table[(crc ^ bytes[at]!) & 0xff]!
+  for (let offset = 0; offset < bytes.length; offset++) crc = (crc >>> 8) ^ table[(crc ^ bytes[offset]!) & 0xff]!
   return ~crc >>> 0
 }
 

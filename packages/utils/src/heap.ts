@@ -41,17 +41,17 @@ export class Heap<T extends { place: number }> {
   /** Sifts an item up or down from position `from` until the heap property holds. */
   private settle(item: T, from: number): void {
     const { items, isBefore } = this
-    let at = from
-    while (at > 0 && isBefore(item, items[(at - 1) >> 1]!)) at = this.move((at - 1) >> 1, at)
+    let index = from
+    while (index > 0 && isBefore(item, items[(index - 1) >> 1]!)) index = this.move((index - 1) >> 1, index)
 
-    for (let child = 2 * at + 1; child < items.length; child = 2 * at + 1) {
+    for (let child = 2 * index + 1; child < items.length; child = 2 * index + 1) {
       if (child + 1 < items.length && isBefore(items[child + 1]!, items[child]!)) child += 1
       if (!isBefore(items[child]!, item)) break
-      at = this.move(child, at)
+      index = this.move(child, index)
     }
 
-    items[at] = item
-    item.place = at
+    items[index] = item
+    item.place = index
   }
 
   /**

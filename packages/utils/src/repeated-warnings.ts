@@ -31,7 +31,7 @@ export class RepeatedWarnings {
    * @returns the line to write, or undefined if the warning is only counted.
    */
   count(message: string, now: number): string | undefined {
-    const repetition = this.repetitionOf(message.slice(0, maxKindLength).replace(/\d+/g, '0'), now)
+    const repetition = this.trackKind(message.slice(0, maxKindLength).replace(/\d+/g, '0'), now)
     repetition.seenAt = now
     repetition.count += 1
 
@@ -40,7 +40,7 @@ export class RepeatedWarnings {
     return count < writtenAtFirst ? message : `${message} (${count} warnings like this so far; further ones will only be counted)`
   }
 
-  private repetitionOf(kind: string, now: number): Repetition {
+  private trackKind(kind: string, now: number): Repetition {
     const known = this.kinds.get(kind)
     if (known !== undefined && now - known.seenAt < resetAfter) return known
 

@@ -151,7 +151,7 @@ const systemRandom: Random = {
 /** Fills the array in chunks, because `crypto.getRandomValues` accepts at most 64 KiB per call. */
 function randomBytes(length: number): Uint8Array {
   const bytes = new Uint8Array(length)
-  for (let at = 0; at < length; at += 65_536) crypto.getRandomValues(bytes.subarray(at, at + 65_536))
+  for (let offset = 0; offset < length; offset += 65_536) crypto.getRandomValues(bytes.subarray(offset, offset + 65_536))
   return bytes
 }
 

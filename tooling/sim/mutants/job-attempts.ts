@@ -243,8 +243,8 @@ export const jobAttempts: readonly Mutant[] = [
     edits: [
       {
         file: worker,
-        replace: 'context.onAbort(client.stopping, () => this.clientStopping())',
-        by: 'context.onAbort(client.stopping, () => client.isClosed || this.clientStopping())',
+        replace: 'context.onAbort(client.stopping, () => this.onClientStopping())',
+        by: 'context.onAbort(client.stopping, () => client.isClosed || this.onClientStopping())',
       },
     ],
   },
@@ -325,8 +325,8 @@ export const jobAttempts: readonly Mutant[] = [
     edits: [
       {
         file: attempts,
-        replace: "outcome !== 'stalled' ? 'stopped' : outcome",
-        by: "outcome !== 'stalled' ? 'failed' : outcome",
+        replace: "isRequeued ? 'stopped' : outcome",
+        by: "isRequeued ? 'failed' : outcome",
       },
     ],
   },

@@ -42,7 +42,7 @@ export const testedJobAttempts: readonly Mutant[] = [
     {
       file: machine,
       replace: 'override onClockStepBack(',
-      by: 'onUnregister({ id }, at) { this.state.workers.sessionEnded(id, at.time - 30_000); this.proceed(at) } onClockStepBack(',
+      by: 'onUnregister({ id }, at) { this.state.workers.onSessionEnded(id, at.time - 30_000); this.proceed(at) } onClockStepBack(',
     },
   ),
   tested('Z23-clock', 'The lock of a worker runs out by the time of day.', 'keeps its jobs when the time of day jumps', {
@@ -67,7 +67,7 @@ export const testedJobAttempts: readonly Mutant[] = [
   ),
   tested('Z23-gone', 'A worker that catches up does not stop the jobs that it has lost.', 'abandons its old handlers', {
     file: worker,
-    replace: "else this.released(attempt, 'stale')",
+    replace: "else this.handleRelease(attempt, 'stale')",
     by: '',
   }),
   tested('Z23-forget', 'A worker forgets an attempt before the cluster has its report.', 'does not close before', {

@@ -11,16 +11,16 @@ export const maxListLength = 20_000
 export class OpaqueReader {
   private readonly bytes: Uint8Array
   private readonly end: number
-  private at: number
+  private offset: number
 
   constructor(bytes: Uint8Array, start: number, end: number) {
     this.bytes = bytes
-    this.at = start
+    this.offset = start
     this.end = end
   }
 
   get isAtEnd(): boolean {
-    return this.at === this.end
+    return this.offset === this.end
   }
 
   /**
@@ -28,10 +28,10 @@ export class OpaqueReader {
    * @throws {RangeError} when it is cut short.
    */
   varint(): number {
-    const value = readVarint(this.bytes, this.at, this.end)
+    const value = readVarint(this.bytes, this.offset, this.end)
     if (value === undefined) throw new RangeError('a number is truncated')
 
-    this.at += varintLength(value)
+    this.offset += varintLength(value)
     return value
   }
 
@@ -41,7 +41,7 @@ export class OpaqueReader {
    */
   sized(): string {
     const start = this.skip(this.varint())
-    return latin1FromBytes(this.bytes, start, this.at)
+    return latin1FromBytes(this.bytes, start, this.offset)
   }
 
   /**
@@ -50,7 +50,7 @@ export class OpaqueReader {
    */
   text(): string {
     const start = this.skip(this.varint())
-    return utf8FromBytes(this.bytes, start, this.at)
+    return utf8FromBytes(this.bytes, start, this.offset)
   }
 
   /** As {@link sized}, but returns a view of the bytes. */
@@ -66,7 +66,7 @@ export class OpaqueReader {
     const count = this.varint()
     if (count > maxListLength) throw new RangeError(`a list of ${count} items is too long`)
     // Each item takes at least one byte. Checked first, so that a malformed count allocates nothing.
-    if (count > this.end - this.at) throw new RangeError('a list is truncated')
+    if (count > this.end - this.offset) throw new RangeError('a list is truncated')
 
     const list = Array.from({ length: count }, () => this.sized())
     this.finish()
@@ -79,24 +79,24 @@ export class OpaqueReader {
    */
   view(length: number): Uint8Array {
     const start = this.skip(length)
-    return this.bytes.subarray(start, this.at)
+    return this.bytes.subarray(start, this.offset)
   }
 
   /** Reads all remaining bytes into a Latin-1 string: a last field that was written without a length. */
   rest(): string {
-    const start = this.at
-    this.at = this.end
+    const start = this.offset
+    this.offset = this.end
     return latin1FromBytes(this.bytes, start, this.end)
   }
 
   /** As {@link rest}, but returns a view of the bytes. */
   restView(): Uint8Array {
-    return this.view(this.end - this.at)
+    return this.view(this.end - this.offset)
   }
 
   /** @throws {RangeError} when bytes are left over. */
   finish(): void {
-    if (this.at !== this.end) throw new RangeError(`${this.end - this.at} bytes are left over`)
+    if (this.offset !== this.end) throw new RangeError(`${this.end - this.offset} bytes are left over`)
   }
 
   /**
@@ -105,10 +105,10 @@ export class OpaqueReader {
    * @throws {RangeError} when there are fewer.
    */
   skip(length: number): number {
-    const start = this.at
+    const start = this.offset
     if (length > this.end - start) throw new RangeError('a key or value is truncated')
 
-    this.at = start + length
+    this.offset = start + length
     return start
   }
 }

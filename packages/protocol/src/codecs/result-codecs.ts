@@ -109,14 +109,14 @@ export function fieldResult<Result>(field: FieldCodec<Result>): ResultCodec<Resu
 /** Writes strings of one character per byte into an array of known size. */
 export class OpaqueWriter {
   readonly bytes: Uint8Array
-  private at = 0
+  private offset = 0
 
   constructor(length: number) {
     this.bytes = new Uint8Array(length)
   }
 
   varint(value: number): this {
-    this.at += writeVarint(this.bytes, this.at, value)
+    this.offset += writeVarint(this.bytes, this.offset, value)
     return this
   }
 
@@ -125,7 +125,7 @@ export class OpaqueWriter {
   }
 
   raw(opaque: string): this {
-    this.at += writeLatin1(this.bytes, this.at, opaque)
+    this.offset += writeLatin1(this.bytes, this.offset, opaque)
     return this
   }
 }

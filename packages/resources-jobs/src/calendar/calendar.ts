@@ -51,7 +51,7 @@ export const calendarField: FieldCodec<Calendar> = recordField<Calendar>({
 export function isValidCalendar({ every, seconds, minutes, hours, days, months, weekdays, offsets }: Calendar): boolean {
   if (every !== 0) return every >= 1000
 
-  const ascends = (list: readonly number[]): boolean => list.every((value, at) => at === 0 || value > list[at - 1]!)
+  const ascends = (list: readonly number[]): boolean => list.every((value, index) => index === 0 || value > list[index - 1]!)
   return (
     [seconds, minutes, hours, days, months, weekdays].every((set) => set.length > 0 && ascends(set))
     && offsets.every(({ at, seconds }, n) => Math.abs(seconds) * 1000 < day && (n === 0 || at >= offsets[n - 1]!.at + day))

@@ -28,7 +28,7 @@ export function zoneOffsets(timeZone: string, now: number): readonly ZoneOffset[
 }
 
 function findOffsets(timeZone: string, year: number): ZoneOffset[] {
-  const offsetAt = offsetsOf(timeZone)
+  const offsetAt = computeOffsets(timeZone)
   const start = Date.UTC(year, 0)
   const end = Date.UTC(year + 11, 0)
   const offsets = [{ at: 0, seconds: offsetAt(start) }]
@@ -52,7 +52,7 @@ function findOffsets(timeZone: string, year: number): ZoneOffset[] {
 }
 
 /** A function that tells by how many seconds the zone is ahead of UTC at a date. */
-function offsetsOf(timeZone: string): (date: number) => number {
+function computeOffsets(timeZone: string): (date: number) => number {
   let format: Intl.DateTimeFormat
   try {
     format = new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset' })

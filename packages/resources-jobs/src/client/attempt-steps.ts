@@ -23,7 +23,7 @@ export interface StepOwner extends AttemptId {
   readonly isReleased: boolean
   readonly isPaused: boolean
   /** Called when the cluster answers that the attempt is no longer active. */
-  lost(): void
+  onLost(): void
   /** Throws if the attempt is interrupted, paused or over, so that no step may start. */
   checkRunning(): void
 }
@@ -132,7 +132,7 @@ export class AttemptSteps {
   }
 
   /** Lets the calls return that are waiting for the cluster, so that an interrupted handler can finish. Storing continues. */
-  interrupted(): void {
+  onInterrupted(): void {
     for (const end of this.waits) end()
   }
 
@@ -271,7 +271,7 @@ export class AttemptSteps {
     for (let tries = 1; ; tries++) {
       try {
         const isStored = await queue.submitWithRetry(new SaveSteps({ id: owner.id, token: owner.token, steps }), true)
-        if (!isStored) owner.lost()
+        if (!isStored) owner.onLost()
         return isStored
       } catch (error) {
         if (owner.interruption !== undefined || owner.isReleased) {

@@ -241,7 +241,7 @@ export class Attempt implements JobControls, StepOwner {
     return report.result === '' ? new Finish(report) : new FinishWithResult(report)
   }
 
-  committed(): void {
+  onCommitted(): void {
     this.host.completed(this)
   }
 
@@ -253,10 +253,10 @@ export class Attempt implements JobControls, StepOwner {
     this.interruption = reason
     this.interruptedAs = outcome
     this.controller?.abort(reason)
-    this.steps?.interrupted()
+    this.steps?.onInterrupted()
   }
 
-  lost(): void {
+  onLost(): void {
     if (!this.isCompleting) this.interrupt(new LockLostError(`this worker has lost ${this.description}`), 'stalled')
   }
 
@@ -269,7 +269,7 @@ export class Attempt implements JobControls, StepOwner {
       stop === 'timeout'
         ? new TimeoutError(`${this.description} exceeded its attemptTimeout`)
         : new AbortedError(`${this.description} was ${action}`)
-    if (stop === 'timeout' && this.failure === undefined) this.failed(reason)
+    if (stop === 'timeout' && this.failure === undefined) this.recordFailure(reason)
     this.interrupt(reason, 'stopped')
   }
 
@@ -358,7 +358,7 @@ export class Attempt implements JobControls, StepOwner {
     const isUnrecoverable = error instanceof UnrecoverableError && !this.hasSkippedStep
     if (this.interruption !== undefined && !isUnrecoverable) return this.reportOf(this.interruptedAs)
 
-    if (!this.isReleased) this.failed(error)
+    if (!this.isReleased) this.recordFailure(error)
     else if (this.interruption === undefined)
       this.host.log.warn(`${this.description} completed, but its handler threw afterwards`, logDetailsOf(error))
     return this.reportOf(isUnrecoverable ? 'unrecoverable' : 'failed', storedErrorOf(error))
@@ -375,7 +375,7 @@ export class Attempt implements JobControls, StepOwner {
 
     const error = this.steps.failure
     if (error !== undefined) {
-      if (this.failure?.error !== error) this.failed(error)
+      if (this.failure?.error !== error) this.recordFailure(error)
       return this.reportOf('unrecoverable', storedErrorOf(error))
     }
     if (report.outcome !== 'completed' && report.outcome !== 'snoozed') return report
@@ -384,7 +384,7 @@ export class Attempt implements JobControls, StepOwner {
     return misuse === undefined ? report : this.reportAfterThrow(misuse.error)
   }
 
-  private failed(error: unknown): void {
+  private recordFailure(error: unknown): void {
     this.failure = { error }
     if (this.job === undefined) return
 

@@ -33,13 +33,13 @@ export function decodeValue<T>({ serializer }: ResourceContext, encoded: string)
 
 /**
  * The value, or `undefined` if this program cannot decode it.
- * @param failed receives the reason.
+ * @param onError receives the reason.
  */
-export function readableValue<T>(context: ResourceContext, encoded: string, failed?: (error: unknown) => void): T | undefined {
+export function readableValue<T>(context: ResourceContext, encoded: string, onError?: (error: unknown) => void): T | undefined {
   try {
     return decodeValue<T>(context, encoded)
   } catch (error) {
-    failed?.(error)
+    onError?.(error)
     return undefined
   }
 }

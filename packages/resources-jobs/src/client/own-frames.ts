@@ -18,8 +18,8 @@ export function withoutOwnFrames(stack: string): string {
 
 function isOwn(frame: string): boolean {
   root ??= /(?:\(|at )(?:file:\/\/)?([^(\n]*\/)resources-jobs\/(?:src|dist)\//.exec(ownStack())?.[1] ?? ''
-  const at = root === '' ? -1 : frame.indexOf(root)
-  return ownFrame.test(frame) || (at >= 0 && linkedPackage.test(frame.slice(at + root.length)))
+  const offset = root === '' ? -1 : frame.indexOf(root)
+  return ownFrame.test(frame) || (offset >= 0 && linkedPackage.test(frame.slice(offset + root.length)))
 }
 
 function ownStack(): string {

@@ -36,7 +36,7 @@ export function parseSchedule(schedule: Schedule): Omit<ScheduleSpec, 'name' | '
   if ((cron === undefined) === (every === undefined) || (every !== undefined && schedule.timeZone !== undefined))
     throw new ConfigurationError('schedule', schedule, 'must have either every, or cron with an optional timeZone')
 
-  const calendar = cron === undefined ? { ...emptyCalendar, every } : calendarOf(cron)
+  const calendar = cron === undefined ? { ...emptyCalendar, every } : parseCalendar(cron)
   return { cron: cron ?? '', timeZone, calendar, mayOverlap: overlap, catchesUp: missed === 'last' }
 }
 
@@ -50,7 +50,7 @@ function chosen(flags: readonly number[]): number[] {
   return flags.flatMap((flag, value) => (flag === 0 ? [] : [value]))
 }
 
-function calendarOf(cron: string): Calendar {
+function parseCalendar(cron: string): Calendar {
   let calendar: Calendar
   try {
     const fields = cron

@@ -42,7 +42,7 @@ export class WorkerLock {
   confirm(): void {
     this.leaseEnd?.close()
     this.lease = this.context.lease
-    this.leaseEnd = this.context.onLeaseEnd(() => this.leaseEnded())
+    this.leaseEnd = this.context.onLeaseEnd(() => this.onLeaseEnded())
     if (!this.isHeld) return
 
     this.timer?.cancel()
@@ -55,7 +55,7 @@ export class WorkerLock {
   }
 
   /** Starts the timer for `lost`. Runs before the client opens a new session, so `millisSinceLastAck` refers to the old one. */
-  private leaseEnded(): void {
+  private onLeaseEnded(): void {
     const { context } = this
     this.timer?.cancel()
     if (context.client.isClosed) return

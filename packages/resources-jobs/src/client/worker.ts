@@ -94,15 +94,15 @@ export class Worker<T, R> implements JobWorker {
       log: new WorkerLog(context),
       tracing: new Tracing(context),
       scopes: new StepScopes(),
-      completed: (attempt) => this.completed(attempt),
+      completed: (attempt) => this.handleCompletion(attempt),
     }
-    this.lock = new WorkerLock(context, settings.lockDuration, { suspended: () => this.sync(), lost: () => this.lockLost() })
+    this.lock = new WorkerLock(context, settings.lockDuration, { suspended: () => this.sync(), lost: () => this.onLockLost() })
 
     this.listeners = [
       context.onAnswer(this.name.number, (event) => this.handleEvent(event)),
       context.onGap(() => this.sync()),
       context.onAbort(client.closing, () => void this.close()),
-      context.onAbort(client.stopping, () => this.clientStopping()),
+      context.onAbort(client.stopping, () => this.onClientStopping()),
     ]
 
     // `startWorker` is about to register the worker in this session. Confirm now, because jobs may arrive before the response.
@@ -159,9 +159,10 @@ export class Worker<T, R> implements JobWorker {
     const stop = stopped.match(event)?.value
     const release = released.match(event)?.value
     if (stop !== undefined) this.attempts.get(stop.token)?.stop(stop.stop)
-    else if (release !== undefined) this.released(this.attempts.get(release.token), release.state)
-    else if (deletion.match(event) !== undefined) this.failed(new ResourceDeletedError(path))
-    else if (redacted.match(event) !== undefined) this.failed(new ForbiddenError(`this client is not allowed to read '${path}'`))
+    else if (release !== undefined) this.handleRelease(this.attempts.get(release.token), release.state)
+    else if (deletion.match(event) !== undefined) this.handleFailure(new ResourceDeletedError(path))
+    else if (redacted.match(event) !== undefined)
+      this.handleFailure(new ForbiddenError(`this client is not allowed to read '${path}'`))
 
     this.startWaiting()
   }
@@ -205,7 +206,7 @@ export class Worker<T, R> implements JobWorker {
   private async readAssignment(attempt: Attempt): Promise<void> {
     attempt.assignment = await this.queue
       .submitWithRetry(new ReadAssignment({ id: attempt.id, token: attempt.token }))
-      .catch((error: unknown) => void this.failed(error))
+      .catch((error: unknown) => void this.handleFailure(error))
 
     this.running.delete(attempt)
     if (attempt.assignment === undefined) this.giveBack(attempt)
@@ -237,11 +238,11 @@ export class Worker<T, R> implements JobWorker {
   private async report(attempt: Attempt, report: Report): Promise<void> {
     try {
       const answer = attempt.isReleased ? 'stale' : await attempt.send(report)
-      // For a released attempt, `completed` or `released` has already called `onCompleted` or `onFailed`.
+      // For a released attempt, `handleCompletion` or `handleRelease` has already called `onCompleted` or `onFailed`.
       if (!attempt.isReleased) this.notify(attempt, answer)
     } catch (error) {
       this.unreported.add(attempt.token)
-      this.failed(error)
+      this.handleFailure(error)
     }
 
     this.attempts.delete(attempt.token)
@@ -273,14 +274,14 @@ export class Worker<T, R> implements JobWorker {
   }
 
   /** Called when a transaction has completed the job. The job's handler may still be running. */
-  private completed(attempt: Attempt): void {
+  private handleCompletion(attempt: Attempt): void {
     attempt.isReleased = true
     this.notify(attempt, 'completed')
     this.abandonLater(attempt)
   }
 
   /** Called when the cluster has ended an attempt without a report, because the handler did not stop within `lockDuration`. */
-  private released(attempt: Attempt | undefined, state: ReportAnswer): void {
+  private handleRelease(attempt: Attempt | undefined, state: ReportAnswer): void {
     if (attempt === undefined || attempt.isReleased) return
 
     attempt.isReleased = true
@@ -318,7 +319,7 @@ export class Worker<T, R> implements JobWorker {
     this.checkClosing?.()
   }
 
-  private lockLost(): void {
+  private onLockLost(): void {
     const reason = 'has been unable to reach the cluster for three quarters of its lockDuration'
     for (const attempt of this.attempts.values())
       if (!attempt.isReleased)
@@ -343,7 +344,7 @@ export class Worker<T, R> implements JobWorker {
         await this.syncOnce()
       } catch (error) {
         this.needsSync = this.queue.isTransient(error)
-        if (!this.needsSync) this.failed(error)
+        if (!this.needsSync) this.handleFailure(error)
       }
       if (this.needsSync) await this.client.backoff()
     }
@@ -400,7 +401,7 @@ export class Worker<T, R> implements JobWorker {
     for (const attempt of known) {
       if (!tokens.has(attempt.token) || attempt.isOver) continue
       if (attempt.isCompleting) this.abandonLater(attempt)
-      else this.released(attempt, 'stale')
+      else this.handleRelease(attempt, 'stale')
     }
   }
 
@@ -437,7 +438,7 @@ export class Worker<T, R> implements JobWorker {
   }
 
   /** Called when the client's drain timeout is nearly over, or the client is closed or has lost its session for good. */
-  private clientStopping(): void {
+  private onClientStopping(): void {
     void this.close()
 
     // Cancel the timers that abandon hung handlers, because they would keep the process alive.
@@ -459,7 +460,7 @@ export class Worker<T, R> implements JobWorker {
   }
 
   /** Closes the worker after a permanent error: the queue was deleted, or the client is closed or has lost its permission. */
-  private failed(error: unknown): void {
+  private handleFailure(error: unknown): void {
     const { logger, path } = this.queue.context
     if (this.isOpen) logger.warn(`a worker for '${path}' is closing: ${String(error)}`)
 

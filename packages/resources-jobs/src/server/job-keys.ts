@@ -61,7 +61,7 @@ export class JobKeys {
    * Frees the key of an ended job, or starts its `keyTtl`.
    * @returns the id of the job that was blocked by this one, or 0.
    */
-  jobEnded({ id, state, spec: { key, keyTtl } }: JobRecord, time: number): number {
+  onJobEnded({ id, state, spec: { key, keyTtl } }: JobRecord, time: number): number {
     const entry = this.entryOf(key)
     if (entry.predecessor === id) {
       this.change(key, { predecessor: 0 })

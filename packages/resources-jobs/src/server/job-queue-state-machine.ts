@@ -35,7 +35,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
   static override readonly deterministic = true
 
   private readonly state = new QueueState()
-  private readonly transitions = new JobTransitions(this.state, (name) => this.schedules.jobEnded(name))
+  private readonly transitions = new JobTransitions(this.state, (name) => this.schedules.onJobEnded(name))
   private readonly attempts = new Attempts(this.state, this.transitions)
   private readonly schedules: Schedules = new Schedules(this.state, this.transitions, (at) => this.proceedByTimer(at))
   /** Ended sessions whose pending `result` requests have not all been removed yet. */
@@ -123,7 +123,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
     const { workers, waiters } = this.state
     if (!workers.has(id) && !waiters.has(id)) return
 
-    this.changeWorkers(at, () => workers.sessionEnded(id, at.time))
+    this.changeWorkers(at, () => workers.onSessionEnded(id, at.time))
     if (waiters.has(id)) this.endedSessions.set(id, id)
     this.proceed(at)
   }
@@ -138,7 +138,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
 
   override onClockStepBack(at: DatedPosition): void {
     const { jobs, counters } = this.state
-    this.schedules.clockSteppedBack(at)
+    this.schedules.onClockStepBack(at)
     if (jobs.delays.size === 0) return
 
     counters.unadjustedBefore = counters.lastNumber + 1
@@ -191,7 +191,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
     const timers = this.state.executor.scheduled()
     this.timer = timers.find(({ operation }) => operation instanceof Wake)
     this.dateTimer = timers.find(({ operation }) => operation instanceof WakeAtDate)
-    this.schedules.installed()
+    this.schedules.onInstalled()
   }
 
   private startWorker({ operation, session, timeOfDay }: CommitOf<typeof StartWorker>): void {
@@ -214,7 +214,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
 
     const before = groupLimitsOf(state.settings)
     state.settings = { ...state.settings, ...(definedOptions(operation.input) as Partial<Settings>) }
-    if (groupLimitsOf(state.settings) !== before) state.ready.limitsChanged()
+    if (groupLimitsOf(state.settings) !== before) state.ready.onLimitsChanged()
   }
 
   private updateProgress({ operation: { input } }: CommitOf<typeof UpdateProgress>): void {

@@ -17,11 +17,11 @@ const maxKeptDataBytes = 512
 /** How jobs are added, wait and end. `Attempts` has the rules for active jobs. */
 export class JobTransitions {
   private readonly state: QueueState
-  private readonly scheduledJobEnded: (schedule: string) => void
+  private readonly onScheduledJobEnded: (schedule: string) => void
 
-  constructor(state: QueueState, scheduledJobEnded: (schedule: string) => void) {
+  constructor(state: QueueState, onScheduledJobEnded: (schedule: string) => void) {
     this.state = state
-    this.scheduledJobEnded = scheduledJobEnded
+    this.onScheduledJobEnded = onScheduledJobEnded
   }
 
   add(input: JobInput, at: DatedPosition): AddedJob {
@@ -81,7 +81,7 @@ export class JobTransitions {
 
     keys.take(job.spec.key, job.id)
     this.countOpen(job.id, job.spec, true)
-    this.toWaiting({ ...job, place: 0, attempts: 0, interruptions: 0, worker: 0, error: '', output: '' }, at)
+    this.moveToWaiting({ ...job, place: 0, attempts: 0, interruptions: 0, worker: 0, error: '', output: '' }, at)
     return true
   }
 
@@ -127,7 +127,7 @@ export class JobTransitions {
   /** Moves the delayed and retrying jobs that are due to `waiting`. */
   promoteDue(at: DatedPosition, hasTime: HasTime): void {
     const { jobs } = this.state
-    while (jobs.delays.firstKey <= at.timeOfDay && hasTime()) this.toWaiting(jobs.get(jobs.delays.firstValue!)!, at)
+    while (jobs.delays.firstKey <= at.timeOfDay && hasTime()) this.moveToWaiting(jobs.get(jobs.delays.firstValue!)!, at)
   }
 
   /**
@@ -135,7 +135,7 @@ export class JobTransitions {
    * @param job must not be in the `ReadyQueue`. If `keepsGroup` is set, it must still be counted as active in its group.
    */
   enqueue(job: JobRecord, dueAt: number, at: DatedPosition): void {
-    if (dueAt <= at.timeOfDay) return this.toWaiting(job, at)
+    if (dueAt <= at.timeOfDay) return this.moveToWaiting(job, at)
 
     const { jobs, nextNumber } = this.state
     // Only a job whose attempt failed or was interrupted still has its place in the line.
@@ -169,10 +169,10 @@ export class JobTransitions {
     const dropsResult = state === 'completed' && job.output !== '' && executor.isOverQuota
     jobs.set(dropsResult ? { ...ended, error: resultDropped, output: '' } : ended)
 
-    waiters.jobEnded(job.id, ended)
+    waiters.onJobEnded(job.id, ended)
     this.countOpen(job.id, spec, false)
 
-    const successor = keys.jobEnded(ended, time)
+    const successor = keys.onJobEnded(ended, time)
     const next = successor === 0 ? undefined : jobs.get(successor)
     if (next?.state === 'waiting') ready.add(next)
   }
@@ -213,7 +213,7 @@ export class JobTransitions {
     this.enqueue(job, Math.max(at.timeOfDay + delay, Math.min(runAt, limits.date)), at)
   }
 
-  private toWaiting(job: JobRecord, { timeOfDay }: DatedPosition): void {
+  private moveToWaiting(job: JobRecord, { timeOfDay }: DatedPosition): void {
     const { jobs, keys, ready, nextNumber } = this.state
     const place = job.place === 0 ? nextNumber() : job.place
     const waiting: JobRecord = { ...job, state: 'waiting', position: place, since: timeOfDay, place, stop: '', due: 0 }
@@ -246,6 +246,6 @@ export class JobTransitions {
     if (isOpen) return this.state.scheduledJobs.add(schedule, id)
 
     this.state.scheduledJobs.delete(schedule, id)
-    this.scheduledJobEnded(schedule)
+    this.onScheduledJobEnded(schedule)
   }
 }

@@ -19,7 +19,7 @@ export function registerQueries(state: QueueState, attempts: Attempts): void {
     return job && storedJobOf(state, job)
   })
   executor.register(FindKey, ({ operation }) => keys.ownerOf(operation.input))
-  executor.register(ListJobs, ({ operation, timeOfDay }) => pageOf(state, operation.input, timeOfDay))
+  executor.register(ListJobs, ({ operation, timeOfDay }) => readPage(state, operation.input, timeOfDay))
   executor.register(CountJobs, ({ timeOfDay }) => countsOf(state, timeOfDay))
   executor.register(ReadSettings, () => state.settings)
 
@@ -66,7 +66,7 @@ function briefOf(job: JobRecord): StoredJob {
   return { job: { ...job, spec: { ...job.spec, data: '' }, error: '', output: '' }, steps: noSteps, session: 0 }
 }
 
-function pageOf(queue: QueueState, { state, after, limit, reverse, isBrief }: PageRequest, timeOfDay: number): StoredPage {
+function readPage(queue: QueueState, { state, after, limit, reverse, isBrief }: PageRequest, timeOfDay: number): StoredPage {
   const jobs: StoredJob[] = []
   let bytes = 0
   for (const job of queue.jobs.inState(state, after, reverse)) {

@@ -76,7 +76,7 @@ export class ResultWaiters {
     return true
   }
 
-  jobEnded(id: number, { state, error, output }: JobEnd): void {
+  onJobEnded(id: number, { state, error, output }: JobEnd): void {
     if (this.byJob.ceiling(id)?.key === id) this.unsent.set(id, { state, error, output }, this.nextNumber())
   }
 

@@ -65,13 +65,13 @@ export class Schedules {
   private timer: Scheduled | undefined
   private readonly queue: QueueState
   private readonly transitions: JobTransitions
-  private readonly added: (at: DatedPosition) => void
+  private readonly onAdded: (at: DatedPosition) => void
 
-  /** @param added called after jobs may have been added. */
-  constructor(queue: QueueState, transitions: JobTransitions, added: (at: DatedPosition) => void) {
+  /** @param onAdded called after jobs may have been added. */
+  constructor(queue: QueueState, transitions: JobTransitions, onAdded: (at: DatedPosition) => void) {
     this.queue = queue
     this.transitions = transitions
-    this.added = added
+    this.onAdded = onAdded
   }
 
   get parts(): Snapshottable[] {
@@ -92,12 +92,12 @@ export class Schedules {
   }
 
   /** Finds the timer that the executor has restored from a snapshot. */
-  installed(): void {
+  onInstalled(): void {
     this.timer = this.queue.executor.scheduled().find(({ operation }) => operation instanceof RunSchedules)
   }
 
   /** After a backward clock step, any stored next occurrence may be too late. Starts the timer that recomputes all of them. */
-  clockSteppedBack(at: DatedPosition): void {
+  onClockStepBack(at: DatedPosition): void {
     if (this.specs.size === 0) return
 
     this.unadjusted = ''
@@ -105,7 +105,7 @@ export class Schedules {
   }
 
   /** Called when a job of this schedule has ended. The schedule then no longer counts as skipping. */
-  jobEnded(name: string): void {
+  onJobEnded(name: string): void {
     const state = this.states.get(name)
     if (state !== undefined && state.skippingSince !== 0) this.save(name, { ...state, skippingSince: 0 })
   }
@@ -171,7 +171,7 @@ export class Schedules {
     }
 
     this.setTimer(at)
-    this.added(commit)
+    this.onAdded(commit)
   }
 
   /** Charges the work budget for one schedule. Otherwise hundreds of overdue timer runs could block the next log entry. */

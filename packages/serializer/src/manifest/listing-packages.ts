@@ -33,7 +33,7 @@ interface FoundPackage {
  */
 export async function listingPackages(from: string | URL): Promise<ListingPackage[]> {
   const start = String(from).startsWith('file:') ? fileURLToPath(from) : path.resolve(String(from))
-  const application = await nearest(start)
+  const application = await findNearest(start)
   if (application === undefined) throw new RegistrationError(`there is no package.json in ${start} or a folder above it`)
 
   const found = new Map<string, ListingPackage>()
@@ -49,7 +49,7 @@ export async function listingPackages(from: string | URL): Promise<ListingPackag
     // seconds.
     if (listing === undefined && !isApplication) return
     for (const name of dependenciesOf(one.manifest)) {
-      const dependency = await installed(name, one.directory)
+      const dependency = await findInstalled(name, one.directory)
       if (dependency !== undefined) await visit(dependency, false)
     }
   }
@@ -74,23 +74,23 @@ function dependenciesOf({ dependencies, optionalDependencies, peerDependencies }
 }
 
 /** Finds a package like an import in `directory` would. Returns undefined if it is not installed: it may be optional. */
-async function installed(name: string, directory: string): Promise<FoundPackage | undefined> {
+async function findInstalled(name: string, directory: string): Promise<FoundPackage | undefined> {
   for (const folder of upwards(directory)) {
-    const found = await packageAt(path.join(folder, 'node_modules', name))
+    const found = await readPackage(path.join(folder, 'node_modules', name))
     if (found !== undefined) return found
   }
   return undefined
 }
 
-async function nearest(start: string): Promise<FoundPackage | undefined> {
+async function findNearest(start: string): Promise<FoundPackage | undefined> {
   for (const folder of upwards(start)) {
-    const found = await packageAt(folder)
+    const found = await readPackage(folder)
     if (found !== undefined) return found
   }
   return undefined
 }
 
-async function packageAt(folder: string): Promise<FoundPackage | undefined> {
+async function readPackage(folder: string): Promise<FoundPackage | undefined> {
   let text: string
   let directory: string
   try {

@@ -38,7 +38,7 @@ export class ManifestTypeResolver implements TypeResolver {
     // A type may be exported twice, also by different modules.
     const listed = new Set<Listed>()
     for (const one of packages) {
-      for (const entry of one.types) for (const type of await typesOf(one, entry)) listed.add(type)
+      for (const entry of one.types) for (const type of await importTypes(one, entry)) listed.add(type)
     }
 
     return new ManifestTypeResolver(
@@ -55,7 +55,7 @@ export class ManifestTypeResolver implements TypeResolver {
   }
 }
 
-async function typesOf({ name, directory }: ListingPackage, entry: string): Promise<Listed[]> {
+async function importTypes({ name, directory }: ListingPackage, entry: string): Promise<Listed[]> {
   const file = path.resolve(directory, entry)
   if (!entry.startsWith('./') || !file.startsWith(directory + path.sep)) {
     throw new RegistrationError(

@@ -110,8 +110,8 @@ class LongKeys<V> {
   }
 
   get(key: string): V | undefined {
-    const at = firstNotBefore(this.keys, key)
-    return this.keys[at] === key ? this.values[at] : undefined
+    const index = firstNotBefore(this.keys, key)
+    return this.keys[index] === key ? this.values[index] : undefined
   }
 
   has(key: string): boolean {
@@ -119,20 +119,20 @@ class LongKeys<V> {
   }
 
   set(key: string, value: V): void {
-    const at = firstNotBefore(this.keys, key)
-    if (this.keys[at] === key) this.values[at] = value
+    const index = firstNotBefore(this.keys, key)
+    if (this.keys[index] === key) this.values[index] = value
     else {
-      this.keys.splice(at, 0, key)
-      this.values.splice(at, 0, value)
+      this.keys.splice(index, 0, key)
+      this.values.splice(index, 0, value)
     }
   }
 
   delete(key: string): boolean {
-    const at = firstNotBefore(this.keys, key)
-    if (this.keys[at] !== key) return false
+    const index = firstNotBefore(this.keys, key)
+    if (this.keys[index] !== key) return false
 
-    this.keys.splice(at, 1)
-    this.values.splice(at, 1)
+    this.keys.splice(index, 1)
+    this.values.splice(index, 1)
     return true
   }
 }
@@ -140,7 +140,7 @@ class LongKeys<V> {
 /** FNV-1a (Fowler, Noll, Vo) over the end of the key: JavaScript gives no access to V8's own hash of a string. */
 function partNumber(key: string): number {
   let hash = 0x811c9dc5
-  for (let at = Math.max(0, key.length - maxHashed); at < key.length; at++)
-    hash = Math.imul(hash ^ key.charCodeAt(at), 0x01000193)
+  for (let index = Math.max(0, key.length - maxHashed); index < key.length; index++)
+    hash = Math.imul(hash ^ key.charCodeAt(index), 0x01000193)
   return partOfSlot[(hash ^ (hash >>> 15)) & (slotCount - 1)]!
 }

@@ -100,7 +100,7 @@ export class MapCapture<V> {
     this.checkOpen()
     this.frozenKeys ??= this.store.keys.frozen()
     for (const keys of this.frozenKeys) {
-      for (let at = firstNotBefore(keys, from); at < keys.length; at++) yield keys[at]!
+      for (let index = firstNotBefore(keys, from); index < keys.length; index++) yield keys[index]!
     }
   }
 

@@ -19,8 +19,8 @@ export class SortedKeys {
   /** Adds a key that is not in the list yet. */
   add(key: string): void {
     const { chunks } = this
-    const at = this.chunkOf(key)
-    const chunk = this.changeable(at)
+    const chunkIndex = this.chunkOf(key)
+    const chunk = this.makeChangeable(chunkIndex)
     const place = chunk.length > 0 && key > chunk.at(-1)! ? chunk.length : firstNotBefore(chunk, key)
 
     if (place === chunk.length) chunk.push(key)
@@ -29,22 +29,22 @@ export class SortedKeys {
     if (chunk.length <= maxChunkKeys) return
 
     // For keys added in ascending order, split at the end, so that chunks stay full. Otherwise split in the middle.
-    const isAppending = at === chunks.length - 1 && place === chunk.length - 1
+    const isAppending = chunkIndex === chunks.length - 1 && place === chunk.length - 1
     const tail = chunk.splice(isAppending ? chunk.length - 1 : chunk.length >>> 1)
-    chunks.splice(at + 1, 0, tail)
+    chunks.splice(chunkIndex + 1, 0, tail)
   }
 
   /** Removes a key, if it is in the list. */
   remove(key: string): void {
     const { chunks } = this
-    const at = this.chunkOf(key)
-    const place = firstNotBefore(chunks[at]!, key)
-    if (chunks[at]![place] !== key) return
+    const chunkIndex = this.chunkOf(key)
+    const place = firstNotBefore(chunks[chunkIndex]!, key)
+    if (chunks[chunkIndex]![place] !== key) return
 
-    const chunk = this.changeable(at)
+    const chunk = this.makeChangeable(chunkIndex)
     chunk.splice(place, 1)
     this.count -= 1
-    if (chunk.length === 0 && chunks.length > 1) chunks.splice(at, 1)
+    if (chunk.length === 0 && chunks.length > 1) chunks.splice(chunkIndex, 1)
   }
 
   /** The keys as they are now, in chunks. Only the list is copied; a chunk is copied when it next changes. */
@@ -55,22 +55,22 @@ export class SortedKeys {
 
   /** The first key after `key`, or `key` itself if `isIncluded`. Undefined when there is none. */
   next(key: string, isIncluded: boolean): string | undefined {
-    let at = this.chunkOf(key)
-    let place = firstNotBefore(this.chunks[at]!, key)
-    if (!isIncluded && this.chunks[at]![place] === key) place += 1
+    let chunkIndex = this.chunkOf(key)
+    let place = firstNotBefore(this.chunks[chunkIndex]!, key)
+    if (!isIncluded && this.chunks[chunkIndex]![place] === key) place += 1
 
-    if (place === this.chunks[at]!.length) {
-      at += 1
+    if (place === this.chunks[chunkIndex]!.length) {
+      chunkIndex += 1
       place = 0
     }
-    return this.chunks[at]?.[place]
+    return this.chunks[chunkIndex]?.[place]
   }
 
   /** The last key before `key`. Undefined when there is none. */
   previous(key: string): string | undefined {
-    const at = this.chunkOf(key)
-    const chunk = this.chunks[at]!
-    return chunk[firstNotBefore(chunk, key) - 1] ?? this.chunks[at - 1]?.at(-1)
+    const chunkIndex = this.chunkOf(key)
+    const chunk = this.chunks[chunkIndex]!
+    return chunk[firstNotBefore(chunk, key) - 1] ?? this.chunks[chunkIndex - 1]?.at(-1)
   }
 
   /**
@@ -81,12 +81,12 @@ export class SortedKeys {
     let current = this.next(key, true)
     while (current !== undefined) {
       // If the chunk has not changed, the next key is at the next index.
-      const at = this.chunkOf(current)
-      const chunk = this.chunks[at]!
+      const chunkIndex = this.chunkOf(current)
+      const chunk = this.chunks[chunkIndex]!
       let place = firstNotBefore(chunk, current)
       yield current
 
-      while (this.chunks[at] === chunk && chunk[place] === current && place + 1 < chunk.length) {
+      while (this.chunks[chunkIndex] === chunk && chunk[place] === current && place + 1 < chunk.length) {
         place += 1
         current = chunk[place]!
         yield current
@@ -101,7 +101,7 @@ export class SortedKeys {
     const first = this.chunkOf(from)
     const last = this.chunkOf(to)
     let count = firstNotBefore(this.chunks[last]!, to) - firstNotBefore(this.chunks[first]!, from)
-    for (let at = first; at < last; at++) count += this.chunks[at]!.length
+    for (let chunkIndex = first; chunkIndex < last; chunkIndex++) count += this.chunks[chunkIndex]!.length
     return from < to ? count : 0
   }
 
@@ -115,14 +115,14 @@ export class SortedKeys {
     return undefined
   }
 
-  private changeable(at: number): string[] {
+  private makeChangeable(chunkIndex: number): string[] {
     const { chunks, own } = this
-    if (own !== undefined && !own.has(chunks[at]!)) {
-      const copy = [...chunks[at]!]
-      chunks[at] = copy
+    if (own !== undefined && !own.has(chunks[chunkIndex]!)) {
+      const copy = [...chunks[chunkIndex]!]
+      chunks[chunkIndex] = copy
       own.add(copy)
     }
-    return chunks[at]!
+    return chunks[chunkIndex]!
   }
 
   /** The number of the last chunk whose first key is at most `key`, or 0. */

@@ -14,19 +14,21 @@ export function frameChecksum(checksum: Checksum, bytes: Uint8Array, start: numb
   if (end - start >= maxSmallBytes) return checksum(bytes.subarray(start, end), seed)
 
   let crc = ~seed
-  let at = start
-  for (; end - at >= 8; at += 8) {
+  let offset = start
+  for (; end - offset >= 8; offset += 8) {
     // These table lookups do not depend on the running CRC, so the processor can execute them in parallel with the others.
     const ahead =
-      tables[768 + bytes[at + 4]!]! ^ tables[512 + bytes[at + 5]!]! ^ (tables[256 + bytes[at + 6]!]! ^ tables[bytes[at + 7]!]!)
+      tables[768 + bytes[offset + 4]!]!
+      ^ tables[512 + bytes[offset + 5]!]!
+      ^ (tables[256 + bytes[offset + 6]!]! ^ tables[bytes[offset + 7]!]!)
     crc =
-      tables[1792 + ((crc ^ bytes[at]!) & 0xff)]!
-      ^ tables[1536 + (((crc >>> 8) ^ bytes[at + 1]!) & 0xff)]!
-      ^ (tables[1280 + (((crc >>> 16) ^ bytes[at + 2]!) & 0xff)]! ^ tables[1024 + ((crc >>> 24) ^ bytes[at + 3]!)]!)
+      tables[1792 + ((crc ^ bytes[offset]!) & 0xff)]!
+      ^ tables[1536 + (((crc >>> 8) ^ bytes[offset + 1]!) & 0xff)]!
+      ^ (tables[1280 + (((crc >>> 16) ^ bytes[offset + 2]!) & 0xff)]! ^ tables[1024 + ((crc >>> 24) ^ bytes[offset + 3]!)]!)
       ^ ahead
   }
 
-  for (; at < end; at++) crc = (crc >>> 8) ^ tables[(crc ^ bytes[at]!) & 0xff]!
+  for (; offset < end; offset++) crc = (crc >>> 8) ^ tables[(crc ^ bytes[offset]!) & 0xff]!
   return ~crc >>> 0
 }
 

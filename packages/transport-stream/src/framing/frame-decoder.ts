@@ -14,11 +14,11 @@ export type FrameSink = (kind: FrameKind, type: number, correlation: number, bod
  */
 const partialBytesAtOnce = 32_768
 
-/** The frames from `at` to `end` of a batch. */
+/** The frames from `offset` to `end` of a batch. */
 interface Batch {
   readonly bytes: Uint8Array
   readonly view: DataView
-  readonly at: number
+  readonly offset: number
   readonly end: number
 }
 
@@ -113,20 +113,20 @@ export class FrameDecoder {
    * @throws {TransportError} `…_FRAME_TOO_LARGE` or `…_FRAME_INVALID`. The rest of the stream cannot be decoded then.
    */
   decode(chunk: Uint8Array): void {
-    let at = this.partialLength === 0 ? 0 : this.continuePartial(chunk)
-    if (at === chunk.length || this.stopped) return
+    let offset = this.partialLength === 0 ? 0 : this.continuePartial(chunk)
+    if (offset === chunk.length || this.stopped) return
 
     const view = new DataView(chunk.buffer, chunk.byteOffset, chunk.byteLength)
-    while (!this.stopped && !this.paused && chunk.length - at >= this.headerBytes) {
-      const total = this.checkBatchHeader(view, at)
-      if (chunk.length - at < total) break
-      this.deliver(chunk, view, at, at + total)
-      at += total
+    while (!this.stopped && !this.paused && chunk.length - offset >= this.headerBytes) {
+      const total = this.checkBatchHeader(view, offset)
+      if (chunk.length - offset < total) break
+      this.deliver(chunk, view, offset, offset + total)
+      offset += total
     }
-    if (at === chunk.length || this.stopped) return
+    if (offset === chunk.length || this.stopped) return
 
-    if (this.paused) this.rest = chunk.subarray(at)
-    else this.continuePartial(chunk.subarray(at))
+    if (this.paused) this.rest = chunk.subarray(offset)
+    else this.continuePartial(chunk.subarray(offset))
   }
 
   /**
@@ -134,27 +134,27 @@ export class FrameDecoder {
    * @returns the number of these bytes.
    */
   private continuePartial(chunk: Uint8Array): number {
-    let at = 0
+    let offset = 0
     if (this.partialLength < this.headerBytes) {
       cover('frame-decoder.header-in-pieces')
-      at = Math.min(this.headerBytes - this.partialLength, chunk.length)
-      this.header.set(at === chunk.length ? chunk : chunk.subarray(0, at), this.partialLength)
-      this.partialLength += at
-      if (this.partialLength < this.headerBytes) return at
+      offset = Math.min(this.headerBytes - this.partialLength, chunk.length)
+      this.header.set(offset === chunk.length ? chunk : chunk.subarray(0, offset), this.partialLength)
+      this.partialLength += offset
+      if (this.partialLength < this.headerBytes) return offset
 
       this.partialTotal = this.checkBatchHeader(this.headerView, 0)
       this.partial = new Uint8Array(Math.min(this.partialTotal, partialBytesAtOnce))
       this.partial.set(this.header.subarray(0, this.headerBytes))
     }
 
-    const added = Math.min(this.partialTotal - this.partialLength, chunk.length - at)
+    const added = Math.min(this.partialTotal - this.partialLength, chunk.length - offset)
     if (added > 0) {
-      this.reserve(this.partialLength + added).set(chunk.subarray(at, at + added), this.partialLength)
+      this.reserve(this.partialLength + added).set(chunk.subarray(offset, offset + added), this.partialLength)
       this.partialLength += added
     }
 
     if (this.partialLength === this.partialTotal) this.deliverPartial()
-    return at + added
+    return offset + added
   }
 
   private reserve(length: number): Uint8Array {
@@ -175,11 +175,11 @@ export class FrameDecoder {
   }
 
   /**
-   * Checks the header of the batch at `at`.
+   * Checks the header of the batch at `offset`.
    * @returns the length of the batch, including the header.
    */
-  private checkBatchHeader(view: DataView, at: number): number {
-    const length = view.getUint32(at + this.headerBytes - 4, true)
+  private checkBatchHeader(view: DataView, offset: number): number {
+    const length = view.getUint32(offset + this.headerBytes - 4, true)
     if (length > this.maxBatchBytes) {
       throw new TransportError(
         'COPYCAT_TRANSPORT_FRAME_TOO_LARGE',
@@ -208,37 +208,37 @@ export class FrameDecoder {
       throw new TransportError('COPYCAT_TRANSPORT_FRAME_INVALID', 'the peer sent frames with an invalid checksum')
     }
 
-    this.deliverFrames({ bytes, view, at: start + this.headerBytes, end })
+    this.deliverFrames({ bytes, view, offset: start + this.headerBytes, end })
   }
 
-  private deliverFrames({ bytes, view, at: start, end }: Batch): void {
+  private deliverFrames({ bytes, view, offset: start, end }: Batch): void {
     const { sink } = this
-    for (let at = start; at < end && !this.stopped;) {
+    for (let offset = start; offset < end && !this.stopped;) {
       if (this.paused) {
-        this.undelivered = { bytes, view, at, end }
+        this.undelivered = { bytes, view, offset, end }
         return
       }
 
-      const bodyAt = at + frameHeaderBytes
-      const next = bodyAt + this.checkFrameHeader(view, at, end)
+      const bodyOffset = offset + frameHeaderBytes
+      const next = bodyOffset + this.checkFrameHeader(view, offset, end)
       this.frames += 1
       sink(
-        view.getUint8(at + 4) as FrameKind,
-        view.getUint16(at + 6, true),
-        view.getUint32(at + 8, true),
-        bytes.subarray(bodyAt, next),
+        view.getUint8(offset + 4) as FrameKind,
+        view.getUint16(offset + 6, true),
+        view.getUint32(offset + 8, true),
+        bytes.subarray(bodyOffset, next),
       )
-      at = next
+      offset = next
     }
   }
 
   /**
-   * Checks the header of the frame at `at`, which must end at or before `end`.
+   * Checks the header of the frame at `offset`, which must end at or before `end`.
    * @returns the length of its body.
    */
-  private checkFrameHeader(view: DataView, at: number, end: number): number {
-    const room = end - at - frameHeaderBytes
-    const length = room < 0 ? 0 : view.getUint32(at, true)
+  private checkFrameHeader(view: DataView, offset: number, end: number): number {
+    const room = end - offset - frameHeaderBytes
+    const length = room < 0 ? 0 : view.getUint32(offset, true)
     if (length > room || room < 0)
       throw new TransportError('COPYCAT_TRANSPORT_FRAME_INVALID', 'the peer sent a frame that is longer than its batch')
     if (length > this.maxFrameBytes) {
@@ -248,8 +248,8 @@ export class FrameDecoder {
       )
     }
 
-    const kind = view.getUint8(at + 4)
-    if (kind < FrameKind.request || kind > FrameKind.pong || view.getUint8(at + 5) !== 0) {
+    const kind = view.getUint8(offset + 4)
+    if (kind < FrameKind.request || kind > FrameKind.pong || view.getUint8(offset + 5) !== 0) {
       throw new TransportError('COPYCAT_TRANSPORT_FRAME_INVALID', `the peer sent a frame of unknown kind ${kind}`)
     }
     return length

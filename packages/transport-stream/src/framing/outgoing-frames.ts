@@ -70,18 +70,18 @@ export class OutgoingFrames {
   add(kind: FrameKind, type: number, correlation: number, parts: Parts, bodyBytes: number): void {
     if (bodyBytes > maxCopiedPartBytes && parts.some(isLarge)) return this.addApart(kind, type, correlation, parts, bodyBytes)
 
-    let at = this.beginFrame(kind, type, correlation, bodyBytes, bodyBytes)
+    let offset = this.beginFrame(kind, type, correlation, bodyBytes, bodyBytes)
     if (parts.length === 1) {
       // This is by far the most frequent case, and faster without a loop.
-      this.slab.set(parts[0]!, at)
-      at += bodyBytes
+      this.slab.set(parts[0]!, offset)
+      offset += bodyBytes
     } else {
       for (const part of parts) {
-        this.slab.set(part, at)
-        at += part.length
+        this.slab.set(part, offset)
+        offset += part.length
       }
     }
-    this.slabEnd = at
+    this.slabEnd = offset
   }
 
   /** Queues a ping or pong ahead of all batches whose sending has not begun, but after earlier urgent frames. */
@@ -156,29 +156,29 @@ export class OutgoingFrames {
 
     let copiedBytes = 0
     for (const part of parts) if (!isLarge(part)) copiedBytes += part.length
-    let at = this.beginFrame(kind, type, correlation, bodyBytes, copiedBytes)
+    let offset = this.beginFrame(kind, type, correlation, bodyBytes, copiedBytes)
 
     const { slab, view, batchStart } = this
-    const lengthAt = batchStart + this.headerBytes - 4
-    view.setUint32(lengthAt, frameHeaderBytes + bodyBytes, true)
-    const covered = [slab.subarray(lengthAt, at), ...parts]
+    const lengthOffset = batchStart + this.headerBytes - 4
+    view.setUint32(lengthOffset, frameHeaderBytes + bodyBytes, true)
+    const covered = [slab.subarray(lengthOffset, offset), ...parts]
     if (this.tags !== undefined) slab.set(this.tags.next(covered), batchStart)
     else view.setUint32(batchStart, this.checksumOf(covered), true)
 
     for (const part of parts) {
       if (!isLarge(part)) {
-        slab.set(part, at)
-        at += part.length
+        slab.set(part, offset)
+        offset += part.length
         continue
       }
 
-      this.slabEnd = at
+      this.slabEnd = offset
       this.cutRun(false)
       this.pieces.push(part)
       this.startsBatch.push(false)
     }
 
-    this.slabEnd = at
+    this.slabEnd = offset
     this.batchStart = noBatch
     // Cut a piece at the end of this frame, so that the next batch starts a new piece and an urgent frame can be inserted before
     // it.
@@ -227,10 +227,10 @@ export class OutgoingFrames {
     const { slab, view, batchStart, slabEnd } = this
     if (batchStart === noBatch) return
 
-    const lengthAt = batchStart + this.headerBytes - 4
-    view.setUint32(lengthAt, slabEnd - lengthAt - 4, true)
-    if (this.tags !== undefined) slab.set(this.tags.next([slab.subarray(lengthAt, slabEnd)]), batchStart)
-    else view.setUint32(batchStart, frameChecksum(this.checksum, slab, lengthAt, slabEnd, 0), true)
+    const lengthOffset = batchStart + this.headerBytes - 4
+    view.setUint32(lengthOffset, slabEnd - lengthOffset - 4, true)
+    if (this.tags !== undefined) slab.set(this.tags.next([slab.subarray(lengthOffset, slabEnd)]), batchStart)
+    else view.setUint32(batchStart, frameChecksum(this.checksum, slab, lengthOffset, slabEnd, 0), true)
     this.batchStart = noBatch
   }
 

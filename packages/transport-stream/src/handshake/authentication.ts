@@ -84,7 +84,7 @@ export function makeProof(
   prover: ConnectionRole,
   input: ProofInput,
 ): Uint8Array {
-  return digestOf(authentication, secret, prover === 'dialing' ? 1 : 2, input)
+  return computeDigest(authentication, secret, prover === 'dialing' ? 1 : 2, input)
 }
 
 /**
@@ -97,14 +97,14 @@ export function makeTags(
   sender: ConnectionRole,
   input: ProofInput,
 ): BatchTags {
-  return new BatchTags(macOf(authentication), digestOf(authentication, secret, sender === 'dialing' ? 3 : 4, input))
+  return new BatchTags(macOf(authentication), computeDigest(authentication, secret, sender === 'dialing' ? 3 : 4, input))
 }
 
 /**
  * Computes an HMAC of the handshake.
  * @param purpose a distinct number for each of a connection's two proofs and two keys.
  */
-function digestOf(authentication: Authentication, secret: Uint8Array, purpose: number, input: ProofInput): Uint8Array {
+function computeDigest(authentication: Authentication, secret: Uint8Array, purpose: number, input: ProofInput): Uint8Array {
   const parts = [
     label,
     Uint8Array.of(purpose),

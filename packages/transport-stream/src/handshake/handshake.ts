@@ -104,12 +104,12 @@ export class Handshake {
    * @throws {TransportError} `…_HANDSHAKE` or `…_AUTHENTICATION`.
    */
   push(chunk: Uint8Array, reply: (bytes: Uint8Array) => void): number {
-    let at = 0
-    while (at < chunk.length && !this.isComplete) {
-      const rest = chunk.subarray(at)
-      at += this.peer === undefined ? this.pushPreface(rest) : this.pushAuthentication(rest, reply)
+    let offset = 0
+    while (offset < chunk.length && !this.isComplete) {
+      const rest = chunk.subarray(offset)
+      offset += this.peer === undefined ? this.pushPreface(rest) : this.pushAuthentication(rest, reply)
     }
-    return at
+    return offset
   }
 
   /** Returns the error for a peer that ends the connection during the handshake. */

@@ -84,8 +84,9 @@ export class PrefaceReader {
     this.bytes.set(chunk.subarray(0, taken), this.length)
     this.length += taken
 
-    for (let at = 0; at < Math.min(this.length, magic.length); at++) {
-      if (this.bytes[at] !== magic[at]) throw new TransportError('COPYCAT_TRANSPORT_HANDSHAKE', describeForeign(this.bytes))
+    for (let offset = 0; offset < Math.min(this.length, magic.length); offset++) {
+      if (this.bytes[offset] !== magic[offset])
+        throw new TransportError('COPYCAT_TRANSPORT_HANDSHAKE', describeForeign(this.bytes))
     }
     return taken
   }

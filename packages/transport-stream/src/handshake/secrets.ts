@@ -54,16 +54,16 @@ export function resolveSecrets(secrets: Secrets): readonly KnownSecret[] {
     throw new ConfigurationError('secrets.clients', '(hidden)', `must have 1 to ${maxClientNames} names`)
 
   const known = [
-    ...(members === undefined ? [] : listOf('secrets.members', members, { role: 'member', name: '' })),
-    ...names.flatMap((name) => listOf(`secrets.clients.${name}`, clients[name]!, { role: 'client', name })),
+    ...(members === undefined ? [] : resolveList('secrets.members', members, { role: 'member', name: '' })),
+    ...names.flatMap((name) => resolveList(`secrets.clients.${name}`, clients[name]!, { role: 'client', name })),
   ]
   if (known.length === 0) throw new ConfigurationError('secrets', '(hidden)', 'must have members or clients')
   checkAreDifferent(known)
   return known
 }
 
-function listOf(option: string, secrets: readonly Secret[], identity: PeerIdentity): readonly KnownSecret[] {
-  const values = Array.isArray(secrets) ? (secrets as readonly Secret[]).flatMap((secret) => textOrBytes(option, secret)) : []
+function resolveList(option: string, secrets: readonly Secret[], identity: PeerIdentity): readonly KnownSecret[] {
+  const values = Array.isArray(secrets) ? (secrets as readonly Secret[]).flatMap((secret) => readSecret(option, secret)) : []
   if (values.length === 0 || values.length > maxSecrets)
     throw new ConfigurationError(option, '(hidden)', `must list 1 to ${maxSecrets} secrets`)
 
@@ -75,7 +75,7 @@ function listOf(option: string, secrets: readonly Secret[], identity: PeerIdenti
   })
 }
 
-function textOrBytes(option: string, secret: Secret): string | Uint8Array | string[] {
+function readSecret(option: string, secret: Secret): string | Uint8Array | string[] {
   if (typeof secret === 'string' || secret instanceof Uint8Array) return secret
 
   const { process } = globalThis

@@ -54,7 +54,7 @@ export class StandardSocket implements ByteStream {
     }
     // Ignore the error event: a close event follows, and has all the information that a browser gives a page.
     socket.onerror = () => {}
-    socket.onclose = ({ code, reason }) => this.gone(closeError(code, reason))
+    socket.onclose = ({ code, reason }) => this.handleClose(closeError(code, reason))
   }
 
   get queuedBytes(): number {
@@ -106,12 +106,12 @@ export class StandardSocket implements ByteStream {
    * or the system gives up.
    */
   destroy(): void {
-    this.gone(undefined)
+    this.handleClose(undefined)
     this.socket.close()
   }
 
   private fail(error: Error): void {
-    this.gone(error)
+    this.handleClose(error)
     this.socket.close()
   }
 
@@ -124,7 +124,7 @@ export class StandardSocket implements ByteStream {
     })
   }
 
-  private gone(error: Error | undefined): void {
+  private handleClose(error: Error | undefined): void {
     if (this.isGone) return
     this.isGone = true
 

@@ -11,6 +11,6 @@ export function text(of: Uint8Array): string {
 /** Returns `length` bytes that depend on their position and on `seed`. */
 export function pattern(length: number, seed: number): Uint8Array {
   const result = new Uint8Array(length)
-  for (let at = 0; at < length; at++) result[at] = (at * 31 + seed * 17 + (at >>> 8)) & 0xff
+  for (let index = 0; index < length; index++) result[index] = (index * 31 + seed * 17 + (index >>> 8)) & 0xff
   return result
 }

@@ -11,10 +11,10 @@ export const closingCases: readonly TransportCase[] = [
   withPair('close notifies both sides once, without an error', async ({ client, server }) => {
     const told: string[] = []
     const closed = [client, server].map(
-      (end, at) =>
+      (end, index) =>
         new Promise<CloseReason>((resolve) =>
           end.onClose((reason) => {
-            told.push(at === 0 ? 'client' : 'server')
+            told.push(index === 0 ? 'client' : 'server')
             resolve(reason)
           }),
         ),

@@ -60,7 +60,7 @@ export const flowCases: readonly TransportCase[] = [
     })
     server.handle(2, (_, respond) => respond?.([]))
 
-    await pumped(client, 512)
+    await sendChunks(client, 512)
     await client.request(2, [], { timeout: 10_000 })
     assert.equal(received, 512 * chunk.length)
   }),
@@ -70,7 +70,7 @@ export const flowCases: readonly TransportCase[] = [
     server.handle(1, (body) => (received.server += body.length))
     for (const end of [client, server]) end.handle(2, (_, respond) => respond?.([]))
 
-    await Promise.all([client, server].map((end) => pumped(end, 200)))
+    await Promise.all([client, server].map((end) => sendChunks(end, 200)))
     await Promise.all([client, server].map((end) => end.request(2, [], { timeout: 10_000 })))
     assert.deepEqual(received, { client: 200 * chunk.length, server: 200 * chunk.length })
   }),
@@ -103,14 +103,14 @@ export const flowCases: readonly TransportCase[] = [
     server.handle(1, () => {})
     server.handle(2, (_, respond) => respond?.([]))
 
-    const sending = pumped(client, 300)
+    const sending = sendChunks(client, 300)
     for (let round = 0; round < 10; round++) await client.request(2, [], { timeout: 10_000 })
     await sending
   }),
 ]
 
 /** Sends `count` chunks, as fast as the other side reads them. */
-function pumped(end: Connection, count: number): Promise<void> {
+function sendChunks(end: Connection, count: number): Promise<void> {
   const done = deferred<void>()
   let left = count
   const pump = (): void => {

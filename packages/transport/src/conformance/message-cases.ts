@@ -8,13 +8,13 @@ import type { TransportCase } from './transport-setup.ts'
 /** Cases about order, integrity and ownership of messages. */
 export const messageCases: readonly TransportCase[] = [
   withPair('messages and requests arrive in the order of sending', async ({ client, server }) => {
-    await inOrder(client, server)
+    await checkOrder(client, server)
   }),
   withPair('messages from the accepting side arrive in order too', async ({ client, server }) => {
-    await inOrder(server, client)
+    await checkOrder(server, client)
   }),
   withPair('both directions work at the same time, without being mixed up', async ({ client, server }) => {
-    await Promise.all([inOrder(client, server), inOrder(server, client)])
+    await Promise.all([checkOrder(client, server), checkOrder(server, client)])
   }),
   withPair('a thousand messages arrive once each', async ({ client, server }) => {
     const counts = new Array<number>(1000).fill(0)
@@ -150,7 +150,7 @@ export const messageCases: readonly TransportCase[] = [
 ]
 
 /** Sends 500 messages and requests of different sizes over several turns, and checks their order. */
-async function inOrder(from: Connection, to: Connection): Promise<void> {
+async function checkOrder(from: Connection, to: Connection): Promise<void> {
   const seen: number[] = []
   const take = (body: Uint8Array): void => {
     seen.push(new DataView(body.buffer, body.byteOffset).getUint32(0))

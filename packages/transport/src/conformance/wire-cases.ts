@@ -25,7 +25,7 @@ export const wireCases: readonly TransportCase[] = [
   {
     name: 'the handshake works when it arrives byte by byte',
     needs: 'wire',
-    run: (setup) => relayed(setup, async ({ client, server }) => echo(client, server, [10]), singleBytes),
+    run: (setup) => runRelayed(setup, async ({ client, server }) => echo(client, server, [10]), singleBytes),
   },
   withUnknownPeer('garbage instead of a handshake ends only that connection', async (wire) => {
     wire.write(garbage)
@@ -161,14 +161,14 @@ interface RelayedPair extends Pair {
 }
 
 function withRelay(name: string, body: (pair: RelayedPair) => Promise<void>): TransportCase {
-  return { name, needs: 'wire', run: (setup) => relayed(setup, body) }
+  return { name, needs: 'wire', run: (setup) => runRelayed(setup, body) }
 }
 
 /**
  * Runs `body` on a connection through a relay.
  * @param shape transforms the relayed chunks, from the first byte on.
  */
-async function relayed(setup: Pair['setup'], body: (pair: RelayedPair) => Promise<void>, shape?: Shape): Promise<void> {
+async function runRelayed(setup: Pair['setup'], body: (pair: RelayedPair) => Promise<void>, shape?: Shape): Promise<void> {
   let relay: Relay | undefined
   const pair = await connectPair(
     setup,
@@ -193,7 +193,7 @@ function withUnknownPeer(name: string, act: (wire: Wire, handshake: Uint8Array) 
     name,
     needs: 'wire',
     async run(setup) {
-      const handshake = await handshakeOf(setup)
+      const handshake = await captureHandshake(setup)
       const { client, server, address } = await connectPair(setup)
       server.handle(1, (body, respond) => respond?.([body.slice()]))
 
@@ -218,7 +218,7 @@ function withUnknownPeer(name: string, act: (wire: Wire, handshake: Uint8Array) 
 }
 
 /** The first bytes that the setup's client sends to any server. */
-async function handshakeOf({ client, wire }: Pair['setup']): Promise<Uint8Array> {
+async function captureHandshake({ client, wire }: Pair['setup']): Promise<Uint8Array> {
   const heard = deferred<Uint8Array>()
   const listener = await wire!.listen((accepted) => accepted.onData((chunk) => heard.resolve(chunk)))
   const dial = client.connect(listener.address).catch(() => {})
@@ -233,11 +233,11 @@ async function echo(client: Pair['client'], server: Pair['server'], sizes: reado
   server.handle(1, (body, respond) => respond?.([body.slice()]))
   const sent = sizes.map((size) => pattern(size, size))
   const received = await Promise.all(sent.map((body) => client.request(1, [body], { timeout: 20_000 })))
-  sent.forEach((body, at) => assert.deepEqual(new Uint8Array(received[at]!), body))
+  sent.forEach((body, index) => assert.deepEqual(new Uint8Array(received[index]!), body))
 }
 
 function singleBytes(chunk: Uint8Array): Uint8Array[] {
-  return Array.from(chunk, (_, at) => chunk.subarray(at, at + 1))
+  return Array.from(chunk, (_, index) => chunk.subarray(index, index + 1))
 }
 
 /** Splits the relayed bytes into chunks of varying sizes, which repeat only after a long cycle. */
@@ -247,10 +247,10 @@ function unevenPieces(): Shape {
 
   return (chunk) => {
     const pieces: Uint8Array[] = []
-    for (let at = 0; at < chunk.length; turn++) {
-      const end = Math.min(chunk.length, at + sizes[turn % sizes.length]!)
-      pieces.push(chunk.subarray(at, end))
-      at = end
+    for (let offset = 0; offset < chunk.length; turn++) {
+      const end = Math.min(chunk.length, offset + sizes[turn % sizes.length]!)
+      pieces.push(chunk.subarray(offset, end))
+      offset = end
     }
     return pieces
   }

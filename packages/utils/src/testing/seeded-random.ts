@@ -81,10 +81,10 @@ export class SeededRandom implements Random {
   /** A new array in random order. */
   shuffle<T>(values: readonly T[]): T[] {
     const result = [...values]
-    for (let at = result.length - 1; at > 0; at--) {
-      const other = this.integer(at + 1)
-      const value = result[at]!
-      result[at] = result[other]!
+    for (let index = result.length - 1; index > 0; index--) {
+      const other = this.integer(index + 1)
+      const value = result[index]!
+      result[index] = result[other]!
       result[other] = value
     }
     return result
@@ -92,7 +92,7 @@ export class SeededRandom implements Random {
 
   bytes(length: number): Uint8Array {
     const bytes = new Uint8Array(length)
-    for (let at = 0; at < length; at++) bytes[at] = this.next() & 0xff
+    for (let index = 0; index < length; index++) bytes[index] = this.next() & 0xff
     return bytes
   }
 }
@@ -104,7 +104,7 @@ function rotateLeft(value: number, by: number): number {
 /** FNV-1a over the code units, then the final mixing of MurmurHash3, which spreads the hashes of short texts. */
 function hash(text: string, seed: number): number {
   let value = seed | 0
-  for (let at = 0; at < text.length; at++) value = Math.imul(value ^ text.charCodeAt(at), 0x01000193)
+  for (let index = 0; index < text.length; index++) value = Math.imul(value ^ text.charCodeAt(index), 0x01000193)
 
   value = Math.imul(value ^ (value >>> 16), 0x85ebca6b)
   value = Math.imul(value ^ (value >>> 13), 0xc2b2ae35)
