@@ -44,6 +44,7 @@ export class MappedFile {
   map(size: number): Uint8Array {
     // An empty range cannot be mapped.
     const mapping = size === 0 ? undefined : this.#reservedMapping(size)
+
     const old = this.#mapping
     this.#mapping = mapping
     if (old !== undefined) this.#unmap(old)
@@ -94,6 +95,7 @@ export class MappedFile {
 
   #reservedMapping(size: number): Mapping {
     trying(this.path, `cannot be extended to ${size} bytes`, () => this.#native.reserve(this.#descriptor, size))
+
     const found = this.size()
     if (found < size) throw new BufferFileError(this.path, `has ${found} bytes instead of ${size}`, { outcome: 'not-applied' })
     return trying(this.path, 'cannot be mapped', () => this.#native.map(this.#descriptor, size))

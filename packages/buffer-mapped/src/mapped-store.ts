@@ -24,6 +24,7 @@ export class MappedStore implements Store {
   resize(memory: Memory, size: number): void {
     this.#requireWhole(memory)
     if (size >= memory.size) return this.#show(memory, size)
+
     this.#file.alone(() => {
       this.#show(memory, size)
       this.#file.shorten(size)
@@ -59,6 +60,7 @@ export class MappedStore implements Store {
   #requireWhole(memory: Memory): void {
     const found = this.#file.size()
     if (found >= memory.size) return
+
     memory.close()
     throw new BufferFileError(
       this.#file.path,

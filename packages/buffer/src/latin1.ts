@@ -36,6 +36,7 @@ export function latin1InChunks(bytes: Uint8Array, start: number, end: number): s
 export function writeLatin1(bytes: Uint8Array, at: number, text: string): number {
   const length = text.length
   if (!(at >= 0 && at + length <= bytes.length)) throw new RangeError(`no space for ${length} bytes at ${at} of ${bytes.length}`)
+
   // For short texts, the loop is cheaper than a call of native code.
   if (native === undefined || length < 16) writeLatin1InLoop(bytes, at, text)
   else native.latin1Write.call(bytes, text, at, length)

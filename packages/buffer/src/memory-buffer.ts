@@ -117,6 +117,7 @@ export abstract class MemoryBuffer implements Buffer {
 
   skip(length: number): this {
     if (!Number.isInteger(length) || length < 0) throw new RangeError(`cannot skip ${length} bytes`)
+
     const end = this.#position + length
     if (end > this.#limit) throw new BufferOverflowError({ position: this.#position, limit: this.#limit, length })
     this.#position = end
@@ -460,6 +461,7 @@ export abstract class MemoryBuffer implements Buffer {
     for (let i = 0; i < text.length; i++) {
       if (text.charCodeAt(i) > 0xff) throw new RangeError(`character ${i} does not fit in a byte`)
     }
+
     const i = this.writing(text.length, at)
     writeLatin1(this.memory.bytes, i, text)
     return this

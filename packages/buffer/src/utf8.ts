@@ -82,6 +82,7 @@ export function utf8LengthInLoop(text: string): number {
     const code = text.charCodeAt(i)
     if (code < 0x80) continue
     length += code < 0x800 ? 1 : 2
+
     const isPair = code >= 0xd800 && code < 0xdc00 && (text.charCodeAt(i + 1) & 0xfc00) === 0xdc00
     // A surrogate pair has two characters and four bytes. Its second character is already counted.
     if (isPair) i++
@@ -100,6 +101,7 @@ export function writeUtf8(bytes: Uint8Array, at: number, text: string): number {
   if (!(at >= 0) || text.length > room || (text.length * 3 > room && utf8Length(text) > room)) {
     throw new RangeError(`the text does not fit at ${at} of ${bytes.length} bytes`)
   }
+
   if (native === undefined) return writeUtf8WithEncoder(bytes, at, text)
   return text.length === 0 ? 0 : native.utf8Write.call(bytes, text, at, room)
 }
@@ -107,6 +109,7 @@ export function writeUtf8(bytes: Uint8Array, at: number, text: string): number {
 /** {@link writeUtf8} for engines without Buffer. The result is the same, but the bounds are not checked. */
 export function writeUtf8WithEncoder(bytes: Uint8Array, at: number, text: string): number {
   if (bytes.buffer instanceof ArrayBuffer) return encoder.encodeInto(text, bytes.subarray(at)).written
+
   const encoded = encoder.encode(text)
   bytes.set(encoded, at)
   return encoded.length

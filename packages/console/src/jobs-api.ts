@@ -46,6 +46,7 @@ export class JobsApi {
   async list(path: string, { state, search, after }: JobsQuery): Promise<JobsView> {
     const limit = search === '' ? pageSize.list : pageSize.search
     const { jobs, next } = await (await this.queue(path)).list(state as JobState, { after, limit, reverse: true })
+
     const found = search === '' ? jobs : jobs.filter((job) => containsText(job, search))
     return { jobs: found.map(jobRow), read: jobs.length, next }
   }
@@ -70,6 +71,7 @@ export class JobsApi {
   /** Resolves with whether the job was changed; for `retryAll`, which needs no id, with the number of jobs. */
   async change(path: string, action: string, id: number): Promise<boolean | number> {
     if (action === 'retryAll') return (await this.queue(path)).retryAll()
+
     const method = actions.find((each) => each === action)
     if (method === undefined) throw new ConfigurationError('action', action, `must be one of ${actions.join(', ')}, retryAll`)
     return (await this.queue(path))[method](id)

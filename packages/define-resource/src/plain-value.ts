@@ -101,6 +101,7 @@ function lengthOf(value: unknown): number {
   if (typeof value === 'string' || isBytes(value)) return value.length
   if (typeof value === 'bigint') return value.toString(16).length >>> 1
   if (typeof value === 'function' || typeof value === 'symbol') throw notPlain(`a ${typeof value}`)
+
   // NaN usually comes from a missing or wrong input. Refuse it, because it would spread to every later sum in the state.
   if (Number.isNaN(typeof value === 'object' && value !== null && isDate(value) ? value.getTime() : value))
     throw new InvalidValueError('must not be NaN or an invalid date')

@@ -29,6 +29,7 @@ export class TestedStateMachine extends DefinedStateMachine {
     const draft = this.draft(timeOfDay, session.id)
     const result = draft.command(this['~definition'].callOf(nameOf(operation), operation, false))
     this.applyDraft(draft)
+
     if (typeof result === 'object') throw result
     return result === undefined ? undefined : decodeValue(result)
   }

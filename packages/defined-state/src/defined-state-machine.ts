@@ -220,6 +220,7 @@ export class DefinedStateMachine extends StateMachine implements Snapshottable, 
       if (this.endOfSession.shouldYield(session)) return
       timers.set(executor, key, atOnce)
     }
+
     if (this.data.delete(sessionKey(session))) timers.set(executor, timerKey('', String(session)), atOnce)
   }
 

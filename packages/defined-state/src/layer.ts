@@ -33,6 +33,7 @@ export class Layer implements StateView {
   nextKey(from: string): string | undefined {
     const other = this.nextKeyBelow(from)
     if (this.writes.size === 0) return other
+
     this.sorted ??= sortedKeysOf(this.writes)
     const own = this.sorted.next(from, true)
     return own === undefined || (other !== undefined && other < own) ? other : own

@@ -179,6 +179,7 @@ export class DeterminismGuard {
     this.running = undefined
     const place = new Error()
     Error.captureStackTrace(place, by)
+
     const line = /^\s*at (.*)$/m.exec(place.stack ?? '')?.[1]
     const site = line === undefined ? name : `${name}, at ${line}`
     const message = `${running} used ${site}, which differs from server to server. ${advice}`

@@ -110,6 +110,7 @@ export class EntryLedger {
   supersede(key: EntryKey): void {
     const previous = this.latest.get(key)
     if (previous === undefined) return
+
     this.latest.delete(key)
     previous.markCleaned()
   }
@@ -117,6 +118,7 @@ export class EntryLedger {
   /** Reports the entries that the handler has cleaned, once it has returned. */
   settle(): void {
     if (this.given.length === 0) return
+
     const { given } = this
     this.given = []
     for (const { index } of given) this.events.released(index)

@@ -89,6 +89,7 @@ export class HandlerTable {
     if (this.sealed) throw new ConfigurationError('register(handler)', handler.name, 'must be registered in configure()')
     if (this.fallback !== undefined)
       throw new ConfigurationError('register(handler)', handler.name, 'must be the only default handler')
+
     this.fallback = handler.bind(this.machine)
   }
 

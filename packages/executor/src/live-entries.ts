@@ -111,6 +111,7 @@ export class LiveEntries {
   end({ index, time }: Position, session: SessionId, end: SessionEnd): void {
     const own = this.sessions.get(session)
     if (own === undefined) return
+
     own.end = index
     this.add({ kind: end, index, time, session, bytes: noBytes })
     this.forget(session, own)
@@ -189,6 +190,7 @@ export class LiveEntries {
   private noteOffset(index: LogIndex): void {
     const { millis, since } = this.timers.clockOffset
     if (millis === this.offset.millis && since === this.offset.since) return
+
     this.offset = { millis, since }
     const bytes = HeapBuffer.allocate(16).writeDouble(millis).writeDouble(since).flip().readBytes(16)
     this.add({ kind: 'clock', index, time: this.firedThrough, session: 0, bytes })
@@ -209,6 +211,7 @@ export class LiveEntries {
   /** Forgets a session that has ended and has no commands left. */
   private forget(session: SessionId, { commands, registration, end }: EntriesOfSession): void {
     if (commands > 0 || (end === undefined && registration !== undefined)) return
+
     for (const index of [registration, end]) if (index !== undefined) this.remove(this.entries.get(index)!)
     this.sessions.delete(session)
   }
@@ -233,9 +236,11 @@ const kindNames = Object.keys(kinds) as (keyof typeof kinds)[]
 function readEntry(input: HeapBuffer): LiveEntry {
   const kind = kindNames[input.readUint8()]
   if (kind === undefined) throw new RangeError('the snapshot has an unknown kind of entry')
+
   const index = input.readVarint()
   const time = input.readVarint()
   const session = input.readVarint()
+
   if (kind === 'upgrade') return { kind, index, time, session, bytes: noBytes, firedThrough: input.readVarint() }
   return { kind, index, time, session, bytes: hasBytes(kind) ? input.readBytes(input.readVarint()) : noBytes }
 }

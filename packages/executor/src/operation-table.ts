@@ -9,6 +9,7 @@ export class OperationTable<T> {
   /** @returns false when the name is taken; then nothing changes. */
   add(name: string, value: T): boolean {
     if (this.names.numberOf(name) !== undefined) return false
+
     this.names = this.names.with(name)
     this.values.push(value)
     return true
@@ -72,10 +73,12 @@ class NameIndex {
   find(bytes: Uint8Array, start: number, end: number): number | undefined {
     const nameEnd = start + 1 + (bytes[start] ?? 0)
     if (start >= end || nameEnd > end) return undefined
+
     if (this.latest === undefined || !isAt(this.latest.bytes, bytes, start, nameEnd)) {
       this.byHash ??= this.entries()
       this.latest = this.byHash.get(hashOf(bytes, start, nameEnd))?.find((entry) => isAt(entry.bytes, bytes, start, nameEnd))
     }
+
     return this.latest?.number
   }
 
@@ -86,6 +89,7 @@ class NameIndex {
       const hash = hashOf(bytes, 0, bytes.length)
       byHash.set(hash, [...(byHash.get(hash) ?? []), { bytes, number }])
     }
+
     return byHash
   }
 }

@@ -31,6 +31,7 @@ export class SessionTable {
    */
   register(id: SessionId): ClientSession {
     if (this.past !== undefined) return this.find(id)
+
     let session = this.sessions.get(id)
     if (session === undefined) {
       session = new TableSession(id, true, this)
@@ -49,6 +50,7 @@ export class SessionTable {
     const session = this.sessions.get(id) ?? this.ended(id)
     session.isOpen = false
     this.sessions.delete(id)
+
     // Cache the ended session, so that `find` gives the same object to the hooks that run next.
     this.last = session
     return session

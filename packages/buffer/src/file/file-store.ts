@@ -30,6 +30,7 @@ export class FileStore implements Store {
   resize(memory: Memory, size: number): void {
     if (size < memory.end) this.#leave(memory)
     this.#file.resize(size)
+
     const isAtEnd = memory.end === memory.size && memory.end > 0
     memory.size = size
     if (isAtEnd) this.#widen(memory)
@@ -96,6 +97,7 @@ export class FileStore implements Store {
     const needed = Math.max(windowBytes, length)
     // Reallocate whenever the size differs, so that a window enlarged for one large access shrinks again.
     if (this.#window.length === needed) return
+
     this.#window = new Uint8Array(needed)
     this.#view = viewOver(this.#window)
   }

@@ -117,6 +117,7 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
     this.closing ??= (async () => {
       const disconnected = this.disconnect()
       if (!force) await this.processing.settled(Promise.all([disconnected, this.connection.idle()]))
+
       this.processing.attempts.clear()
       this.emit('close')
     })()
@@ -422,6 +423,7 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
   async obliterate({ force }: { force: boolean }): Promise<number> {
     let outcome = await this.connection.send(commands.Obliterate, { force: Boolean(force) })
     while (outcome === 'more') outcome = await this.connection.send(commands.ObliterateMore, { force: Boolean(force) })
+
     // Use the exact messages of BullMQ's other backends, because applications match on them.
     if (outcome === 'notPaused') throw new Error('Cannot obliterate non-paused queue')
     if (outcome === 'hasActiveJobs') throw new Error('Cannot obliterate queue with active jobs')
@@ -503,10 +505,12 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
 
   async isFinished(jobId: string, withValue: boolean = false): Promise<number | [number, string]> {
     const job = await this.connection.job(textOf(jobId))
+
     let answer: [number, string] = [0, '']
     if (job === undefined) answer = [-1, `Missing key for job ${this.toKey(jobId)}. isFinished`]
     else if (job.state === 'completed') answer = [1, jsonOf(job.returnValue)]
     else if (job.state === 'failed') answer = [2, job.failedReason]
+
     return withValue ? answer : answer[0]
   }
 
@@ -525,6 +529,7 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
     const selections = lists.flatMap((list) =>
       list === undefined ? [] : [{ list, scores: list === 'delayed' ? dates : undefined }],
     )
+
     const counts = await this.count(selections)
     return lists.map((list) => (list === undefined ? 0 : counts.shift()!))
   }
@@ -659,10 +664,12 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
   async getMetrics(state: 'completed' | 'failed', start: number = 0, end: number = -1): Promise<[string[], string[], number]> {
     const metrics = await this.connection.send(queries.GetMetrics, { state })
     if (metrics === undefined) return [[], [], 0]
+
     const points = metrics.points
       .replace(/-(\d+),/g, (_, minutes: string) => '0,'.repeat(Number(minutes)))
       .split(',')
       .slice(0, -1)
+
     const counts = [metrics.count, metrics.previousDate, metrics.previousCount].map(String)
     return [counts, points.slice(start, end === -1 ? undefined : end + 1), points.length]
   }

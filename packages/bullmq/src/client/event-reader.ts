@@ -117,6 +117,7 @@ export class EventReader {
   private unread({ id, text }: EventBatch): [id: string, fields: string[]][] {
     const { batch, place } = this.position!
     if (id < batch) return []
+
     this.position = { batch: id, place: Infinity }
     const events = decodeEvents(text).map((event, at): [string, string[]] => [`${id}-${at}`, ['event', ...event]])
     return id === batch ? events.slice(place + 1) : events

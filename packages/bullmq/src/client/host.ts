@@ -41,6 +41,7 @@ export class Host {
       this.resources.set(path, resource)
       resource.catch(() => this.resources.delete(path))
     }
+
     return resource
   }
 }

@@ -136,12 +136,14 @@ export function retentionOf(keep: boolean | number | KeepJobs | undefined | null
 /** Drops the oldest of a job's stack traces, one per failed attempt, until their JSON fits into `limits.text`. */
 export function shortenedStacktrace(json: string): string {
   if (json.length <= limits.text) return json
+
   const traces = (JSON.parse(json) as string[]).map((trace) => String(trace).slice(0, limits.text / 8))
   let length = 0
   const first = traces.findLastIndex((trace) => {
     length += JSON.stringify(trace).length + 1
     return length >= limits.text
   })
+
   return JSON.stringify(traces.slice(first + 1))
 }
 

@@ -230,6 +230,7 @@ export class JobProcessing {
   async settled(calls: Promise<unknown>): Promise<void> {
     if (this.signal === undefined) return void (await calls)
     if (this.closeTimeout.hasExpired) return
+
     this.closeTimeout.start()
     await this.closeTimeout.limit(calls).catch(() => undefined)
   }
@@ -403,6 +404,7 @@ export class JobProcessing {
 
   private nextJobOf({ job, limitedFor, readyAt }: Fetched, { token, lockDuration }: Fetch): NextJob {
     if (job === undefined) return [null, 0, limitedFor, limitedFor > 0 || readyAt === never ? 0 : readyAt]
+
     // A job that arrives after the worker has closed does not run, so draining must not wait for it.
     if (this.resource !== undefined && !this.connection.isClosed)
       this.attempts.begin(job.id, token, lockDuration, this.resource['~port'].beginWork())

@@ -73,6 +73,7 @@ export class Attachments {
   trimLog(job: StoredJob, keep: number): void {
     const logStart = job.logEnd - keep
     if (logStart <= job.logStart) return
+
     const prefix = attachmentPrefix(job, 'log')
     this.garbage.set(prefix + numberKey(job.logStart), prefix + numberKey(logStart))
     this.store.update(job, { logStart })

@@ -55,6 +55,7 @@ export class Clients {
   remove(session: SessionId, request: number): void {
     const client = this.bySession.get(session, request)
     if (client === undefined) return
+
     this.bySession.delete(client)
     this.names.delete(nameKey(client))
     this.idle.delete(nameKey(client))

@@ -45,6 +45,7 @@ export class Flows {
   removed(child: StoredJob): void {
     const parent = child.state === 'completed' ? this.parentOf(child) : undefined
     if (parent === undefined) return
+
     const key = recordKey(parent, 'processed', child)
     if (this.attachments.table.get(key) === heldByChild) this.attachments.set(key, child.returnValue)
   }

@@ -59,6 +59,7 @@ export class Removals {
   remove(job: StoredJob, withChildren: boolean): number {
     if (this.owner.schedulers.dependsOn(job)) return ErrorCode.ownedByScheduler
     if (this.owner.store.isLocked(job) || (withChildren && this.hasLockedDescendant(job))) return 0
+
     if (withChildren) this.removeChildren(job, 'children')
     this.removeWithEvent(job)
     return 1

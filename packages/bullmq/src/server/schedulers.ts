@@ -56,6 +56,7 @@ export class Schedulers {
   delete(queue: string, id: string): void {
     const scheduler = this.get(queue, id)
     if (scheduler === undefined) return
+
     this.table.delete(keyOf(queue, id))
     this.byDate.delete(keyOf(queue, numberKey(scheduler.next) + id))
   }

@@ -100,6 +100,7 @@ export class Transitions {
   extendLock(job: StoredJob | undefined, token: string, duration: number): boolean {
     const { store } = this.owner
     if (job === undefined || !store.isLocked(job) || job.token !== token) return false
+
     store.update(job, { lockEnd: store.time + duration })
     return true
   }
@@ -127,6 +128,7 @@ export class Transitions {
   requeue(job: StoredJob, lifo: boolean, changes?: Partial<StoredJob>): void {
     const { store, flows } = this.owner
     if (job.state === 'delayed') return store.enqueue(job, 'delayed', false, { delay: 0 })
+
     const output = job.state === 'failed' ? { failedReason: '' } : { returnValue: '' }
     store.enqueue(job, job.state, lifo && job.priority === 0, { ...output, ...changes, processedOn: 0, finishedOn: 0 })
     flows.retried(job)

@@ -50,12 +50,15 @@ async function startInstance(memberId: number): Promise<Instance> {
   const storage = new Storage({ directory: path.join(directory, String(memberId)) })
   const name = `shop-${memberId}`
   const replica = await CopycatReplica.open({ memberId, members, transport, storage, resources: allResources, name, logger: {} })
+
   await (await replica.create('/settings', DistributedMap<string, number>)).setAll([['free shipping from', 50]])
   const orders = await replica.create('/orders', DistributedMap<string, string>)
+
   const mails = await replica.create('/mails', DistributedJobQueue<Mail, string>)
   await mails.work(sendMail, { concurrency: 8 })
   await mails.schedule('weekly digest', { cron: '0 8 * * MON', timeZone: 'Europe/Lisbon' }, { to: 'subscribers@example.org' })
   await mails.schedule('stock report', { every: 3_600_000 }, { to: 'warehouse@example.org' })
+
   const lock = await replica.create('/invoices/lock', DistributedLock)
   lock.lock().catch(() => {})
 
@@ -67,8 +70,10 @@ async function startInstance(memberId: number): Promise<Instance> {
       await delay(150 + 100 * Math.sin(count / 15))
     }
   }
+
   // The calls of a killed instance fail.
   takeOrders().catch(() => {})
+
   const kill = async (): Promise<void> => {
     isRunning = false
     await transport.close()
@@ -136,11 +141,14 @@ async function recordEvents(): Promise<void> {
 
 void recordEvents()
 await delay(15_000)
+
 const leader = instances.find(({ replica }) => replica.server.state === 'leader')!
 await leader.kill()
 await delay(12_000)
+
 await startInstance(leader.replica.server.memberId)
 await delay(13_000)
+
 await writeFile(path.join(import.meta.dirname, 'recording.jsonl'), lines.join(''))
 await rm(directory, { recursive: true, force: true, maxRetries: 5 })
 process.exit()

@@ -13,6 +13,7 @@ export function writeConsoleDemo(root: string, directory: string): void {
   })
   for (const name of ['replay.js', 'recording.jsonl'])
     cpSync(path.join(root, 'packages/docs/src/console-demo', name), path.join(directory, name))
+
   const file = path.join(directory, 'index.html')
   const page = readFileSync(file, 'utf8')
   writeFileSync(file, page.replace('src="console.js"', 'src="replay.js"').replace('<main>', `<main>\n${notice}`))

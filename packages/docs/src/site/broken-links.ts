@@ -15,6 +15,7 @@ export function brokenLinks(root: string, pages: readonly Page[]): string[] {
 
 function isSound(root: string, from: string, href: string, headings: ReadonlyMap<string, ReadonlySet<string>>): boolean {
   if (/^[a-z]+:/.test(href)) return true
+
   // Only vitepress itself knows links from the root of the site, as the front page has them.
   const target = resolveLink(root, from, href)
   if (target === undefined) return false

@@ -9,8 +9,10 @@ const reference = path.join(docs, 'reference')
 
 rmSync(reference, { recursive: true, force: true })
 const modules = await writeReference(publicModules(root), root, reference)
+
 const missing = modules.flatMap(({ name, missing: names }) => names.map((one) => `${one} of ${name}`))
 if (missing.length > 0) throw new Error(`the API reference lacks ${missing.join(', ')}`)
+
 const count = modules.reduce((sum, { exported }) => sum + exported.length, 0)
 console.log(`The API reference has all ${count} exports of ${modules.length} modules.`)
 

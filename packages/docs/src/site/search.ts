@@ -5,6 +5,7 @@
  */
 export function searchedText(file: string, markdown: string): string {
   if (!file.startsWith('packages/docs/reference/')) return markdown
+
   const sections = markdown.replaceAll(/^```.*\n[^]*?^```$/gm, '').split(/^(?=#+ )/m)
   return sections
     .filter((section) => /^(#|###) /.test(section))

@@ -168,6 +168,7 @@ export const stateMachineCases: readonly StateMachineCase[] = [
       for (const entry of reference.log.entries) {
         if (entry.kind === 'command' && random.chance(0.2)) {
           replica.apply({ kind: 'tick', index: entry.index, time: entry.time })
+
           // The same command twice is the pair most likely to conflict.
           const parts = [entry, entry, ...Array.from({ length: 4 }, () => random.pick(commands))]
           tryTransaction(

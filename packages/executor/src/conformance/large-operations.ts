@@ -65,6 +65,7 @@ export class LargeOperations {
       length = valueLengths.find((each) => this.accepted(replaced(operation, path, extended(value, each))) !== undefined) ?? 0
       this.maxLengths.set(key, length)
     }
+
     return length
   }
 
@@ -106,6 +107,7 @@ function replaced<T>(value: T, [name, ...rest]: Path, part: unknown): T {
  */
 function extended(value: Value, length: number): Value {
   if (typeof value === 'string') return `${value.padEnd(length - 1, '\x01')}\u0101`
+
   const bytes = new Uint8Array(Math.max(length, value.length)).fill(1)
   bytes.set(value)
   return bytes

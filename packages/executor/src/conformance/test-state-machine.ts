@@ -23,6 +23,7 @@ export function testStateMachine(options: StateMachineSuiteOptions): void {
   checkOptions(options, optionRules, 'testStateMachine(options)')
   const { test, create, operation, probes, serializer = new Serializer(), logs = 50, entries = 100, seed = 1 } = options
   const setup: StateMachineSetup = { create, operation, probes, serializer, logs, entries, seed }
+
   test.describe('conforms to the state machine contract', () => {
     for (const one of stateMachineCases) test.it(one.name, async () => runCase(one, setup))
   })

@@ -27,6 +27,7 @@ export class CaptureError extends Error {
   ) {
     const reason = cause instanceof Error ? cause.message : String(cause)
     super(`${machine}.${path} cannot be written to a snapshot: ${reason}. ${remedy}`, { cause })
+
     this.name = 'CaptureError'
     this.machine = machine
     this.path = path

@@ -224,11 +224,13 @@ export class StateField {
  */
 function refilled(state: object, descriptors: ReadonlyMap<string, PropertyDescriptor>, isExtensible: boolean): object {
   if (Object.isExtensible(state)) for (const name of Reflect.ownKeys(state)) Reflect.deleteProperty(state, name)
+
   const names = Object.keys(Object.fromEntries(descriptors))
   const fits =
     (Object.isExtensible(state) || !isExtensible)
     && names.every((name) => Reflect.defineProperty(state, name, descriptors.get(name)!))
     && Reflect.ownKeys(state).every((name, at) => name === names[at])
+
   const result = fits ? state : Object.defineProperties({}, Object.fromEntries(descriptors))
   return isExtensible ? result : Object.preventExtensions(result)
 }

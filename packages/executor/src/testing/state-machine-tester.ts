@@ -219,6 +219,7 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
   private end(session: TestSession, end: SessionEnd): void {
     const own = this.sessions.get(session.id)
     if (own === undefined || own !== session) throw new RangeError(`session ${session.id} belongs to another tester`)
+
     own.isOpen = false
     this.entry(() => this.executor.sessionEnded(session.id, end, this))
   }

@@ -37,6 +37,7 @@ export class ChunkedSet<T> implements Iterable<T> {
   delete(item: T, chunk: number): boolean {
     const items = this.chunks.get(chunk)
     if (items?.delete(item) !== true) return false
+
     if (items.size === 0 && chunk !== this.last) this.chunks.delete(chunk)
     this.count -= 1
     return true

@@ -37,6 +37,7 @@ export function lengthOfJob(job: StoredJob): number {
 export function memoryOfJob(job: StoredJob): number {
   let bytes = 700 + lengthOfJob(job)
   if (job.wideTexts === 0) return bytes
+
   const texts = [job.data, job.opts, job.progress, job.returnValue, job.failedReason, job.stacktrace]
   for (const [at, text] of texts.entries()) if ((job.wideTexts & (1 << at)) !== 0) bytes += text.length
   return bytes

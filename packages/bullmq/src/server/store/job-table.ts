@@ -54,6 +54,7 @@ export class JobTable implements Snapshottable, MemoryUser {
     const index = this.queues.get(job.queue)!
     this.bySerial.delete(job.serial)
     this.unlist(index, job)
+
     index.byId.delete(job.id)
     if (index.byId.size === 0) this.queues.delete(job.queue)
   }
@@ -97,6 +98,7 @@ export class JobTable implements Snapshottable, MemoryUser {
     const at = jobStates.indexOf(job.state)
     lists[at]!.delete(job.score, job.order)
     if (lists[at]!.size > 0) return
+
     lists[at] = undefined
     this.listCount -= 1
   }
