@@ -72,7 +72,10 @@ export class MappedStore implements Store {
 /** Calls `load` only once. */
 function once(load: () => NativeMemory): () => NativeMemory {
   let loaded: NativeMemory | undefined
-  return () => (loaded ??= load())
+  return () => {
+    loaded ??= load()
+    return loaded
+  }
 }
 
 const nativeMemory = once(loadNativeMemory)

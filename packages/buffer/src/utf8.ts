@@ -143,7 +143,9 @@ export function isWellFormedInLoop(text: string): boolean {
     const kind = text.charCodeAt(i) & 0xfc00
     if (kind === 0xdc00) return false
     if (kind !== 0xd800) continue
-    if ((text.charCodeAt(++i) & 0xfc00) !== 0xdc00) return false
+
+    i += 1
+    if ((text.charCodeAt(i) & 0xfc00) !== 0xdc00) return false
   }
   return true
 }

@@ -45,36 +45,44 @@ export class JobsApi {
   /** @throws (rejects) {ConfigurationError} if there is no such queue or state, and as the calls of a client do. */
   async list(path: string, { state, search, after }: JobsQuery): Promise<JobsView> {
     const limit = search === '' ? pageSize.list : pageSize.search
-    const { jobs, next } = await (await this.queue(path)).list(state as JobState, { after, limit, reverse: true })
+    const queue = await this.queue(path)
+    const { jobs, next } = await queue.list(state as JobState, { after, limit, reverse: true })
 
     const found = search === '' ? jobs : jobs.filter((job) => containsText(job, search))
     return { jobs: found.map(jobRow), read: jobs.length, next }
   }
 
   async counts(path: string): Promise<JobCounts> {
-    return (await this.queue(path)).counts()
+    const queue = await this.queue(path)
+    return queue.counts()
   }
 
   /** Null: the queue does not have this job. */
   async job(path: string, id: number): Promise<JobDetails | null> {
-    const job = await (await this.queue(path)).get(id)
+    const queue = await this.queue(path)
+    const job = await queue.get(id)
     return job === undefined ? null : jobDetails(job)
   }
 
   /** The `maxSchedules` schedules that are due next, and the total number of schedules. */
   async schedules(path: string): Promise<{ schedules: ScheduleInfo<string>[]; total: number }> {
-    const all = await (await this.queue(path)).schedules()
+    const queue = await this.queue(path)
+    const all = await queue.schedules()
     all.sort((one, other) => one.next - other.next)
     return { schedules: all.slice(0, maxSchedules).map(scheduleRow), total: all.length }
   }
 
   /** Resolves with whether the job was changed; for `retryAll`, which needs no id, with the number of jobs. */
   async change(path: string, action: string, id: number): Promise<boolean | number> {
-    if (action === 'retryAll') return (await this.queue(path)).retryAll()
+    if (action === 'retryAll') {
+      const queue = await this.queue(path)
+      return queue.retryAll()
+    }
 
     const method = actions.find((each) => each === action)
     if (method === undefined) throw new ConfigurationError('action', action, `must be one of ${actions.join(', ')}, retryAll`)
-    return (await this.queue(path))[method](id)
+    const queue = await this.queue(path)
+    return queue[method](id)
   }
 
   /** Ends the session. */

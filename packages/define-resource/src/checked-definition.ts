@@ -41,10 +41,19 @@ const reservedNames: readonly string[] = ['on', 'then', 'supportsRetention', 'un
  * @throws {ConfigurationError}
  */
 export function checkDefinition(definition: AnyDefinition): CheckedDefinition {
-  const any = true as const
   checkOptions(definition, {
-    ...{ name: any, version: any, state: any, events: any, errors: any, input: any, timers: any, commands: any, queries: any },
-    ...{ allowedOverQuota: any, onSessionEnd: checkHandler, migrations: any },
+    name: true,
+    version: true,
+    state: true,
+    events: true,
+    errors: true,
+    input: true,
+    timers: true,
+    commands: true,
+    queries: true,
+    allowedOverQuota: true,
+    onSessionEnd: checkHandler,
+    migrations: true,
   })
 
   const { name, version = 1, migrations = {}, errors = [] } = definition

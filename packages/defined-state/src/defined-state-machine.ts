@@ -230,7 +230,8 @@ export class DefinedStateMachine extends StateMachine implements Snapshottable, 
     for (const { operation, due, isByDate } of this.executor.eachScheduled()) {
       if (!(operation instanceof FireTimer)) continue
       const isAtOnce = operation.isDue || operation.owner !== 0
-      yield [operation.key, encodeTimer(isAtOnce ? atOnce : { isByDate, millis: isByDate ? due : due - time })]
+      const millis = isByDate ? due : due - time
+      yield [operation.key, encodeTimer(isAtOnce ? atOnce : { isByDate, millis })]
     }
 
     for (const [key] of this.data.entriesWithPrefix(sessionPrefix))

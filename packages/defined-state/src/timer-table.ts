@@ -126,7 +126,11 @@ export class TimerTable implements MemoryUser {
     this.byKey.set(timer.key, scheduled)
     if (timer.isDue) this.due.add(timer)
     if (timer.failedSince !== 0) this.failed.add(timer)
-    if (timer.owner !== 0) this.byOwner.set(timer.owner, (this.byOwner.get(timer.owner) ?? new Set<FireTimer>()).add(timer))
+    if (timer.owner === 0) return
+
+    const owned = this.byOwner.get(timer.owner) ?? new Set<FireTimer>()
+    owned.add(timer)
+    this.byOwner.set(timer.owner, owned)
   }
 
   clear(): void {

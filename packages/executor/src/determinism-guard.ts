@@ -123,7 +123,7 @@ export class DeterminismGuard {
     const date = this.dateWithoutClock()
     return [
       ...forbidden.flatMap(([place, property, advice]) => {
-        const name = `${place === '' ? '' : `${place}.`}${property}()`
+        const name = place === '' ? `${property}()` : `${place}.${property}()`
         return replacementOf(place, property, (original) => this.guard(original, name, advice))
       }),
       ...replacementOf('', 'Date', () => date),

@@ -103,7 +103,8 @@ export function* readSnapshot(
 
 /** Extracts the state machine's own chunks from the output of {@link snapshotChunks}, dropping the header and the timers. */
 export function machineChunks(chunks: Iterable<Uint8Array>, serializer: Serializer): Uint8Array[] {
-  return [...runToEnd(readSnapshot(chunks, serializer, (bytes) => new UnmatchedOperation('', bytes))).machineChunks]
+  const reading = readSnapshot(chunks, serializer, (bytes) => new UnmatchedOperation('', bytes))
+  return [...runToEnd(reading).machineChunks]
 }
 
 type TimerFields = [due: number, interval: number, order: number, operation: Uint8Array]

@@ -31,10 +31,11 @@ export function haltIfMachineDependent(error: unknown): unknown {
 function isMachineDependent(error: unknown, depth: number = 0): boolean {
   try {
     if (!(error instanceof Error)) return false
+
     const isOfEngine = error instanceof RangeError || ('code' in error && error.code === 'ERR_STRING_TOO_LONG')
-    return (
-      (isOfEngine && machineDependent.test(error.message)) || (depth < maxCauses && isMachineDependent(error.cause, depth + 1))
-    )
+    if (isOfEngine && machineDependent.test(error.message)) return true
+
+    return depth < maxCauses && isMachineDependent(error.cause, depth + 1)
   } catch {
     // The `message` getter threw, so this is not an error of the JavaScript engine.
     return false

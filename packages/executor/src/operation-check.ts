@@ -32,7 +32,8 @@ export function checkOf(
   if (machine.compaction === 'entries')
     throw new UnknownOperationError('a state machine that is compacted by entries cannot be used in a transaction')
 
-  if ((revisions.active ?? revisions.code).operations.has(check?.announced ?? type.operation + withCheck)) {
+  const { operations } = revisions.active ?? revisions.code
+  if (operations.has(check?.announced ?? type.operation + withCheck)) {
     if (check !== undefined) return check
     if (entry !== undefined)
       throw new OutdatedCodeError(`the check of '${type.operation}' of ${revisions.type}`, `entry ${entry}`)

@@ -76,7 +76,8 @@ class NameIndex {
 
     if (this.latest === undefined || !isAt(this.latest.bytes, bytes, start, nameEnd)) {
       this.byHash ??= this.entries()
-      this.latest = this.byHash.get(hashOf(bytes, start, nameEnd))?.find((entry) => isAt(entry.bytes, bytes, start, nameEnd))
+      const candidates = this.byHash.get(hashOf(bytes, start, nameEnd))
+      this.latest = candidates?.find((entry) => isAt(entry.bytes, bytes, start, nameEnd))
     }
 
     return this.latest?.number

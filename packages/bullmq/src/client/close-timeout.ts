@@ -75,7 +75,8 @@ export class CloseTimeout {
     this.timer = undefined
 
     for (const wait of this.waits) {
-      if (--wait.checksLeft > 0) continue
+      wait.checksLeft -= 1
+      if (wait.checksLeft > 0) continue
 
       this.waits.delete(wait)
       this.hasExpired = true

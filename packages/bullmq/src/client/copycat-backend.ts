@@ -100,9 +100,8 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
     this.name = name
     this.options = options
 
-    const signal = isWorker
-      ? new JobSignal(this.connection, this.clientName(textOf(options.name) === '' ? '' : `:w:${options.name}`))
-      : undefined
+    const suffix = isWorker && textOf(options.name) !== '' ? `:w:${options.name}` : ''
+    const signal = isWorker ? new JobSignal(this.connection, this.clientName(suffix)) : undefined
     this.processing = new JobProcessing(this.connection, options, signal, (error) => this.emit('error', error))
     this.listening = signal?.presence.begin().catch(() => undefined)
   }
@@ -134,11 +133,13 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
 
   disconnectBlocking(): Promise<void> {
     this.processing.closeTimeout.start()
-    return Promise.resolve(this.processing.interrupt())
+    this.processing.interrupt()
+    return Promise.resolve()
   }
 
   reconnectBlocking(): Promise<void> {
-    return Promise.resolve(this.processing.closeTimeout.cancel())
+    this.processing.closeTimeout.cancel()
+    return Promise.resolve()
   }
 
   /** Names the connection. `QueueEvents` calls this when it begins to read, so it also starts the event subscription. */
@@ -157,7 +158,8 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
    */
   parseNodeKey(key: string): { prefix: string; queueName: string; id: string } {
     const parts = key.split(':')
-    const id = parts.splice(parts.length >= 5 && parts.at(-3) === 'repeat' ? -3 : -1).join(':')
+    const isFromScheduler = parts.length >= 5 && parts.at(-3) === 'repeat'
+    const id = parts.splice(isFromScheduler ? -3 : -1).join(':')
     const queueName = parts.pop() ?? ''
     return { prefix: parts.join(':'), queueName, id }
   }
@@ -241,7 +243,8 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
     producerId?: string,
   ): Promise<string | null> {
     const input = { ...iterationOf(date, opts), id: textOf(id), producerId: textOf(producerId) }
-    return unlessEmpty(await this.processing.closeTimeout.limit(this.processing.advanceScheduler(input))) ?? null
+    const jobId = await this.processing.closeTimeout.limit(this.processing.advanceScheduler(input))
+    return unlessEmpty(jobId) ?? null
   }
 
   /** @returns 0 if there was such a scheduler, and otherwise 1. */
@@ -309,7 +312,8 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
   }
 
   async extendLock(jobId: string, token: string, duration: number): Promise<number> {
-    return 1 - (await this.extendLocks([jobId], [token], duration)).length
+    const lost = await this.extendLocks([jobId], [token], duration)
+    return 1 - lost.length
   }
 
   extendLocks(jobIds: string[], tokens: string[], duration: number): Promise<string[]> {
@@ -582,11 +586,13 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
   }
 
   async getProcessedChildrenValues(jobId: string): Promise<Record<string, string>> {
-    return Object.fromEntries((await this.children(jobId, 'processed')).children.map(({ key, value }) => [key, value]))
+    const { children } = await this.children(jobId, 'processed')
+    return Object.fromEntries(children.map(({ key, value }) => [key, value]))
   }
 
   async getIgnoredChildrenFailures(jobId: string): Promise<Record<string, string>> {
-    return Object.fromEntries((await this.children(jobId, 'ignored')).children.map(({ key, value }) => [key, value]))
+    const { children } = await this.children(jobId, 'ignored')
+    return Object.fromEntries(children.map(({ key, value }) => [key, value]))
   }
 
   /** @param key only the keys that `Queue.getDependencies` passes are supported. Copycat has no general Redis sets or hashes. */
@@ -793,7 +799,8 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
     const { name, data, template, repeat, offset, iterationCount, next } = scheduler
     const fields = { ...(parsed(repeat) as object), name, offset, ic: iterationCount }
     const texts = Object.entries({ data, opts: template }).filter(([, json]) => json !== '{}')
-    return { fields: Object.fromEntries([...Object.entries(fields), ...texts].map(([key, value]) => [key, String(value)])), next }
+    const entries = [...Object.entries(fields), ...texts]
+    return { fields: Object.fromEntries(entries.map(([key, value]) => [key, String(value)])), next }
   }
 }
 

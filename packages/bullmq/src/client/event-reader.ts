@@ -61,7 +61,8 @@ export class EventReader {
     if (hasNothing && !this.connection.isClosed) await this.waits.sleep(timeout === 0 ? Infinity : timeout)
     if (this.connection.isClosed) return null
 
-    const events = (this.isBehind ? await this.catchUp() : this.takeBuffered()).flatMap((each) => this.unread(each))
+    const batches = this.isBehind ? await this.catchUp() : this.takeBuffered()
+    const events = batches.flatMap((each) => this.unread(each))
     return events.length === 0 ? null : [[this.connection.queue, events]]
   }
 

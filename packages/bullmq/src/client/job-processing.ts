@@ -155,8 +155,10 @@ export class JobProcessing {
 
     const outcome = await (this.signal?.wait(timeout, () => this.isStopped) ?? this.connection.sleep(timeout))
     this.isIdle = outcome === 'timeout'
+    if (outcome !== 'ready' && outcome !== 'interrupted') return null
+
     // BullMQ reads `score` as the time from which it may ask for a job: 0 means now.
-    return outcome === 'ready' || outcome === 'interrupted' ? { member: '0', score: outcome === 'ready' ? 0 : Infinity } : null
+    return { member: '0', score: outcome === 'ready' ? 0 : Infinity }
   }
 
   /** The worker closes or pauses: ends its wait for a job, and gives back the jobs that were fetched ahead. */
@@ -205,7 +207,10 @@ export class JobProcessing {
 
     const unanswered = this.unanswered.get(id)
     // BullMQ reports a job as failed if its first report throws. That must not overtake the first, which may still arrive.
-    if (unanswered?.token === token && this.unanswered.delete(id)) throw unanswered.error
+    if (unanswered?.token === token) {
+      this.unanswered.delete(id)
+      throw unanswered.error
+    }
 
     const fetch = fetchNext && !connection.isClosed && !this.isStopped ? this.fetchOf(token, this.options.name) : undefined
     const reported = this.asWork(async () => {
@@ -228,7 +233,10 @@ export class JobProcessing {
 
   /** Waits for the last calls of a backend that closes. A worker's calls have no timeout, so it gives up on them. */
   async settled(calls: Promise<unknown>): Promise<void> {
-    if (this.signal === undefined) return void (await calls)
+    if (this.signal === undefined) {
+      await calls
+      return
+    }
     if (this.closeTimeout.hasExpired) return
 
     this.closeTimeout.start()
@@ -245,7 +253,8 @@ export class JobProcessing {
     const report = this.reportOf({ token: job.token, returnValue: returnValueOf(returnValue), ...finishing }, undefined)
 
     const parts = transaction.on(resource)
-    parts.write(new (typeOf(report))(report), `${connection.queue}\0${report.id}`)
+    const ReportCommand = typeOf(report)
+    parts.write(new ReportCommand(report), `${connection.queue}\0${report.id}`)
     parts.onCommit(() => this.attempts.markCompleted(report.id, report.token))
   }
 

@@ -56,7 +56,8 @@ export class QueueConnection {
     try {
       return await call
     } finally {
-      if (--this.inFlight === 0) this.onIdle?.()
+      this.inFlight -= 1
+      if (this.inFlight === 0) this.onIdle?.()
     }
   }
 
@@ -123,8 +124,14 @@ export class QueueConnection {
     }
 
     const { ids, pages } = this.batch
-    const at = ids.push(id) - 1
-    if (at % limits.page === 0) pages.push(Promise.resolve(pages.at(-1)).then(() => this.jobs(ids.slice(at, at + limits.page))))
+    const at = ids.length
+    ids.push(id)
+
+    if (at % limits.page === 0) {
+      const previousPage = Promise.resolve(pages.at(-1))
+      pages.push(previousPage.then(() => this.jobs(ids.slice(at, at + limits.page))))
+    }
+
     return pages.at(-1)!.then((jobs) => jobs[at % limits.page])
   }
 

@@ -41,7 +41,10 @@ export function limitedText(what: string, maxLength: number): FieldCodec<string>
   }
   return {
     // Most texts of most jobs are empty.
-    write: (out, text) => void (text === '' ? out.writeVarint(0) : out.writeString(wellFormed(checked(text)))),
+    write: (out, text) => {
+      if (text === '') out.writeVarint(0)
+      else out.writeString(wellFormed(checked(text)))
+    },
     read: (input) => checked(input.text()),
   }
 }

@@ -53,7 +53,8 @@ export class Additions {
     queue.exists = true
 
     // As in Redis, every job increments the id counter, even if it has a custom id or turns out to be a duplicate.
-    const number = String(++queue.record.lastJobId)
+    queue.record.lastJobId += 1
+    const number = String(queue.record.lastJobId)
     const definition = job.definition.id === '' ? { ...job.definition, id: number } : job.definition
 
     const existing = store.job(queue.name, definition.id)

@@ -67,7 +67,10 @@ export class Deduplications {
     const holder = present && store.job(queue, present.jobId)
 
     // The id is free if nobody holds it, or if it has no `ttl` and its job no longer exists.
-    if (present === undefined || (present.end === 0 && holder === undefined)) return void this.set(key, { jobId: id, end })
+    if (present === undefined || (present.end === 0 && holder === undefined)) {
+      this.set(key, { jobId: id, end })
+      return undefined
+    }
 
     const emit = (kept: string, dropped: string): void =>
       store.open(queue).emit('deduplicated', 'jobId', kept, 'deduplicationId', deduplicationId, 'deduplicatedJobId', dropped)
@@ -77,7 +80,8 @@ export class Deduplications {
       this.attachments.discard(holder)
       store.open(queue).emit('removed', 'jobId', holder.id, 'prev', 'delayed')
       emit(id, holder.id)
-      return void this.set(key, { jobId: id, end: rule.extend || end === 0 ? end : present.end })
+      this.set(key, { jobId: id, end: rule.extend || end === 0 ? end : present.end })
+      return undefined
     }
 
     if (rule.keepLastIfActive && holder?.state === 'active') {

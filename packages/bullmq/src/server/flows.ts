@@ -65,7 +65,10 @@ export class Flows {
     const parent = this.parentOf(child)
     const rule = child.state === 'completed' ? 'completed' : child.onFailure
     const { table } = this.attachments
-    if (parent === undefined || rule === 'wait' || !table.delete(recordKey(parent, 'unprocessed', child))) return
+    if (parent === undefined || rule === 'wait') return
+
+    const wasUnprocessed = table.delete(recordKey(parent, 'unprocessed', child))
+    if (!wasUnprocessed) return
 
     switch (rule) {
       case 'completed':
@@ -91,7 +94,10 @@ export class Flows {
    */
   detach(child: StoredJob): StoredJob | undefined {
     const parent = this.parentOf(child)
-    return parent !== undefined && this.attachments.table.delete(recordKey(parent, 'unprocessed', child)) ? parent : undefined
+    if (parent === undefined) return undefined
+
+    const wasUnprocessed = this.attachments.table.delete(recordKey(parent, 'unprocessed', child))
+    return wasUnprocessed ? parent : undefined
   }
 
   removeDependency(child: StoredJob): number {

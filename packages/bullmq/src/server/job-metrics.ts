@@ -28,7 +28,8 @@ export class JobMetrics {
 
     // If the command's work budget is used up, the next finished job records the data points instead.
     if (minutes > 0 && !isOverQuota && executor.consumeStep()) {
-      const points = `${minutes > 1 ? `-${minutes - 1},` : ''}${metrics.count - metrics.previousCount},${metrics.points}`
+      const idleMinutes = minutes > 1 ? `-${minutes - 1},` : ''
+      const points = `${idleMinutes}${metrics.count - metrics.previousCount},${metrics.points}`
       for (let spent = charactersPerStep; spent < points.length; spent += charactersPerStep) executor.consumeStep()
       metrics = { ...metrics, previousDate: now, previousCount: metrics.count, points: firstPoints(points, maxDataPoints) }
     }

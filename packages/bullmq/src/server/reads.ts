@@ -73,7 +73,9 @@ function stalled({ store }: State, queue: string, cursor: string, time: number):
   let visited = 0
   for (const job of store.inState(queue, 'active', cursor)) {
     if (!store.isLocked(job, time)) ids.push(job.id)
-    if (++visited === limits.page) return { ids, cursor: positionOf(job) }
+
+    visited += 1
+    if (visited === limits.page) return { ids, cursor: positionOf(job) }
   }
 
   return { ids, cursor: undefined }

@@ -49,7 +49,10 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
     ...this.state.parts,
     new SnapshotList(
       () => [this.isResuming, this.isTicking],
-      ([isResuming = false, isTicking = false]) => void Object.assign(this, { isResuming, isTicking }),
+      ([isResuming = false, isTicking = false]) => {
+        this.isResuming = isResuming
+        this.isTicking = isTicking
+      },
     ),
   )
 
@@ -91,7 +94,9 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
 
     let visited = 0
     for (const [, record] of store.queues) {
-      if (++visited > maxSummarizedQueues) break
+      visited += 1
+      if (visited > maxSummarizedQueues) break
+
       for (const state of jobStates) {
         const name = state === 'waiting-children' ? 'waitingChildren' : state
         counts[name] = (counts[name] ?? 0) + record[state]
@@ -157,7 +162,9 @@ export class BullMQStateMachine extends StateMachine implements Snapshottable {
     )
     this.onJob(commands.ChangePriority, (job, { priority, lifo }) => transitions.changePriority(job, priority, lifo))
 
-    this.onJob(commands.UpdateData, (job, { data }) => void store.update(job, { data }))
+    this.onJob(commands.UpdateData, (job, { data }) => {
+      store.update(job, { data })
+    })
     this.onJob(commands.UpdateProgress, (job, { progress }) => {
       store.update(job, { progress })
       store.open(job.queue).emit('progress', 'jobId', job.id, 'data', progress)

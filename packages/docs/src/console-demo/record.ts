@@ -51,7 +51,8 @@ async function startInstance(memberId: number): Promise<Instance> {
   const name = `shop-${memberId}`
   const replica = await CopycatReplica.open({ memberId, members, transport, storage, resources: allResources, name, logger: {} })
 
-  await (await replica.create('/settings', DistributedMap<string, number>)).setAll([['free shipping from', 50]])
+  const settings = await replica.create('/settings', DistributedMap<string, number>)
+  await settings.setAll([['free shipping from', 50]])
   const orders = await replica.create('/orders', DistributedMap<string, string>)
 
   const mails = await replica.create('/mails', DistributedJobQueue<Mail, string>)

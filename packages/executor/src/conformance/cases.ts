@@ -215,11 +215,14 @@ function tryTransaction(replica: ModelReplica, commands: readonly Uint8Array[], 
  * @throws {AssertionError} with the seed of the log in its message.
  */
 export function runCase(one: StateMachineCase, setup: StateMachineSetup): void {
-  for (let seed = setup.seed; seed < setup.seed + Math.min(setup.logs, one.maxLogs ?? Infinity); seed++) {
+  const logs = Math.min(setup.logs, one.maxLogs ?? Infinity)
+
+  for (let seed = setup.seed; seed < setup.seed + logs; seed++) {
     const determinismGuard = new DeterminismGuard()
     try {
       const random = SeededRandom.of(seed)
-      one.run({ setup, reference: new Reference(setup, randomLog(setup, random), determinismGuard), random, determinismGuard })
+      const reference = new Reference(setup, randomLog(setup, random), determinismGuard)
+      one.run({ setup, reference, random, determinismGuard })
     } catch (error) {
       if (error instanceof Error) error.message = `seed ${seed}: ${error.message}`
       throw error

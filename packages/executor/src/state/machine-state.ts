@@ -20,7 +20,11 @@ export interface MachineState extends Pick<Snapshottable, 'snapshot'> {
  * @throws {ConfigurationError} when it has neither, or its initial state cannot be written to a snapshot.
  */
 export function machineState(machine: StateMachine, sessions: object): MachineState {
-  if (!isSnapshottable(machine)) return Object.assign(stateFieldOf(machine), { otherFields: new OtherFields(machine, sessions) })
+  if (!isSnapshottable(machine)) {
+    const field = stateFieldOf(machine)
+    return Object.assign(field, { otherFields: new OtherFields(machine, sessions) })
+  }
+
   return {
     snapshot: () => machine.snapshot(),
     installInSlices: (chunks) => installationOf(machine, chunks),

@@ -13,7 +13,10 @@ export function sampleHash(root: unknown, maxValues: number): number {
   let hash = 0
 
   const enter = (size: number, values: Iterable<unknown>): number => {
-    for (const value of values) if (queue.push(value) > maxValues) break
+    for (const value of values) {
+      queue.push(value)
+      if (queue.length > maxValues) break
+    }
     return size
   }
 

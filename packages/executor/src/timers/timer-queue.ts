@@ -222,7 +222,10 @@ export class TimerQueue {
     const lanes = lane.rules.mayBeLate === true ? this.deferrable : this.punctual
     const heap = lane.isByDate ? lanes.byDate : lanes.byDelay
     const { first } = lane.timers
-    if (first === undefined || lane.work >= sliceWork) return void heap.remove(lane)
+    if (first === undefined || lane.work >= sliceWork) {
+      heap.remove(lane)
+      return
+    }
 
     lane.due = first.due
     lane.order = first.order

@@ -63,7 +63,8 @@ export class WorkMeter {
    */
   consumeStep(): boolean {
     this.steps += 1
-    return ++this.used <= sliceWork
+    this.used += 1
+    return this.used <= sliceWork
   }
 
   /** Charges the slice for an event of `bytes` bytes to one session: a quarter of a unit, plus one unit per 2 KiB. */

@@ -55,7 +55,10 @@ export class EventStreams {
   get parts(): Snapshottable[] {
     const numbers = new SnapshotList(
       () => [this.totalBytes, this.watchEnd],
-      ([totalBytes = 0, watchEnd = 0]) => void Object.assign(this, { totalBytes, watchEnd }),
+      ([totalBytes = 0, watchEnd = 0]) => {
+        this.totalBytes = totalBytes
+        this.watchEnd = watchEnd
+      },
     )
     return [numbers, this.batches, this.byAge]
   }
@@ -75,8 +78,12 @@ export class EventStreams {
 
     for (let at = 0; at < events.length;) {
       const first = at
-      let text = events[at++]!
-      while (at < events.length && text.length + events[at]!.length <= limits.pageLength) text += events[at++]!
+      let text = events[first]!
+      at += 1
+      while (at < events.length && text.length + events[at]!.length <= limits.pageLength) {
+        text += events[at]!
+        at += 1
+      }
 
       const batch = { id: this.owner.next(), count: at - first, text }
       subscribers.publish(emitted.of(batch), emittedTopic(queue.name))
@@ -94,7 +101,11 @@ export class EventStreams {
     const { record } = queue
     const before = record.eventCount
     let left: number = limits.page
-    this.dropWhile(queue, ({ count }) => left-- > 0 && record.eventCount - count >= maxLength)
+    this.dropWhile(queue, ({ count }) => {
+      left -= 1
+      return left >= 0 && record.eventCount - count >= maxLength
+    })
+
     return before - record.eventCount
   }
 

@@ -44,7 +44,10 @@ export class Store {
   get parts(): Snapshottable[] {
     const numbers = new SnapshotList(
       () => [this.sequence, this.limitersEnd],
-      ([sequence = 0, limitersEnd = 0]) => void Object.assign(this, { sequence, limitersEnd }),
+      ([sequence = 0, limitersEnd = 0]) => {
+        this.sequence = sequence
+        this.limitersEnd = limitersEnd
+      },
     )
     return [numbers, this.subscribers, ...this.streams.parts, this.queues, this.meta, this.jobs]
   }
@@ -56,7 +59,8 @@ export class Store {
 
   /** Returns the next sequence number, which is higher than all earlier ones. */
   next(): number {
-    return ++this.sequence
+    this.sequence += 1
+    return this.sequence
   }
 
   /** Whether the command's work budget allows changing one more job. That changes several tables, so it costs two steps. */
