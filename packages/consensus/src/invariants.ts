@@ -66,7 +66,7 @@ export class Invariants {
 
     for (const follower of state.followers) {
       assert(follower.matchIndex < follower.nextIndex, 'matchIndex < nextIndex')
-      assert(follower.nextIndex >= 1 && follower.nextIndex <= lastIndex + 1, 'nextIndex lies within the log or just behind it')
+      assert(follower.nextIndex >= 1 && follower.nextIndex <= lastIndex + 1, 'nextIndex lies within the log or just past it')
       assert(
         (follower.state === 'snapshot') === follower.nextIndex <= startIndex,
         'a follower gets a snapshot if its next entry is gone',

@@ -4,7 +4,7 @@ import { QueueScan, scanLimit } from '../src/queue-scan.ts'
 
 const queue = (path: string, failed: number): ResourceStatus => ({ path, type: 'job-queue', counts: { failed } })
 
-it('finds queues behind many other resources, one page in each step, and forgets those that are gone', async () => {
+it('finds queues after many other resources, one page in each step, and forgets those that are gone', async () => {
   const locks = Array.from({ length: scanLimit }, (_, at) => ({ path: `/lock/${1_000 + at}`, type: 'lock', counts: {} }))
   let resources = [queue('/invoices', 0), ...locks, queue('/mails', 3)]
   const list = async ({ after = '', limit }: ResourceListOptions) => resources.filter(({ path }) => path > after).slice(0, limit)

@@ -17,7 +17,7 @@ export interface Operation {
   readonly Return: number
 }
 
-/** The `Return` of a call with an unknown outcome. It may take effect at any later time, or behind everything else: never. */
+/** The `Return` of a call with an unknown outcome. It may take effect at any later time, or after everything else: never. */
 export const never: number = Number.MAX_SAFE_INTEGER
 
 /** Calls that later answers depend on, even if they had no answer themselves. */

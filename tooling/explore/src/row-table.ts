@@ -1,4 +1,4 @@
-/** Rows of integers. Each has a key that no other row has, and some values behind it. Rows are numbered from 0. */
+/** Rows of integers. Each has a key that no other row has, and some values after it. Rows are numbered from 0. */
 export class RowTable {
   readonly #keyLength: number
   readonly #width: number

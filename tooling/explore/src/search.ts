@@ -66,7 +66,7 @@ class Visited {
     return this.#table.count
   }
 
-  /** Visits all states that are one event behind this one. */
+  /** Visits all states that are one event after this one. */
   leave(from: number): Violation | undefined {
     const state = this.#state
     state.set(this.#table.get(from).subarray(0, this.#length))

@@ -5,7 +5,7 @@ export const replication: readonly Mutant[] = [
   {
     name: 'R1',
     row: 'R1',
-    bug: 'A follower removes all entries behind the start of any request, even if they agree with it.',
+    bug: 'A follower removes all entries after the start of any request, even if they agree with it.',
     caughtBy: ['I14', 'I9', 'I13'],
     profile: ['replays'],
     edits: [
@@ -289,7 +289,7 @@ export const replication: readonly Mutant[] = [
   {
     name: 'R11',
     row: 'R11',
-    bug: 'A refusal that comes late takes the leader back behind what the follower has confirmed.',
+    bug: 'A refusal that comes late takes the leader back to before what the follower has confirmed.',
     caughtBy: [],
     test: { file: 'consensus/test/scenarios/replication.test.ts', title: 'R11' },
     edits: [
@@ -322,7 +322,7 @@ export const replication: readonly Mutant[] = [
   {
     name: 'R13',
     row: 'R13',
-    bug: 'A follower refuses entries behind one that only its snapshot has.',
+    bug: 'A follower refuses entries after one that only its snapshot has.',
     caughtBy: [],
     test: { file: 'consensus/test/scenarios/snapshots-received.test.ts', title: 'treats earlier entries' },
     edits: [

@@ -27,7 +27,7 @@ export const snapshotFiles: readonly Mutant[] = [
   {
     name: 'D6-found',
     row: 'D6',
-    bug: 'A server cuts its log behind a snapshot whose name the last process has not synced.',
+    bug: 'A server cuts its log after a snapshot whose name the last process has not synced.',
     // The simulator found this with one rare seed. The test tries every moment at which the process can end.
     caughtBy: [],
     test: { file: 'storage/test/crash-points.test.ts', title: 'what the next process has found' },
@@ -134,7 +134,7 @@ export const snapshotFiles: readonly Mutant[] = [
   {
     name: 'S4-late',
     row: 'S4',
-    bug: 'A snapshot has effects of entries behind its index: the state is captured when the file is there.',
+    bug: 'A snapshot has effects of entries after its index: the state is captured when the file is there.',
     caughtBy: ['I23', 'I21', 'I30'],
     profile: ['snapshots', 'restart'],
     edits: [

@@ -1,11 +1,11 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs of snapshots that servers send to each other, and of logs that start behind one. */
+/** Bugs of snapshots that servers send to each other, and of logs that start after one. */
 export const snapshots: readonly Mutant[] = [
   {
     name: 'C4',
     row: 'C4',
-    bug: 'A log that starts behind a snapshot has forgotten the term of the entry before its first one.',
+    bug: 'A log that starts after a snapshot has forgotten the term of the entry before its first one.',
     caughtBy: ['V1', 'V2', 'V3', 'V6', 'I7'],
     profile: ['snapshots'],
     edits: [

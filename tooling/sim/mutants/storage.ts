@@ -108,7 +108,7 @@ export const storage: readonly Mutant[] = [
   {
     name: 'D8',
     row: 'D8',
-    bug: 'Recovery leaves an unfinished write in the file, and the log continues behind it.',
+    bug: 'Recovery leaves an unfinished write in the file, and the log continues after it.',
     caughtBy: ['I49', 'I48', 'I12', 'V3'],
     profile: ['power-loss', 'torn-writes', 'pipelined-commands', 'slow-disk'],
     edits: [

@@ -4,7 +4,7 @@ import { ProgramOrder } from '../src/store/program-order.ts'
 it('ProgramOrder finds a read that misses an earlier put of its client, whichever is answered first', () => {
   const order = new ProgramOrder()
   expect([order.put('a', 1, 10), order.read('a', 1, 10), order.read('a', 1, 12)]).toEqual([undefined, undefined, undefined])
-  // Asked behind command 2, which took effect at 14.
+  // Asked after command 2, which took effect at 14.
   expect(order.read('a', 2, 13)).toBeUndefined()
   expect(order.put('a', 2, 14)).toEqual({ read: 13, put: 14 })
   expect(order.read('a', 2, 13)).toEqual({ read: 13, put: 14 })

@@ -119,7 +119,7 @@ export const pointerCases: readonly BufferCase[] = [
     },
   },
   {
-    name: 'compact keeps the unread bytes and frees space behind them',
+    name: 'compact keeps the unread bytes and frees space after them',
     run(create) {
       const buffer = create(16, 16)
         .writeBytes(Uint8Array.of(1, 2, 3, 4, 5))

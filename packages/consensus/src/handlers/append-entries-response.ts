@@ -15,7 +15,7 @@ export function handleAppendEntriesResponse(state: RaftState, from: Incarnation,
 
   if (message.success) {
     if (message.matchIndex > state.log.lastIndex) {
-      state.trace?.(`${state.id}: ignores a match of ${follower.id} at ${message.matchIndex}, behind the log`)
+      state.trace?.(`${state.id}: ignores a match of ${follower.id} at ${message.matchIndex}, beyond the log`)
       return
     }
 

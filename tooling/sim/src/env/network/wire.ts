@@ -79,7 +79,7 @@ export class WireEnd {
     if (this.peer.isGone) this.ports.gone(this.wire)
   }
 
-  /** Ends this side and sends a reset behind everything sent before. The reset is sent once: a cut link loses it. */
+  /** Ends this side and sends a reset after everything sent before. The reset is sent once: a cut link loses it. */
   reset(): void {
     if (this.isGone) return
     if (!this.lane.link.isCut) this.lane.put(new Signal(() => this.peer.resetArrived()))

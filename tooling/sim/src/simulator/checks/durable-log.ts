@@ -150,7 +150,7 @@ export class DurableLog {
   }
 
   /** Called when the log starts after this entry from now on, because a snapshot covers the earlier entries. */
-  startBehind({ index, term }: LogPosition): void {
+  startAfter({ index, term }: LogPosition): void {
     this.start = index
     this.durable.set(index, term)
     if (this.last >= index) return

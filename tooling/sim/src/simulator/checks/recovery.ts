@@ -43,7 +43,7 @@ export class RecoveryChecks {
     else view.durable.restarted()
     view.hasLostPower = false
     view.logStart = log.start.index
-    if (log.start.index > 0) view.durable.startBehind(log.start)
+    if (log.start.index > 0) view.durable.startAfter(log.start)
     view.commitIndex = view.provenCommit = view.core!.commitIndex
     view.applied = 0
   }

@@ -35,7 +35,7 @@ export class Replay {
 
   /**
    * Applies the history to a new state machine and new sessions.
-   * @param snapshot the chunks of a snapshot: only the entries behind it are applied.
+   * @param snapshot the chunks of a snapshot: only the entries after it are applied.
    * @returns the difference to the servers, or to an earlier replay; undefined when there is none.
    */
   differs(snapshot: Iterable<Uint8Array> = []): string | undefined {

@@ -136,7 +136,7 @@ export class ReplicationChecks {
   private compacted(view: ServerView, start: LogPosition): void {
     const { id } = view.server
     if (start.index < view.logStart)
-      this.ports.fail('I24', `the log of member ${id} started behind entry ${view.logStart}, and now behind ${start.index}`)
+      this.ports.fail('I24', `the log of member ${id} started after entry ${view.logStart}, and now after ${start.index}`)
     if (start.index > view.snapshotIndex && !view.hasLost) {
       this.ports.fail(
         'I24',
@@ -144,7 +144,7 @@ export class ReplicationChecks {
       )
     }
     view.logStart = start.index
-    view.durable.startBehind(start)
+    view.durable.startAfter(start)
   }
 
   /** Called when a snapshot replaces a server's whole log. The checks' copy of that log becomes the committed history. */

@@ -171,7 +171,7 @@ export class ScriptedServer {
     return this
   }
 
-  /** Drops the log, which goes on behind a snapshot. */
+  /** Drops the log, which goes on after a snapshot. */
   resets(position: LogPosition): this {
     this.tell({
       type: 'persist',
