@@ -21,7 +21,7 @@ export class MappedFile {
 
   /** Opens the file, or creates an empty one. It is not mapped yet. */
   static open(path: string, native: NativeMemory): MappedFile {
-    const descriptor = trying(path, 'cannot be opened', () => openOrCreateFile(path))
+    const descriptor = callOrExplain(path, 'cannot be opened', () => openOrCreateFile(path))
     const file = new MappedFile(path, native, descriptor)
 
     try {
@@ -34,7 +34,7 @@ export class MappedFile {
   }
 
   size(): number {
-    return trying(this.path, 'has no size', () => fstatSync(this.#descriptor).size)
+    return callOrExplain(this.path, 'has no size', () => fstatSync(this.#descriptor).size)
   }
 
   /**
@@ -53,7 +53,7 @@ export class MappedFile {
 
   /** Truncates the file to `size` bytes. The mapping must already have been reduced to that size. */
   shorten(size: number): void {
-    trying(this.path, 'cannot be truncated', () => ftruncateSync(this.#descriptor, size))
+    callOrExplain(this.path, 'cannot be truncated', () => ftruncateSync(this.#descriptor, size))
   }
 
   /** Runs `action`, which truncates the file, under an exclusive lock, so that no other mapping of this package uses the file. */
@@ -69,7 +69,7 @@ export class MappedFile {
 
   sync(): void {
     const mapping = this.#mapping
-    if (mapping !== undefined) trying(this.path, 'cannot be flushed', () => this.#native.sync(mapping))
+    if (mapping !== undefined) callOrExplain(this.path, 'cannot be flushed', () => this.#native.sync(mapping))
   }
 
   async syncLater(): Promise<void> {
@@ -85,28 +85,28 @@ export class MappedFile {
     try {
       if (mapping !== undefined) this.#unmap(mapping)
     } finally {
-      trying(this.path, 'cannot be closed', () => closeSync(this.#descriptor))
+      callOrExplain(this.path, 'cannot be closed', () => closeSync(this.#descriptor))
     }
   }
 
   #lock(isExclusive: boolean): boolean {
-    return trying(this.path, 'cannot be locked', () => this.#native.lock(this.#descriptor, isExclusive))
+    return callOrExplain(this.path, 'cannot be locked', () => this.#native.lock(this.#descriptor, isExclusive))
   }
 
   #reservedMapping(size: number): Mapping {
-    trying(this.path, `cannot be extended to ${size} bytes`, () => this.#native.reserve(this.#descriptor, size))
+    callOrExplain(this.path, `cannot be extended to ${size} bytes`, () => this.#native.reserve(this.#descriptor, size))
 
     const found = this.size()
     if (found < size) throw new BufferFileError(this.path, `has ${found} bytes instead of ${size}`, { outcome: 'not-applied' })
-    return trying(this.path, 'cannot be mapped', () => this.#native.map(this.#descriptor, size))
+    return callOrExplain(this.path, 'cannot be mapped', () => this.#native.map(this.#descriptor, size))
   }
 
   #unmap(mapping: Mapping): void {
-    trying(this.path, 'cannot be unmapped', () => this.#native.unmap(mapping))
+    callOrExplain(this.path, 'cannot be unmapped', () => this.#native.unmap(mapping))
   }
 }
 
-function trying<T>(path: string, what: string, call: () => T): T {
+function callOrExplain<T>(path: string, what: string, call: () => T): T {
   try {
     return call()
   } catch (cause) {

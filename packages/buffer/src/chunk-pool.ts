@@ -31,14 +31,14 @@ export class ChunkPool {
 
   /** Returns a chunk of at least `size` bytes. All of it belongs to the caller. */
   take(size: number): Chunk {
-    const classed = classOf(size)
-    const chunk = this.#idle[classed]?.pop()
+    const sizeClass = classOf(size)
+    const chunk = this.#idle[sizeClass]?.pop()
     if (chunk !== undefined) {
       this.#idleBytes -= chunk.bytes.length
       return chunk
     }
 
-    const rounded = minChunkBytes * 2 ** classed
+    const rounded = minChunkBytes * 2 ** sizeClass
     const bytes = this.#create(rounded <= maxChunkBytes ? rounded : size)
     return { bytes, view: viewOver(bytes) }
   }
@@ -48,12 +48,12 @@ export class ChunkPool {
     const size = chunk.bytes.length
     if (size > maxChunkBytes || this.#idleBytes + size > maxIdleBytes) return
 
-    const classed = classOf(size)
+    const sizeClass = classOf(size)
     // A chunk larger than the largest size class was allocated with an exact size, and is not pooled.
-    if (minChunkBytes * 2 ** classed !== size) return
+    if (minChunkBytes * 2 ** sizeClass !== size) return
 
-    this.#idle[classed] ??= []
-    this.#idle[classed].push(chunk)
+    this.#idle[sizeClass] ??= []
+    this.#idle[sizeClass].push(chunk)
     this.#idleBytes += size
   }
 }

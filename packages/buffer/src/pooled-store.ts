@@ -8,7 +8,9 @@ const zeros = new Uint8Array(4096)
 function zero(bytes: Uint8Array, from: number, to: number): void {
   // Engines fill shared memory byte by byte, but copy whole words into it. So copying zeros is six times as fast.
   if (bytes.buffer instanceof ArrayBuffer) bytes.fill(0, from, to)
-  else for (let at = from; at < to; at += zeros.length) bytes.set(zeros.subarray(0, Math.min(zeros.length, to - at)), at)
+  else
+    for (let offset = from; offset < to; offset += zeros.length)
+      bytes.set(zeros.subarray(0, Math.min(zeros.length, to - offset)), offset)
 }
 
 /** Stores bytes in a chunk of a pool, and returns the chunk when the memory is closed. */

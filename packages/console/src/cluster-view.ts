@@ -85,8 +85,8 @@ export function clusterView(asked: readonly MemberReportResult[], at: number, pr
     commitIndex,
     sessions: best.sessions,
     members,
-    problems: problemsOf(leader === undefined ? reports : [leader, ...reports], members, at, previous),
-    slow: slowestOf(reports),
+    problems: mergeProblems(leader === undefined ? reports : [leader, ...reports], members, at, previous),
+    slow: mergeSlowCommands(reports),
   }
 }
 
@@ -113,7 +113,7 @@ function silentView(asked: readonly MemberReportResult[], at: number, previous: 
 }
 
 /** Deduplicates slow commands: all members apply the same commands, so most report the same ones. */
-function slowestOf(reports: readonly MemberReport[]): SlowView[] {
+function mergeSlowCommands(reports: readonly MemberReport[]): SlowView[] {
   const byIndex = new Map<LogIndex, SlowView>()
   for (const { memberId, slowCommands } of reports) {
     for (const command of slowCommands)
@@ -123,7 +123,7 @@ function slowestOf(reports: readonly MemberReport[]): SlowView[] {
 }
 
 /** Merges what several members report in the same words. */
-function problemsOf(
+function mergeProblems(
   reports: readonly MemberReport[],
   members: readonly MemberView[],
   at: number,

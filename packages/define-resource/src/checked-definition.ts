@@ -63,23 +63,23 @@ export function checkDefinition(definition: AnyDefinition): CheckedDefinition {
     throw new ConfigurationError('errors', errors, 'must list codes of 1 to 64 characters that do not start with COPYCAT_')
   checkInteger('version', version, 1)
 
-  const fields = entriesOf('state', definition.state)
+  const fields = checkEntries('state', definition.state)
   const tables = new Set(fields.flatMap(([field, value]) => (value === tableMark ? [field] : [])))
   return {
     name,
     version,
     values: new Map(fields.flatMap(([field, value]) => (value === tableMark ? [] : [[field, initialValue(field, value)]]))),
     tables,
-    operations: operationsOf(definition),
-    timers: new Map(handlersOf('timers', definition.timers ?? {})),
-    events: new Set(entriesOf('events', definition.events ?? {}).map(([event]) => event)),
+    operations: checkOperations(definition),
+    timers: new Map(checkHandlers('timers', definition.timers ?? {})),
+    events: new Set(checkEntries('events', definition.events ?? {}).map(([event]) => event)),
     errors: new Set(errors),
     onSessionEnd: definition.onSessionEnd as AnyHandler | undefined,
-    migrations: migrationsOf(migrations, version, tables),
+    migrations: checkMigrations(migrations, version, tables),
   }
 }
 
-function migrationsOf(migrations: unknown, version: number, tables: ReadonlySet<string>): CheckedDefinition['migrations'] {
+function checkMigrations(migrations: unknown, version: number, tables: ReadonlySet<string>): CheckedDefinition['migrations'] {
   const rule = 'must be an object whose keys are the target versions, from 2 up to the version option'
   if (typeof migrations !== 'object' || migrations === null || Array.isArray(migrations))
     throw new ConfigurationError('migrations', migrations, rule)
@@ -107,17 +107,17 @@ function checkMigration(option: string, migration: unknown, tables: ReadonlySet<
   if (!tables.has(table)) throw new ConfigurationError(`${option}.table`, table, 'must name a table of the state')
 }
 
-function operationsOf({
+function checkOperations({
   commands,
   queries = {},
   input = {},
   allowedOverQuota = [],
 }: AnyDefinition): CheckedDefinition['operations'] {
-  const schemas = new Map(entriesOf('input', input) as [string, InputSchema][])
+  const schemas = new Map(checkEntries('input', input) as [string, InputSchema][])
   const operations = new Map<string, DefinedOperation>()
 
   for (const [option, handlers] of Object.entries({ commands, queries })) {
-    for (const [name, handler] of handlersOf(option, handlers)) {
+    for (const [name, handler] of checkHandlers(option, handlers)) {
       if (name in Resource.prototype || reservedNames.includes(name) || operations.has(name))
         throw new ConfigurationError(option, name, 'must not use a name that the resource already has')
 
@@ -153,8 +153,8 @@ function initialValue(field: string, value: unknown): string {
   }
 }
 
-function handlersOf(option: string, handlers: unknown): [string, AnyHandler][] {
-  const entries = entriesOf(option, handlers)
+function checkHandlers(option: string, handlers: unknown): [string, AnyHandler][] {
+  const entries = checkEntries(option, handlers)
   for (const [name, handler] of entries) checkHandler(`${option}.${name}`, handler)
   return entries as [string, AnyHandler][]
 }
@@ -171,7 +171,7 @@ function checkHandler(option: string, handler: unknown): void {
   if ((handler as AnyHandler).length > 2) refuse('takes one input: pass an object, as in (c, { a, b })')
 }
 
-function entriesOf(option: string, value: unknown): [string, unknown][] {
+function checkEntries(option: string, value: unknown): [string, unknown][] {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     throw new ConfigurationError(option, value, 'must be an object')
 

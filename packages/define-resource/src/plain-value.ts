@@ -35,7 +35,7 @@ export function measure(value: unknown, maxBytes: number, depth: number = 0): nu
   if (Array.isArray(value)) {
     // Only `Array.prototype` itself is an array, in whatever realm.
     if (!Array.isArray(Object.getPrototypeOf(value))) throw notPlainInstance(value)
-    for (let at = 0; at < value.length; at++) bytes += measurePart(value, at, maxBytes - bytes, depth)
+    for (let index = 0; index < value.length; index++) bytes += measurePart(value, index, maxBytes - bytes, depth)
     if (hasNamedProperties(value))
       throw new InvalidValueError('must not contain an array with named properties: use a plain object')
   } else if (isPlainObject(value)) {
@@ -75,9 +75,10 @@ export function copyOf(value: unknown): unknown {
 export function areEqual(a: unknown, b: unknown): boolean {
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return a === b
   if (isDate(a) || isDate(b)) return isDate(a) && isDate(b) && a.getTime() === b.getTime()
-  if (isBytes(a) || isBytes(b)) return isBytes(a) && isBytes(b) && a.length === b.length && a.every((byte, at) => byte === b[at])
+  if (isBytes(a) || isBytes(b))
+    return isBytes(a) && isBytes(b) && a.length === b.length && a.every((byte, index) => byte === b[index])
   if (Array.isArray(a) || Array.isArray(b))
-    return Array.isArray(a) && Array.isArray(b) && a.length === b.length && a.every((item, at) => areEqual(item, b[at]))
+    return Array.isArray(a) && Array.isArray(b) && a.length === b.length && a.every((item, index) => areEqual(item, b[index]))
 
   const fieldOf = (object: object, name: string): unknown => (Object.hasOwn(object, name) ? Reflect.get(object, name) : undefined)
   return (

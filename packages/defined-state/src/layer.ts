@@ -34,7 +34,7 @@ export class Layer implements StateView {
     const other = this.nextKeyBelow(from)
     if (this.writes.size === 0) return other
 
-    this.sorted ??= sortedKeysOf(this.writes)
+    this.sorted ??= sortKeys(this.writes)
     const own = this.sorted.next(from, true)
     return own === undefined || (other !== undefined && other < own) ? other : own
   }
@@ -71,7 +71,7 @@ export class Layer implements StateView {
   }
 }
 
-function sortedKeysOf(writes: ReadonlyMap<string, unknown>): SortedKeys {
+function sortKeys(writes: ReadonlyMap<string, unknown>): SortedKeys {
   const sorted = new SortedKeys()
   for (const [key, value] of writes) if (value !== null) sorted.add(key)
   return sorted

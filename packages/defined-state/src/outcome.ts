@@ -57,8 +57,8 @@ export function readOutcome(bytes: Uint8Array, start: number, end: number): Hand
   for (let left = input.varint(); left > 0; left--) {
     const key = input.text()
     const size = input.varint()
-    const at = input.skip(Math.max(0, size - 1))
-    writes.set(key, size === 0 ? null : latin1FromBytes(bytes, at, at + size - 1))
+    const offset = input.skip(Math.max(0, size - 1))
+    writes.set(key, size === 0 ? null : latin1FromBytes(bytes, offset, offset + size - 1))
   }
 
   const events: EncodedEvent[] = []

@@ -15,8 +15,8 @@ export function typescriptBlocks(markdown: string): string[] {
  */
 export function writeSnippets(directory: string, markdown: string): string[] {
   mkdirSync(directory, { recursive: true })
-  return typescriptBlocks(markdown).map((text, at) => {
-    const file = path.join(directory, `snippet-${at + 1}.ts`)
+  return typescriptBlocks(markdown).map((text, index) => {
+    const file = path.join(directory, `snippet-${index + 1}.ts`)
     // A block without imports would be a script, in which `await` is not allowed.
     writeFileSync(file, /^(import|export) /m.test(text) ? text : `${text}export {}\n`)
     return file

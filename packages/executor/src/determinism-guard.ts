@@ -124,11 +124,11 @@ export class DeterminismGuard {
     return [
       ...forbidden.flatMap(([place, property, advice]) => {
         const name = place === '' ? `${property}()` : `${place}.${property}()`
-        return replacementOf(place, property, (original) => this.guard(original, name, advice))
+        return createReplacement(place, property, (original) => this.guard(original, name, advice))
       }),
-      ...replacementOf('', 'Date', () => date),
+      ...createReplacement('', 'Date', () => date),
       // Libraries recognise a date by `value.constructor === Date`.
-      ...replacementOf('Date.prototype', 'constructor', (original) => (original === (Date as unknown) ? date : original)),
+      ...createReplacement('Date.prototype', 'constructor', (original) => (original === (Date as unknown) ? date : original)),
     ]
   }
 
@@ -220,7 +220,7 @@ function isCurrent({ object, property, original }: Replacement): boolean {
 }
 
 /** Describes how to replace one function. Returns an empty list if this platform lacks the function, or it is read-only. */
-function replacementOf(place: string, property: string, guard: (original: Ambient) => unknown): Replacement[] {
+function createReplacement(place: string, property: string, guard: (original: Ambient) => unknown): Replacement[] {
   // A method is replaced in the prototype that has it, so that no object gains a property.
   for (let object = objectAt(place) ?? null; object !== null; object = Reflect.getPrototypeOf(object)) {
     const descriptor = Object.getOwnPropertyDescriptor(object, property)

@@ -42,7 +42,7 @@ export class LoggedCommit<O> implements Commit<O> {
   markCleaned(): void {
     if (!this.#isReleasable) return
     this.#isReleasable = false
-    this.#ledger.markedReleasable(this)
+    this.#ledger.onReleasable(this)
   }
 
   /** Prevents the entry from being cleaned. */
@@ -52,7 +52,7 @@ export class LoggedCommit<O> implements Commit<O> {
 
   private endHandle(): void {
     this.#ledger.checkRelease()
-    if (this.#isReleased) this.#ledger.releasedTwice(this.index)
+    if (this.#isReleased) this.#ledger.onReleasedTwice(this.index)
     this.#isReleased = true
   }
 }
@@ -62,9 +62,9 @@ export interface LedgerEvents {
   /** @throws {TypeError} where a state machine may not clean entries. */
   checkRelease(): void
   /** An entry was cleaned, and the handler that did so has ended. */
-  released(index: LogIndex): void
+  onReleased(index: LogIndex): void
   /** A commit was cleaned or released a second time. What this throws reaches the handler. */
-  releasedTwice(index: LogIndex): void
+  onReleasedTwice(index: LogIndex): void
 }
 
 /** Tracks the log entries that a state machine has cleaned (marked as obsolete), and the latest entry per `supersedes` key. */
@@ -86,23 +86,23 @@ export class EntryLedger {
     this.events.checkRelease()
   }
 
-  releasedTwice(index: LogIndex): void {
+  onReleasedTwice(index: LogIndex): void {
     this.releasedTwiceCount += 1
-    this.events.releasedTwice(index)
+    this.events.onReleasedTwice(index)
   }
 
-  markedReleasable(commit: LoggedCommit<unknown>): void {
+  onReleasable(commit: LoggedCommit<unknown>): void {
     this.given.push(commit)
   }
 
   /** Records a successful command whose `supersedes` key is `key`, and cleans the previous entry with that key. */
-  applied(commit: LoggedCommit<unknown>, key: EntryKey): void {
+  onApplied(commit: LoggedCommit<unknown>, key: EntryKey): void {
     this.supersede(key)
     if (commit.isReleasable) this.latest.set(key, commit)
   }
 
   /** The handler of a command threw. Its changes stay, so its entry stays too, even if the handler cleaned it before. */
-  failed(commit: LoggedCommit<unknown>): void {
+  onFailed(commit: LoggedCommit<unknown>): void {
     commit.keepEntry()
     this.given = this.given.filter((each) => each !== commit)
   }
@@ -121,7 +121,7 @@ export class EntryLedger {
 
     const { given } = this
     this.given = []
-    for (const { index } of given) this.events.released(index)
+    for (const { index } of given) this.events.onReleased(index)
   }
 
   /** Forgets all entries, because a snapshot has replaced them. */

@@ -8,15 +8,15 @@ import type { MachineTimers } from './timers/machine-timers.ts'
 /**
  * Applies the live entries of a snapshot again, in order. Timers fire between them as they did then.
  * @param target the state machine in its initial state.
- * @param failed called with each error of a handler. It rethrows errors that must stop the server.
+ * @param onError called with each error of a handler. It rethrows errors that must stop the server.
  */
 export function replayEntries(
   { entries, firedThrough }: CapturedEntries,
   target: Pick<StateMachineRuntime, 'command' | 'sessionRegistered' | 'sessionEnded'> & { upgrade(position: Position): void },
   { sessions, timers, live }: { readonly sessions: SessionTable; readonly timers: MachineTimers; readonly live: LiveEntries },
-  failed: (error: unknown) => void,
+  onError: (error: unknown) => void,
 ): void {
-  const fire = (time: number, index: LogIndex): void => timers.fireDue(time, index, failed)
+  const fire = (time: number, index: LogIndex): void => timers.fireDue(time, index, onError)
 
   for (const entry of entries) {
     const { kind, session, bytes } = entry
@@ -32,7 +32,7 @@ export function replayEntries(
       try {
         target.command(bytes, 0, bytes.length, entry, session)
       } catch (error) {
-        failed(error)
+        onError(error)
       }
     }
   }

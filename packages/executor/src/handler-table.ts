@@ -282,7 +282,7 @@ function descriptionOf(operation: string): string {
  * Reads the operation's fields.
  * @throws {UnknownOperationError} when they cannot be read.
  */
-export function fieldsOf(
+export function decodeOperation(
   { type }: Registration,
   bytes: Uint8Array,
   start: number,

@@ -58,7 +58,7 @@ export class LiveEntries {
   }
 
   /** Records that a timer with this due time fires before the entry at `index`. */
-  timerFires(due: number, index: LogIndex): void {
+  onTimerFire(due: number, index: LogIndex): void {
     this.noteOffset(index)
     this.firedThrough = due
   }
@@ -75,13 +75,13 @@ export class LiveEntries {
    * Keeps a command as a live entry.
    * @param bytes the encoded operation; they are copied.
    */
-  command({ index, time }: Position, session: SessionId, bytes: Uint8Array): void {
-    this.of(session).commands += 1
+  addCommand({ index, time }: Position, session: SessionId, bytes: Uint8Array): void {
+    this.ensureSession(session).commands += 1
     this.add({ kind: 'command', index, time, session, bytes: bytes.slice() })
   }
 
-  registration({ index, time }: Position, session: SessionId): void {
-    this.of(session).registration = index
+  addRegistration({ index, time }: Position, session: SessionId): void {
+    this.ensureSession(session).registration = index
     this.add({ kind: 'registration', index, time, session, bytes: noBytes })
   }
 
@@ -89,7 +89,7 @@ export class LiveEntries {
    * Records an upgrade to the code revision `revision`. It is never removed, because each entry must be replayed under the
    * revision that it ran with.
    */
-  upgrade({ index, time }: Position, revision: number): void {
+  addUpgrade({ index, time }: Position, revision: number): void {
     this.noteOffset(index)
     // The upgrade shares its index with the next command, so it needs a different key.
     this.entries.set(`upgrade ${revision}`, {
@@ -108,7 +108,7 @@ export class LiveEntries {
   }
 
   /** Records the end of a session. Call it after the session hooks, which may clean the session's entries. */
-  end({ index, time }: Position, session: SessionId, end: SessionEnd): void {
+  addEnd({ index, time }: Position, session: SessionId, end: SessionEnd): void {
     const own = this.sessions.get(session)
     if (own === undefined) return
 
@@ -133,23 +133,23 @@ export class LiveEntries {
     const entries = [...this.entries.values()]
     const { hash, firedThrough } = this
 
-    let at = -1
+    let nextEntry = -1
     const iterator: HashedChunks = {
       stateHash: hash,
       [Symbol.iterator]: () => iterator,
       next: () => {
-        if (at === entries.length) return { done: true, value: undefined }
+        if (nextEntry === entries.length) return { done: true, value: undefined }
 
-        const out = HeapBuffer.allocate(at < 0 ? 64 : chunkBytes)
-        if (at < 0) {
+        const out = HeapBuffer.allocate(nextEntry < 0 ? 64 : chunkBytes)
+        if (nextEntry < 0) {
           out.writeVarint(firedThrough)
-          at = 0
+          nextEntry = 0
         }
-        for (; at < entries.length && out.position < chunkBytes; at++) writeEntry(out, entries[at]!)
+        for (; nextEntry < entries.length && out.position < chunkBytes; nextEntry++) writeEntry(out, entries[nextEntry]!)
         return { done: false, value: out.flip().readBytes(out.remaining) }
       },
       return: () => {
-        at = entries.length
+        nextEntry = entries.length
         return { done: true, value: undefined }
       },
     }
@@ -176,7 +176,7 @@ export class LiveEntries {
     return { entries, firedThrough }
   }
 
-  private of(session: SessionId): EntriesOfSession {
+  private ensureSession(session: SessionId): EntriesOfSession {
     let own = this.sessions.get(session)
     if (own === undefined) {
       own = { commands: 0, registration: undefined, end: undefined }

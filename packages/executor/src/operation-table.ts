@@ -75,7 +75,7 @@ class NameIndex {
     if (start >= end || nameEnd > end) return undefined
 
     if (this.latest === undefined || !isAt(this.latest.bytes, bytes, start, nameEnd)) {
-      this.byHash ??= this.entries()
+      this.byHash ??= this.groupByHash()
       const candidates = this.byHash.get(hashOf(bytes, start, nameEnd))
       this.latest = candidates?.find((entry) => isAt(entry.bytes, bytes, start, nameEnd))
     }
@@ -83,7 +83,7 @@ class NameIndex {
     return this.latest?.number
   }
 
-  private entries(): Map<number, Entry[]> {
+  private groupByHash(): Map<number, Entry[]> {
     const byHash = new Map<number, Entry[]>()
     for (const [number, name] of this.names.entries()) {
       const bytes = Uint8Array.from([name.length, ...Array.from(name, (character) => character.charCodeAt(0))])
@@ -97,12 +97,12 @@ class NameIndex {
 
 function hashOf(bytes: Uint8Array, start: number, end: number): number {
   let hash = 0
-  for (let at = start; at < end; at++) hash = (Math.imul(hash, 31) + bytes[at]!) & 0x3fff_ffff
+  for (let offset = start; offset < end; offset++) hash = (Math.imul(hash, 31) + bytes[offset]!) & 0x3fff_ffff
   return hash
 }
 
 function isAt(name: Uint8Array, bytes: Uint8Array, start: number, end: number): boolean {
   if (name.length !== end - start) return false
-  for (let at = 0; at < name.length; at++) if (name[at] !== bytes[start + at]) return false
+  for (let offset = 0; offset < name.length; offset++) if (name[offset] !== bytes[start + offset]) return false
   return true
 }

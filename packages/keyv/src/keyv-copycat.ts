@@ -155,7 +155,7 @@ function isOf(namespace: string | undefined, key: string): boolean {
 
 async function inBatches<T, R>(items: readonly T[], call: (item: T) => Promise<R>): Promise<R[]> {
   const results: R[] = []
-  for (let at = 0; at < items.length; at += batchSize)
-    results.push(...(await Promise.all(items.slice(at, at + batchSize).map((item) => call(item)))))
+  for (let start = 0; start < items.length; start += batchSize)
+    results.push(...(await Promise.all(items.slice(start, start + batchSize).map((item) => call(item)))))
   return results
 }

@@ -17,7 +17,7 @@ export interface Recorder {
 export class ServerMetrics {
   private readonly recorder: Recorder
   private readonly servers = new Map<string, { readonly attributes: Attributes; readonly status: StatusMetrics }>()
-  private readonly listener = (measurement: unknown): void => this.take(measurement as MetricEvent)
+  private readonly listener = (measurement: unknown): void => this.record(measurement as MetricEvent)
 
   constructor(recorder: Recorder) {
     this.recorder = recorder
@@ -36,7 +36,7 @@ export class ServerMetrics {
     )
   }
 
-  private take(measurement: MetricEvent): void {
+  private record(measurement: MetricEvent): void {
     const { cluster, member } = measurement
     const key = `${member} ${cluster}`
     const attributes = { [serverAttributes[0]]: cluster, [serverAttributes[1]]: member }

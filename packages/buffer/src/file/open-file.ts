@@ -34,7 +34,7 @@ export interface OpenFile {
 
 /** Opens a file for reading and writing. Creates an empty one if it does not exist. */
 export function openFile(path: string): OpenFile {
-  const descriptor = trying(path, 'cannot be opened', () => openOrCreateFile(path), 'not-applied')
+  const descriptor = callOrExplain(path, 'cannot be opened', () => openOrCreateFile(path), 'not-applied')
   return new SystemFile(path, descriptor)
 }
 
@@ -77,17 +77,17 @@ class SystemFile implements OpenFile {
   }
 
   size(): number {
-    return trying(this.path, 'has no size', () => fstatSync(this.#descriptor).size)
+    return callOrExplain(this.path, 'has no size', () => fstatSync(this.#descriptor).size)
   }
 
   resize(size: number): void {
-    trying(this.path, `cannot be resized to ${size} bytes`, () => ftruncateSync(this.#descriptor, size))
+    callOrExplain(this.path, `cannot be resized to ${size} bytes`, () => ftruncateSync(this.#descriptor, size))
   }
 
   read(bytes: Uint8Array, position: number): void {
     for (let done = 0; done < bytes.length;) {
       const read = (): number => readSync(this.#descriptor, bytes, done, bytes.length - done, position + done)
-      const count = trying(this.path, 'cannot be read', read, 'not-applied')
+      const count = callOrExplain(this.path, 'cannot be read', read, 'not-applied')
       if (count === 0) throw shortened(this.path, position + done)
       done += count
     }
@@ -95,14 +95,14 @@ class SystemFile implements OpenFile {
 
   write(bytes: Uint8Array, position: number): void {
     for (let done = 0; done < bytes.length;) {
-      done += trying(this.path, 'cannot be written', () =>
+      done += callOrExplain(this.path, 'cannot be written', () =>
         writeSync(this.#descriptor, bytes, done, bytes.length - done, position + done),
       )
     }
   }
 
   sync(): void {
-    trying(this.path, 'cannot be flushed', () => fdatasyncSync(this.#descriptor))
+    callOrExplain(this.path, 'cannot be flushed', () => fdatasyncSync(this.#descriptor))
   }
 
   syncLater(): Promise<void> {
@@ -115,7 +115,7 @@ class SystemFile implements OpenFile {
   }
 
   close(): void {
-    trying(this.path, 'cannot be closed', () => closeSync(this.#descriptor))
+    callOrExplain(this.path, 'cannot be closed', () => closeSync(this.#descriptor))
   }
 }
 
@@ -123,7 +123,7 @@ function shortened(path: string, end: number): BufferFileError {
   return new BufferFileError(path, `ends at ${end}: something truncated it after it was opened`, { outcome: 'not-applied' })
 }
 
-function trying<T>(path: string, what: string, call: () => T, outcome: Outcome = 'unknown'): T {
+function callOrExplain<T>(path: string, what: string, call: () => T, outcome: Outcome = 'unknown'): T {
   try {
     return call()
   } catch (cause) {

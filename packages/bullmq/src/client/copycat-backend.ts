@@ -115,7 +115,7 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
   close(force: boolean = false): Promise<void> {
     this.closing ??= (async () => {
       const disconnected = this.disconnect()
-      if (!force) await this.processing.settled(Promise.all([disconnected, this.connection.idle()]))
+      if (!force) await this.processing.waitForCalls(Promise.all([disconnected, this.connection.waitUntilIdle()]))
 
       this.processing.attempts.clear()
       this.emit('close')
@@ -180,13 +180,13 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
       for (const { job, jobId, parentKeyOpts } of entries.slice(ids.length, ids.length + limits.page)) {
         length += job.data?.length ?? 0
         if (length > bulkLength && jobs.length > 0) break
-        jobs.push(this.colocated(newJobOf(this.qualifiedName, job, jobId, parentKeyOpts)))
+        jobs.push(this.checkColocated(newJobOf(this.qualifiedName, job, jobId, parentKeyOpts)))
       }
 
       const added = await this.connection.send(commands.Add, { jobs })
-      for (const [at, { code, id }] of added.entries()) if (code === ErrorCode.none) onJobAdded?.(ids.length + at, id)
+      for (const [index, { code, id }] of added.entries()) if (code === ErrorCode.none) onJobAdded?.(ids.length + index, id)
       for (const { code, id } of added) {
-        this.connection.checked(code, { command: 'addJob', parentKey: textOf(entries[ids.length]!.job.parentKey) })
+        this.connection.checkCode(code, { command: 'addJob', parentKey: textOf(entries[ids.length]!.job.parentKey) })
         ids.push(id)
       }
     }
@@ -204,7 +204,7 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
 
     const root = this.forQueue(entries[0]!.queueName, entries[0]!.prefix)
     const jobs = entries.map(({ prefix, queueName, jobData, jobId, parentKeyOpts }) =>
-      root.colocated(newJobOf(`${prefix}:${queueName}`, jobData, jobId, parentKeyOpts)),
+      root.checkColocated(newJobOf(`${prefix}:${queueName}`, jobData, jobId, parentKeyOpts)),
     )
 
     // Track the call on this backend's connection, so that `close()` waits for it.
@@ -231,7 +231,7 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
       startDate: whole(repeat.startDate),
     })
 
-    this.connection.checked(scheduled.code, { command: 'addJobScheduler' })
+    this.connection.checkCode(scheduled.code, { command: 'addJobScheduler' })
     return [scheduled.id, scheduled.delay]
   }
 
@@ -345,7 +345,7 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
 
     const code = await this.connection.send(commands.MoveToWait, input)
     // BullMQ expects the "not in the delayed state" error also when the job does not exist.
-    if (code < 0) this.connection.checked(ErrorCode.wrongState, { command: 'promote', jobId, state: 'delayed' })
+    if (code < 0) this.connection.checkCode(ErrorCode.wrongState, { command: 'promote', jobId, state: 'delayed' })
   }
 
   retryFinishedJobs(state: 'failed' | 'completed' = 'failed', count?: number, timestamp?: number): Promise<number> {
@@ -388,13 +388,13 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
   async remove(jobId: string, withChildren: boolean): Promise<number> {
     const code = await this.connection.send(commands.Remove, { id: textOf(jobId), withChildren })
     if (code === ErrorCode.jobNotFound) return 1
-    await this.relativesRemoved()
-    return this.connection.checked(code, { command: 'removeJob', jobId })
+    await this.waitForRemovals()
+    return this.connection.checkCode(code, { command: 'removeJob', jobId })
   }
 
   async removeUnprocessedChildren(jobId: string): Promise<void> {
     await this.connection.send(commands.RemoveUnprocessedChildren, { id: textOf(jobId) })
-    await this.relativesRemoved()
+    await this.waitForRemovals()
   }
 
   async removeChildDependency(jobId: string, parentKey: string): Promise<boolean> {
@@ -726,12 +726,12 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
       cursor = page.cursor
     } while (cursor !== undefined)
 
-    await this.relativesRemoved()
+    await this.waitForRemovals()
     return ids
   }
 
   /** Waits until the servers have finished removing a large flow, which they do incrementally after responding. */
-  private async relativesRemoved(): Promise<void> {
+  private async waitForRemovals(): Promise<void> {
     while ((await this.status()).isRemoving) await this.connection.sleep(10)
   }
 
@@ -755,7 +755,7 @@ export class CopycatBackend extends EventEmitter implements IQueueBackend {
   }
 
   /** @throws {ConfigurationError} unless the queues of the job and of its parent are in the resource of this backend. */
-  private colocated(job: NewJob): NewJob {
+  private checkColocated(job: NewJob): NewJob {
     for (const queue of [job.definition.queue, job.definition.parentQueue]) {
       if (queue === '' || queue === this.qualifiedName) continue
 

@@ -62,7 +62,7 @@ export class EventReader {
     if (this.connection.isClosed) return null
 
     const batches = this.isBehind ? await this.catchUp() : this.takeBuffered()
-    const events = batches.flatMap((each) => this.unread(each))
+    const events = batches.flatMap((each) => this.takeUnread(each))
     return events.length === 0 ? null : [[this.connection.queue, events]]
   }
 
@@ -115,12 +115,12 @@ export class EventReader {
   }
 
   /** The events of a batch that were not returned to BullMQ yet, formatted as Redis stream entries. */
-  private unread({ id, text }: EventBatch): [id: string, fields: string[]][] {
+  private takeUnread({ id, text }: EventBatch): [id: string, fields: string[]][] {
     const { batch, place } = this.position!
     if (id < batch) return []
 
     this.position = { batch: id, place: Infinity }
-    const events = decodeEvents(text).map((event, at): [string, string[]] => [`${id}-${at}`, ['event', ...event]])
+    const events = decodeEvents(text).map((event, index): [string, string[]] => [`${id}-${index}`, ['event', ...event]])
     return id === batch ? events.slice(place + 1) : events
   }
 }

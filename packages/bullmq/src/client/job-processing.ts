@@ -123,8 +123,8 @@ export class JobProcessing {
       this.resource ??= await connection.open()
       if (this.isStopped) return [null, 0, 0, 0]
 
-      const fetch = this.fetchOf(token, name)
-      const fetchedAhead = ahead.take(fetch.token, (answer) => this.nextJobOf(answer, fetch))
+      const fetch = this.buildFetch(token, name)
+      const fetchedAhead = ahead.take(fetch.token, (answer) => this.acceptFetched(answer, fetch))
       if (fetchedAhead !== undefined) return fetchedAhead
 
       // An idle worker polls every few seconds. Check with a query first, which unlike a command writes nothing to the log.
@@ -132,13 +132,13 @@ export class JobProcessing {
       if (idle !== undefined) return idle
 
       const input = { fetch, count: fetch.worker === 0 ? 1 : ahead.countFor(fetch.token), running: this.attempts.size }
-      const answered = signal?.expectAnswer()
+      const onAnswer = signal?.expectAnswer()
       return await this.asWork(async () => {
         const answers = await connection.send(MoveToActive, input, { timeout: Infinity })
-        answered?.(answers.at(-1)!.readyAt)
+        onAnswer?.(answers.at(-1)!.readyAt)
         ahead.keep(fetch.token, answers.slice(1))
         if (connection.isClosed || this.closeTimeout.isStarted) ahead.release()
-        return this.nextJobOf(answers[0]!, fetch)
+        return this.acceptFetched(answers[0]!, fetch)
       })
     } catch (error) {
       await signal?.wait(errorDelay, () => true)
@@ -212,27 +212,27 @@ export class JobProcessing {
       throw unanswered.error
     }
 
-    const fetch = fetchNext && !connection.isClosed && !this.isStopped ? this.fetchOf(token, this.options.name) : undefined
+    const fetch = fetchNext && !connection.isClosed && !this.isStopped ? this.buildFetch(token, this.options.name) : undefined
     const reported = this.asWork(async () => {
-      const { code, next } = await this.send(this.reportOf(partial, fetch))
+      const { code, next } = await this.send(this.buildReport(partial, fetch))
 
       const hasChildren = code === ErrorCode.pendingChildren || code === ErrorCode.failedChildren
       const isStillActive = hasChildren || (partial.to === 'waiting-children' && code === 1)
       if (!isStillActive) attempts.end(id, token)
 
-      connection.checked(code, { ...about, jobId: id, state: 'active' })
-      return { code, next: next === undefined ? ([] as []) : this.nextJobOf(next, fetch!) }
+      connection.checkCode(code, { ...about, jobId: id, state: 'active' })
+      return { code, next: next === undefined ? ([] as []) : this.acceptFetched(next, fetch!) }
     })
 
     try {
       return await this.closeTimeout.limit(reported)
     } catch (error) {
-      throw this.reportFailed(id, token, error)
+      throw this.handleFailedReport(id, token, error)
     }
   }
 
   /** Waits for the last calls of a backend that closes. A worker's calls have no timeout, so it gives up on them. */
-  async settled(calls: Promise<unknown>): Promise<void> {
+  async waitForCalls(calls: Promise<unknown>): Promise<void> {
     if (this.signal === undefined) {
       await calls
       return
@@ -250,7 +250,7 @@ export class JobProcessing {
       throw new ConfigurationError('job', job.id, 'must be a job that a worker received, with its token')
 
     const finishing = this.finishing(job, 'completed', job.opts.removeOnComplete)
-    const report = this.reportOf({ token: job.token, returnValue: returnValueOf(returnValue), ...finishing }, undefined)
+    const report = this.buildReport({ token: job.token, returnValue: returnValueOf(returnValue), ...finishing }, undefined)
 
     const parts = transaction.on(resource)
     const ReportCommand = typeOf(report)
@@ -263,7 +263,7 @@ export class JobProcessing {
     const { attempts } = this
     const lost: string[] = []
 
-    for (const locks of pagesOf(ids.map((id, at) => ({ id: textOf(id), token: tokenOf(tokens[at]) })))) {
+    for (const locks of pagesOf(ids.map((id, index) => ({ id: textOf(id), token: tokenOf(tokens[index]) })))) {
       const extending = this.deliver(commands.ExtendLocks, { locks, duration: whole(duration) })
       const failed = new Set(await extending.catch((error: unknown) => explainClosed(error, this.connection.isClosed)))
 
@@ -313,7 +313,7 @@ export class JobProcessing {
    * Logs that a worker's report has got no answer, because BullMQ drops the errors of a closing worker.
    * @returns `error`.
    */
-  private reportFailed(id: string, token: string, error: unknown): unknown {
+  private handleFailedReport(id: string, token: string, error: unknown): unknown {
     const isClosed = CopycatError.is(error, 'COPYCAT_CLOSED')
     if (this.signal === undefined || !(isClosed || CopycatError.is(error, 'COPYCAT_TIMEOUT'))) return error
 
@@ -327,7 +327,7 @@ export class JobProcessing {
 
   /** It is sent only once. By the time of a second try, the worker could be running the job under the same token. */
   private async giveBack(id: string, token: string): Promise<void> {
-    const report = this.reportOf({ id, token, to: 'unstarted' }, undefined)
+    const report = this.buildReport({ id, token, to: 'unstarted' }, undefined)
     await this.connection.send(MoveFromActive, report, { timeout: Infinity, whileDraining: true }).catch((error: unknown) => {
       const job = `job ${id} in '${this.connection.queue}'`
       this.resource?.['~port'].warn(`${job} was fetched but not started, and may wait until its lock expires: ${String(error)}`)
@@ -351,15 +351,15 @@ export class JobProcessing {
   private async confirmIdle(): Promise<NextJob | undefined> {
     this.isIdle = false
 
-    const answered = this.signal?.expectAnswer()
+    const onAnswer = this.signal?.expectAnswer()
     const { readyAt } = await this.connection.send(GetStatus, {}, { timeout: Infinity })
-    answered?.(readyAt)
+    onAnswer?.(readyAt)
 
     if (readyAt <= this.connection.environment.now()) return undefined
     return [null, 0, 0, readyAt === never ? 0 : readyAt]
   }
 
-  private reportOf(partial: PartialReport, fetch: Fetch | undefined): Report & Address {
+  private buildReport(partial: PartialReport, fetch: Fetch | undefined): Report & Address {
     const { queue, environment } = this.connection
     const { token, failedReason, stacktrace, now = whole(environment.now()) } = partial
 
@@ -396,7 +396,7 @@ export class JobProcessing {
     }
   }
 
-  private fetchOf(token: string, name: string | undefined): Fetch {
+  private buildFetch(token: string, name: string | undefined): Fetch {
     const { lockDuration = defaultLockDuration, limiter } = this.options
 
     // BullMQ does not say whether its main loop asks, or the application through `getNextJob`. The form of the token does.
@@ -411,7 +411,7 @@ export class JobProcessing {
     }
   }
 
-  private nextJobOf({ job, limitedFor, readyAt }: Fetched, { token, lockDuration }: Fetch): NextJob {
+  private acceptFetched({ job, limitedFor, readyAt }: Fetched, { token, lockDuration }: Fetch): NextJob {
     if (job === undefined) return [null, 0, limitedFor, limitedFor > 0 || readyAt === never ? 0 : readyAt]
 
     // A job that arrives after the worker has closed does not run, so draining must not wait for it.

@@ -63,10 +63,10 @@ export class QueueConnection {
 
   /** Sends a command whose result may be an error code, and throws BullMQ's error for that. */
   async change<Input>(type: CallType<Input, number>, input: Input, about: Omit<Refusal, 'code'>): Promise<number> {
-    return this.checked(await this.send(type, input as Input & object), about)
+    return this.checkCode(await this.send(type, input as Input & object), about)
   }
 
-  checked(code: number, about: Omit<Refusal, 'code'>): number {
+  checkCode(code: number, about: Omit<Refusal, 'code'>): number {
     if (code < 0) throw this.environment.errorOf({ ...about, code })
     return code
   }
@@ -93,7 +93,7 @@ export class QueueConnection {
   }
 
   /** Resolves when no call is in flight. Supports only one waiter, which is the backend's `close()`. */
-  async idle(): Promise<void> {
+  async waitUntilIdle(): Promise<void> {
     if (this.inFlight > 0) await new Promise<void>((resolve) => (this.onIdle = resolve))
   }
 
@@ -124,15 +124,15 @@ export class QueueConnection {
     }
 
     const { ids, pages } = this.batch
-    const at = ids.length
+    const index = ids.length
     ids.push(id)
 
-    if (at % limits.page === 0) {
+    if (index % limits.page === 0) {
       const previousPage = Promise.resolve(pages.at(-1))
-      pages.push(previousPage.then(() => this.jobs(ids.slice(at, at + limits.page))))
+      pages.push(previousPage.then(() => this.jobs(ids.slice(index, index + limits.page))))
     }
 
-    return pages.at(-1)!.then((jobs) => jobs[at % limits.page])
+    return pages.at(-1)!.then((jobs) => jobs[index % limits.page])
   }
 
   private async jobs(ids: readonly string[]): Promise<(StoredJob | undefined)[]> {

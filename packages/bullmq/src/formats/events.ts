@@ -33,15 +33,15 @@ export function encodeEvent(parts: readonly string[]): string {
 /** @returns the parts of each event in the `text` of a batch. */
 export function decodeEvents(text: string): string[][] {
   const events: string[][] = []
-  for (let at = 0; at < text.length;) {
-    const end = text.indexOf(';', at)
-    const lengths = text.slice(at, end).split(',')
-    at = end + 1
+  for (let offset = 0; offset < text.length;) {
+    const end = text.indexOf(';', offset)
+    const lengths = text.slice(offset, end).split(',')
+    offset = end + 1
 
     const parts: string[] = []
     for (const length of lengths) {
-      parts.push(text.slice(at, at + Number(length)))
-      at += Number(length)
+      parts.push(text.slice(offset, offset + Number(length)))
+      offset += Number(length)
     }
     events.push(parts)
   }

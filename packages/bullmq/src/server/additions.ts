@@ -30,10 +30,10 @@ export class Additions {
 
     // A child that already existed may be completed. So check whether a parent can run only after all its children are attached.
     const mayRelease = new Map<string, boolean>()
-    for (const [at, { definition }] of jobs.entries()) {
+    for (const [index, { definition }] of jobs.entries()) {
       if (definition.parentId === '') continue
       const key = keyOf(definition.parentQueue, definition.parentId)
-      mayRelease.set(key, mayRelease.get(key) !== false && results[at]!.code === ErrorCode.none)
+      mayRelease.set(key, mayRelease.get(key) !== false && results[index]!.code === ErrorCode.none)
     }
 
     for (const [key, may] of mayRelease) {
@@ -58,7 +58,7 @@ export class Additions {
     const definition = job.definition.id === '' ? { ...job.definition, id: number } : job.definition
 
     const existing = store.job(queue.name, definition.id)
-    if (existing !== undefined) return this.duplicated(existing, definition, parent)
+    if (existing !== undefined) return this.handleDuplicate(existing, definition, parent)
 
     reserveId(queue, definition.id)
     const other = job.deduplication && this.deduplications.claim({ ...job, definition }, job.deduplication)
@@ -92,7 +92,11 @@ export class Additions {
   }
 
   /** Handles an added job whose id already exists. The existing job is kept, but it may be attached to the new parent. */
-  private duplicated(job: StoredJob, { parentQueue, parentId, onFailure }: JobDefinition, parent: StoredJob | undefined): Added {
+  private handleDuplicate(
+    job: StoredJob,
+    { parentQueue, parentId, onFailure }: JobDefinition,
+    parent: StoredJob | undefined,
+  ): Added {
     if (parent !== undefined) {
       const former = this.flows.parentOf(job)
       if (former !== undefined && former !== parent) return { code: ErrorCode.otherParent, id: '' }

@@ -100,13 +100,13 @@ export class Deduplications {
    * @returns the job that `keepLastIfActive` saved, to add now. As in Redis, it takes over the id, even if the processor has
    * freed the id and another job holds it by now.
    */
-  finished(job: StoredJob): NewJob | undefined {
+  onFinished(job: StoredJob): NewJob | undefined {
     const successor = this.attachments.successors.delete(job.serial)
     if (successor !== undefined || this.heldBy(job)?.end === 0) this.delete(keyOf(job.queue, job.deduplicationId))
     return successor
   }
 
-  removed(job: StoredJob): void {
+  onRemoved(job: StoredJob): void {
     if (this.heldBy(job) !== undefined) this.delete(keyOf(job.queue, job.deduplicationId))
   }
 

@@ -42,7 +42,7 @@ export class Flows {
   }
 
   /** Called when a job is removed. If it is a completed child, its parent takes over its result. */
-  removed(child: StoredJob): void {
+  onRemoved(child: StoredJob): void {
     const parent = child.state === 'completed' ? this.parentOf(child) : undefined
     if (parent === undefined) return
 
@@ -51,7 +51,7 @@ export class Flows {
   }
 
   /** Called when a finished child is retried. If its parent still has a record of it, the parent waits for it again. */
-  retried(child: StoredJob): void {
+  onRetried(child: StoredJob): void {
     const parent = this.parentOf(child)
     if (parent === undefined || !childKinds.some((kind) => this.attachments.table.has(recordKey(parent, kind, child)))) return
     this.attach(parent, { ...child, state: 'waiting' })
@@ -61,7 +61,7 @@ export class Flows {
    * Updates the parent of a child that has just completed or failed.
    * @param isResultLost the child's result was dropped, so the parent fails instead of reading it as `null`.
    */
-  finished(child: StoredJob, isResultLost: boolean): void {
+  onFinished(child: StoredJob, isResultLost: boolean): void {
     const parent = this.parentOf(child)
     const rule = child.state === 'completed' ? 'completed' : child.onFailure
     const { table } = this.attachments

@@ -81,11 +81,11 @@ export class Removals {
 
     for (let removed = 0; age !== undefined && removed < limit; removed++) {
       const oldest = store.first(queue, state)
-      if (oldest === undefined || oldest.score > store.now - age || !store.hasTime()) break
+      if (oldest === undefined || oldest.score > store.now - age || !store.consumeJobStep()) break
       this.delete(oldest)
     }
 
-    while (queue.record[state] > (count ?? Infinity) && store.hasTime()) this.delete(store.first(queue, state)!)
+    while (queue.record[state] > (count ?? Infinity) && store.consumeJobStep()) this.delete(store.first(queue, state)!)
   }
 
   /** Removes the next page of matching jobs in one state, for `clean` and `drain`. */
@@ -101,7 +101,8 @@ export class Removals {
       const isOld = (isFinished ? job.score : touchedAt) <= (olderThan ?? Infinity)
       if (positionOf(job) > through || ids.length >= limit || (isFinished && !isOld)) break
 
-      if (!store.hasTime()) return { ids, cursor: { after, through, removed: Math.min(removed + ids.length, limits.number) } }
+      if (!store.consumeJobStep())
+        return { ids, cursor: { after, through, removed: Math.min(removed + ids.length, limits.number) } }
       after = positionOf(job)
       if (!isOld || store.isLocked(job) || (!isFinished && schedulers.dependsOn(job))) continue
 
@@ -122,18 +123,18 @@ export class Removals {
 
     for (const state of jobStates) {
       for (const job of store.inState(queue.name, state)) {
-        if (!store.hasTime()) return 'more'
+        if (!store.consumeJobStep()) return 'more'
         this.purge(job)
       }
     }
 
     for (const [, { id }] of schedulers.table.entriesWithPrefix(keyOf(queue.name, ''))) {
-      if (!store.hasTime()) return 'more'
+      if (!store.consumeJobStep()) return 'more'
       schedulers.delete(queue.name, id)
     }
 
     for (const [key] of deduplications.table.entriesWithPrefix(keyOf(queue.name, ''))) {
-      if (!store.hasTime()) return 'more'
+      if (!store.consumeJobStep()) return 'more'
       deduplications.delete(key)
     }
 
@@ -150,7 +151,7 @@ export class Removals {
     if (!this.hasTasks) return true
 
     for (const [position, task] of this.tasks) {
-      if (!store.hasTime()) return false
+      if (!store.consumeJobStep()) return false
 
       const parent = task.scope === 'parent' ? store.jobAt(task.key) : undefined
       if (parent !== undefined && parent.serial <= task.maxSerial && flows.isDone(parent)) this.purge(parent)
@@ -166,7 +167,7 @@ export class Removals {
     const scope = task.scope === 'children' ? 'children' : 'unprocessedChildren'
 
     for (const [key] of attachments.table.entriesWithPrefix(task.key, task.from)) {
-      if (!store.hasTime()) {
+      if (!store.consumeJobStep()) {
         this.tasks.set(position, { ...task, from: key.slice(task.key.length) })
         return false
       }
@@ -204,14 +205,14 @@ export class Removals {
   }
 
   private removeWithEvent(job: StoredJob): void {
-    this.owner.deduplications.removed(job)
+    this.owner.deduplications.onRemoved(job)
     this.delete(job)
     this.owner.store.open(job.queue).emit('removed', 'jobId', job.id, 'prev', job.state === 'waiting' ? 'wait' : job.state)
   }
 
   /** Removes a job during a bulk removal. A parent in the same queue that was waiting only for this job is removed too. */
   private purge(job: StoredJob): void {
-    this.owner.deduplications.removed(job)
+    this.owner.deduplications.onRemoved(job)
     this.delete(job, job.parentQueue === job.queue)
   }
 
@@ -219,7 +220,7 @@ export class Removals {
     const { store, attachments, flows } = this.owner
     store.delete(job)
     attachments.discard(job)
-    flows.removed(job)
+    flows.onRemoved(job)
 
     const parent = flows.detach(job)
     if (parent === undefined || !flows.isDone(parent)) return

@@ -136,7 +136,7 @@ export class Schedulers {
   private deleteJob(job: StoredJob): void {
     this.store.delete(job)
     this.attachments.discard(job)
-    this.flows.removed(job)
+    this.flows.onRemoved(job)
   }
 
   private addJob(queue: Queue, scheduler: Scheduler, { opts, priority, lifo }: Iteration): Scheduled {

@@ -37,7 +37,7 @@ export class Transitions {
 
     // Under a rate limit, a job that is fetched ahead would take a start from workers that could use it now.
     const isLimited = (queue.setting('max') ?? fetch.max) > 0
-    const share = count === 1 || isLimited ? 1 : this.shareOf(queue, running)
+    const share = count === 1 || isLimited ? 1 : this.claimShare(queue, running)
 
     const answers: Fetched[] = []
     let length = 0
@@ -50,7 +50,7 @@ export class Transitions {
 
       length += lengthOfJob(answer.job)
       // If nothing is left, the next answer says so, which saves the worker a round trip before it starts its jobs.
-      if (queue.hasWaitingJobs && (answers.length >= share || length >= limits.pageLength || !store.hasTime())) break
+      if (queue.hasWaitingJobs && (answers.length >= share || length >= limits.pageLength || !store.consumeJobStep())) break
     }
 
     return answers
@@ -131,7 +131,7 @@ export class Transitions {
 
     const output = job.state === 'failed' ? { failedReason: '' } : { returnValue: '' }
     store.enqueue(job, job.state, lifo && job.priority === 0, { ...output, ...changes, processedOn: 0, finishedOn: 0 })
-    flows.retried(job)
+    flows.onRetried(job)
   }
 
   /**
@@ -143,7 +143,7 @@ export class Transitions {
     for (let moved = 0; ; moved++) {
       const job = store.first(queue, state)
       if (job === undefined || job.score > through) return false
-      if (moved === count || !store.hasTime()) return true
+      if (moved === count || !store.consumeJobStep()) return true
       this.requeue(job, false)
     }
   }
@@ -158,7 +158,7 @@ export class Transitions {
    * How many more jobs a worker may take, so that the idle ones get as many. It always gets one, as it would on Redis, because
    * BullMQ takes an empty answer to mean that the queue is drained.
    */
-  private shareOf({ name, record }: Queue, running: number): number {
+  private claimShare({ name, record }: Queue, running: number): number {
     const { store, clients } = this.owner
     const waiting = record.waiting + record.prioritized
     const share = Math.ceil((waiting + running) / (clients.countIdle(name) + 1)) - running
@@ -253,8 +253,8 @@ export class Transitions {
       Object.assign(changes, { returnValue, finishedOn: now, deferredFailure: '' }),
     )
 
-    flows.finished(job, report.isResultLost)
-    const next = deduplications.finished(job)
+    flows.onFinished(job, report.isResultLost)
+    const next = deduplications.onFinished(job)
     if (next !== undefined) additions.add({ ...next, definition: { ...next.definition, timestamp: now } })
     if (retention !== undefined) removals.retain(queue, job, retention)
 

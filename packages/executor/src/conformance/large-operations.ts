@@ -33,7 +33,7 @@ export class LargeOperations {
     for (const [path, part] of partsOf(operation, [])) {
       if (Array.isArray(part)) continue
 
-      const length = this.maxLengthOf(operation, path, part)
+      const length = this.findMaxLength(operation, path, part)
       // Names and ids tend to have the tighter limits. Most of them stay short, so that later operations find the large values.
       if (length > 0 && random.chance(length >= valueLengths[1]! ? 0.5 : 0.15))
         enlarged = this.accepted(replaced(enlarged, path, extended(part, length))) ?? enlarged
@@ -50,7 +50,7 @@ export class LargeOperations {
     const [path, items] = random.pick(lists) as [Path, unknown[]]
     const bytesPerItem = operationBytes(operation, this.serializer).length / items.length
     for (const length of listLengths.filter((each) => each * bytesPerItem <= maxOperationBytes)) {
-      const list = Array.from({ length }, (_, at) => items[at % items.length])
+      const list = Array.from({ length }, (_, index) => items[index % items.length])
       const enlarged = this.accepted(replaced(operation, path, list))
       if (enlarged !== undefined) return enlarged
     }
@@ -58,7 +58,7 @@ export class LargeOperations {
     return operation
   }
 
-  private maxLengthOf(operation: Operation<unknown>, path: Path, value: Value): number {
+  private findMaxLength(operation: Operation<unknown>, path: Path, value: Value): number {
     const key = [typeOf(operation).operation, ...path].join()
     let length = this.maxLengths.get(key)
     if (length === undefined) {

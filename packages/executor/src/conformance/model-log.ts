@@ -29,7 +29,7 @@ export function randomLog(setup: StateMachineSetup, random: SeededRandom): Model
   const queries = new Map<LogIndex, Uint8Array[]>()
   let time = 1_000_000
 
-  const content = (index: LogIndex): LogContent => {
+  const drawContent = (index: LogIndex): LogContent => {
     if (open.length === 0 || random.chance(0.04)) {
       open.push(index)
       return { kind: 'register' }
@@ -42,10 +42,10 @@ export function randomLog(setup: StateMachineSetup, random: SeededRandom): Model
     }
 
     if (random.chance(0.05)) return { kind: 'tick', step: [0, 3_000, -2_000][index % 3]! }
-    return { kind: 'command', session, operation: operationBytes(commandOf(index), setup.serializer) }
+    return { kind: 'command', session, operation: operationBytes(drawCommand(index), setup.serializer) }
   }
 
-  const commandOf = (index: LogIndex): Operation<unknown> => {
+  const drawCommand = (index: LogIndex): Operation<unknown> => {
     for (let tries = 0; tries < 1000; tries++) {
       const operation = setup.operation(random, index)
       if (!(operation instanceof Query)) return operation
@@ -56,7 +56,7 @@ export function randomLog(setup: StateMachineSetup, random: SeededRandom): Model
 
   for (let index = 1; index <= setup.entries; index++) {
     time += random.chance(0.1) ? random.integer(2000) : random.integer(20)
-    entries.push({ ...content(index), index, time })
+    entries.push({ ...drawContent(index), index, time })
   }
 
   return { entries, queries }

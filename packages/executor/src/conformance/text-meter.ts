@@ -40,8 +40,8 @@ export function countCharacters<Result>(run: () => Result): { readonly result: R
   let characters = 0
   const originals = metered.map(([object, name]) => Reflect.get(object, name) as Method)
 
-  for (const [at, [object, name, cost]] of metered.entries()) {
-    const original = originals[at]!
+  for (const [index, [object, name, cost]] of metered.entries()) {
+    const original = originals[index]!
     Reflect.set(object, name, function (this: unknown, ...values: unknown[]) {
       const result = Reflect.apply(original, this, values)
       characters += cost(this, values, result)
@@ -52,6 +52,6 @@ export function countCharacters<Result>(run: () => Result): { readonly result: R
   try {
     return { result: run(), characters }
   } finally {
-    for (const [at, [object, name]] of metered.entries()) Reflect.set(object, name, originals[at])
+    for (const [index, [object, name]] of metered.entries()) Reflect.set(object, name, originals[index])
   }
 }

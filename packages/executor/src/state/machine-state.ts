@@ -21,7 +21,7 @@ export interface MachineState extends Pick<Snapshottable, 'snapshot'> {
  */
 export function machineState(machine: StateMachine, sessions: object): MachineState {
   if (!isSnapshottable(machine)) {
-    const field = stateFieldOf(machine)
+    const field = createStateField(machine)
     return Object.assign(field, { otherFields: new OtherFields(machine, sessions) })
   }
 
@@ -53,7 +53,7 @@ export function checkInitialState(create: () => StateMachine): void {
   const other = withShiftedClock(create)
   if (isSnapshottable(one) || !Object.hasOwn(one, 'state')) return
 
-  const path = stateFieldOf(one).initialDifference(stateFieldOf(other))
+  const path = createStateField(one).initialDifference(createStateField(other))
   if (path === undefined) return
 
   const option = `${one.constructor.name}.${path}`
@@ -62,7 +62,7 @@ export function checkInitialState(create: () => StateMachine): void {
   throw new ConfigurationError(option, undefined, rule, `${option} ${rule}. ${advice}`)
 }
 
-function stateFieldOf(machine: StateMachine): StateField {
+function createStateField(machine: StateMachine): StateField {
   const name = machine.constructor.name === '' ? 'StateMachine' : machine.constructor.name
   if (!Object.hasOwn(machine, 'state')) {
     const rule =

@@ -67,7 +67,7 @@ export class OtherFields {
     return [...now.keys(), ...before.keys()].find((name) => {
       const one = before.get(name)
       const other = now.get(name)
-      return one === undefined || one.length !== other?.length || one.some((value, at) => !Object.is(value, other[at]))
+      return one === undefined || one.length !== other?.length || one.some((value, index) => !Object.is(value, other[index]))
     })
   }
 }

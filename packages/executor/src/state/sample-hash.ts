@@ -20,7 +20,7 @@ export function sampleHash(root: unknown, maxValues: number): number {
     return size
   }
 
-  const hashOf = (value: unknown): number => {
+  const visit = (value: unknown): number => {
     if (typeof value === 'number') return hashNumber(value)
     if (typeof value === 'string') return hashText(value)
     if (typeof value === 'bigint') return hashNumber(Number(BigInt.asIntN(48, value)))
@@ -40,6 +40,6 @@ export function sampleHash(root: unknown, maxValues: number): number {
     return enter(entries.length, entries.slice(0, maxValues).flat())
   }
 
-  for (let at = 0; at < queue.length && at < maxValues; at++) hash = mixHash(hash, hashOf(queue[at]))
+  for (let index = 0; index < queue.length && index < maxValues; index++) hash = mixHash(hash, visit(queue[index]))
   return hash
 }

@@ -122,7 +122,7 @@ export class StateField {
 
     const snapshot = function* (): Generator<Uint8Array, void, undefined> {
       yield encodeExactly({ parts, declared, changed } satisfies Header, 'header')
-      for (let at = 0; at < bytes.length; at += chunkBytes) yield bytes.subarray(at, at + chunkBytes)
+      for (let offset = 0; offset < bytes.length; offset += chunkBytes) yield bytes.subarray(offset, offset + chunkBytes)
     }
     return partChunks([{ snapshot }, ...parts.map((name) => properties[name] as Snapshottable)])
   }
@@ -198,7 +198,7 @@ export class StateField {
     }
 
     const state: unknown = this.isObject
-      ? refilled(properties, descriptors, Object.isExtensible(plain))
+      ? refill(properties, descriptors, Object.isExtensible(plain))
       : descriptors.get('state')?.value
     if (!Object.is(state, machine.state)) machine.state = state
 
@@ -222,14 +222,14 @@ export class StateField {
  * Gives `state` exactly these properties. That happens in place, because `configure` may have kept a reference to it.
  * @returns `state`, or a new object if it is frozen or sealed in a way that prevents the change.
  */
-function refilled(state: object, descriptors: ReadonlyMap<string, PropertyDescriptor>, isExtensible: boolean): object {
+function refill(state: object, descriptors: ReadonlyMap<string, PropertyDescriptor>, isExtensible: boolean): object {
   if (Object.isExtensible(state)) for (const name of Reflect.ownKeys(state)) Reflect.deleteProperty(state, name)
 
   const names = Object.keys(Object.fromEntries(descriptors))
   const fits =
     (Object.isExtensible(state) || !isExtensible)
     && names.every((name) => Reflect.defineProperty(state, name, descriptors.get(name)!))
-    && Reflect.ownKeys(state).every((name, at) => name === names[at])
+    && Reflect.ownKeys(state).every((name, index) => name === names[index])
 
   const result = fits ? state : Object.defineProperties({}, Object.fromEntries(descriptors))
   return isExtensible ? result : Object.preventExtensions(result)

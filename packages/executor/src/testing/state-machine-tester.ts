@@ -125,7 +125,7 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
    * @throws the error of `onRegister`; the session is registered anyway.
    */
   register(): TestSession {
-    return this.entry(() => {
+    return this.applyEntry(() => {
       const session = new TesterSession(this.index, this.serializer, this.run)
       this.sessions.set(session.id, session)
       this.executor.sessionRegistered(session.id, this)
@@ -162,7 +162,7 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
    */
   advance(milliseconds: number): void {
     this.time += milliseconds
-    this.entry(() => this.executor.advance(this.time, this.index))
+    this.applyEntry(() => this.executor.advance(this.time, this.index))
   }
 
   /**
@@ -175,7 +175,7 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
     this.clockOffset = { millis: timeOfDay - this.time, since: this.time }
     this.executor.setClockOffset(this.clockOffset)
 
-    this.entry(() => {
+    this.applyEntry(() => {
       if (isStepBack) this.executor.clockSteppedBack({ index: this.index, time: this.time })
       this.executor.advance(this.time, this.index)
     })
@@ -221,7 +221,7 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
     if (own === undefined || own !== session) throw new RangeError(`session ${session.id} belongs to another tester`)
 
     own.isOpen = false
-    this.entry(() => this.executor.sessionEnded(session.id, end, this))
+    this.applyEntry(() => this.executor.sessionEnded(session.id, end, this))
   }
 
   private readonly run: RunOperation = (operation, session) => {
@@ -232,7 +232,7 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
     const apply = (): EncodedResult =>
       operation instanceof Query
         ? this.executor.query(bytes, 0, bytes.length, this, session.id)
-        : this.entry(() => this.executor.command(bytes, 0, bytes.length, this, session.id))
+        : this.applyEntry(() => this.executor.command(bytes, 0, bytes.length, this, session.id))
 
     try {
       const result = apply()
@@ -247,7 +247,7 @@ export class StateMachineTester<M extends StateMachine = StateMachine> {
    * Applies the next entry.
    * @throws the first error of a timer or hook.
    */
-  private entry<T>(apply: () => T): T {
+  private applyEntry<T>(apply: () => T): T {
     this.index += 1
     const result = apply()
 

@@ -105,7 +105,7 @@ export class MachineTimers {
     const interval = typeof delay === 'number' ? 0 : Math.ceil(delay.interval)
     if (!Number.isSafeInteger(interval) || interval < 0) throw new TypeError(invalidDelay)
 
-    const timer = this.handle(operation)
+    const timer = this.createTimer(operation)
     this.enqueue(timer, (fire) => this.queue.add(due, interval, fire, this.lane(false)))
     return timer
   }
@@ -123,7 +123,7 @@ export class MachineTimers {
 
   /** Sets a timer for a result of {@link addDeadline}. */
   addForDeadline(due: number, operation: Operation<unknown>): Scheduled {
-    const timer = this.handle(operation)
+    const timer = this.createTimer(operation)
     this.restore({ due, isByDate: false, interval: 0, order: this.queue.orderAt(due), operation }, timer)
     return timer
   }
@@ -134,7 +134,7 @@ export class MachineTimers {
     if (!Number.isSafeInteger(date)) throw new TypeError('the time of day must be a finite number of milliseconds since 1970')
     if (date <= now + this.clockOffset.millis) return this.add(1, operation, now)
 
-    const timer = this.handle(operation)
+    const timer = this.createTimer(operation)
     this.enqueue(timer, (fire) => this.queue.add(date, 0, fire, this.lane(true)))
     return timer
   }
@@ -150,13 +150,13 @@ export class MachineTimers {
   }
 
   /** Fires the timers that are due, of all state machines that share the queue. */
-  fireDue(time: number, index: LogIndex, failed: (error: unknown) => void): void {
-    this.queue.fireDue(time, index, failed)
+  fireDue(time: number, index: LogIndex, onError: (error: unknown) => void): void {
+    this.queue.fireDue(time, index, onError)
   }
 
   /** Fires overdue timers of this state machine, until they have used `maxWork` units of work (see `WorkMeter`). */
-  fireLate(position: Position, maxWork: number, failed: (error: unknown) => void): void {
-    this.queue.fireLate(this.lanes, position, maxWork, failed)
+  fireLate(position: Position, maxWork: number, onError: (error: unknown) => void): void {
+    this.queue.fireLate(this.lanes, position, maxWork, onError)
   }
 
   /**
@@ -189,7 +189,7 @@ export class MachineTimers {
    * @param timer an existing handle that the state machine has stored.
    * @default a new handle
    */
-  restore(captured: CapturedTimer, timer: MachineTimer = this.handle(captured.operation)): void {
+  restore(captured: CapturedTimer, timer: MachineTimer = this.createTimer(captured.operation)): void {
     this.enqueue(timer, (fire) => this.queue.restore(captured, fire, this.lane(captured.isByDate)))
   }
 
@@ -236,7 +236,7 @@ export class MachineTimers {
     return lane
   }
 
-  private handle(operation: Operation<unknown>): MachineTimer {
+  private createTimer(operation: Operation<unknown>): MachineTimer {
     return new MachineTimer(operation, (timer) => {
       this.checkCancel()
       this.queue.cancel(timer.queued)

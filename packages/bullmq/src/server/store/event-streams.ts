@@ -76,16 +76,16 @@ export class EventStreams {
     const { events } = queue
     const { subscribers } = this.owner
 
-    for (let at = 0; at < events.length;) {
-      const first = at
+    for (let index = 0; index < events.length;) {
+      const first = index
       let text = events[first]!
-      at += 1
-      while (at < events.length && text.length + events[at]!.length <= limits.pageLength) {
-        text += events[at]!
-        at += 1
+      index += 1
+      while (index < events.length && text.length + events[index]!.length <= limits.pageLength) {
+        text += events[index]!
+        index += 1
       }
 
-      const batch = { id: this.owner.next(), count: at - first, text }
+      const batch = { id: this.owner.next(), count: index - first, text }
       subscribers.publish(emitted.of(batch), emittedTopic(queue.name))
       if (!isOverQuota && queue.exists) this.store(queue, batch)
     }

@@ -39,6 +39,6 @@ export function memoryOfJob(job: StoredJob): number {
   if (job.wideTexts === 0) return bytes
 
   const texts = [job.data, job.opts, job.progress, job.returnValue, job.failedReason, job.stacktrace]
-  for (const [at, text] of texts.entries()) if ((job.wideTexts & (1 << at)) !== 0) bytes += text.length
+  for (const [index, text] of texts.entries()) if ((job.wideTexts & (1 << index)) !== 0) bytes += text.length
   return bytes
 }

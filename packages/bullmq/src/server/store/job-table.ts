@@ -87,19 +87,19 @@ export class JobTable implements Snapshottable, MemoryUser {
 
     index.byId.set(job.id, job)
 
-    const at = jobStates.indexOf(job.state)
-    if (index.lists[at] === undefined) this.listCount += 1
-    index.lists[at] ??= new NumberMap(storedJobField, notMeasured)
-    index.lists[at].set(job.score, job, job.order)
+    const stateIndex = jobStates.indexOf(job.state)
+    if (index.lists[stateIndex] === undefined) this.listCount += 1
+    index.lists[stateIndex] ??= new NumberMap(storedJobField, notMeasured)
+    index.lists[stateIndex].set(job.score, job, job.order)
     return index
   }
 
   private unlist({ lists }: QueueIndex, job: StoredJob): void {
-    const at = jobStates.indexOf(job.state)
-    lists[at]!.delete(job.score, job.order)
-    if (lists[at]!.size > 0) return
+    const stateIndex = jobStates.indexOf(job.state)
+    lists[stateIndex]!.delete(job.score, job.order)
+    if (lists[stateIndex]!.size > 0) return
 
-    lists[at] = undefined
+    lists[stateIndex] = undefined
     this.listCount -= 1
   }
 }

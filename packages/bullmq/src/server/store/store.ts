@@ -64,11 +64,11 @@ export class Store {
   }
 
   /** Whether the command's work budget allows changing one more job. That changes several tables, so it costs two steps. */
-  hasTime(): boolean {
+  consumeJobStep(): boolean {
     return this.executor.consumeStep() && this.executor.consumeStep()
   }
 
-  /** Charges the command's work budget for work that is already under way. Loops notice it at their next {@link hasTime}. */
+  /** Charges the command's work budget for work that is under way. Loops notice it at their next {@link consumeJobStep}. */
   charge(steps: number): void {
     for (let left = steps; left >= 1; left--) this.executor.consumeStep()
   }
