@@ -19,8 +19,8 @@ export const jobAttempts: readonly Mutant[] = [
     edits: [
       {
         file: attempts,
-        replace: 'this.interrupt(job, false, at)',
-        by: 'this.interrupt({ ...job, attempts: job.attempts + 1 }, false, at)',
+        replace: 'this.interrupt(job, false, logEntry)',
+        by: 'this.interrupt({ ...job, attempts: job.attempts + 1 }, false, logEntry)',
       },
     ],
   },
@@ -41,8 +41,8 @@ export const jobAttempts: readonly Mutant[] = [
     edits: [
       {
         file: attempts,
-        replace: 'this.interrupt(job, false, at)',
-        by: 'this.interrupt({ ...job, place: 0 }, false, at)',
+        replace: 'this.interrupt(job, false, logEntry)',
+        by: 'this.interrupt({ ...job, place: 0 }, false, logEntry)',
       },
     ],
   },
@@ -200,7 +200,7 @@ export const jobAttempts: readonly Mutant[] = [
     bug: 'A job that makes its process drain is retried at once, for ever.',
     caughtBy: ['I102'],
     profile: ['jobs'],
-    edits: [{ file: attempts, replace: "if (job.stop !== 'requeue') return this.interrupt(job, false, at)", by: '' }],
+    edits: [{ file: attempts, replace: "if (job.stop !== 'requeue') return this.interrupt(job, false, logEntry)", by: '' }],
   },
   {
     name: 'Z25-deploy',
@@ -208,7 +208,7 @@ export const jobAttempts: readonly Mutant[] = [
     bug: 'Drains fail a job that has reached its maxInterruptions.',
     caughtBy: ['I102'],
     profile: ['jobs'],
-    edits: [{ file: attempts, replace: 'this.interrupt(job, false, at)', by: 'this.interrupt(job, true, at)' }],
+    edits: [{ file: attempts, replace: 'this.interrupt(job, false, logEntry)', by: 'this.interrupt(job, true, logEntry)' }],
   },
   {
     name: 'Z25-spared',

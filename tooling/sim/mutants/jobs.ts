@@ -106,7 +106,7 @@ export const jobs: readonly Mutant[] = [
     bug: 'A job that was replaced while it was active runs again.',
     caughtBy: ['I102'],
     profile: ['jobs'],
-    edits: [{ file: attempts, replace: "if (keys.isSuperseded(job)) return this.conclude(job, 'cancelled', at)", by: '' }],
+    edits: [{ file: attempts, replace: "if (keys.isSuperseded(job)) return this.conclude(job, 'cancelled', logEntry)", by: '' }],
   },
   {
     name: 'Z42',

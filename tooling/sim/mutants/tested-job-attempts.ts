@@ -42,13 +42,15 @@ export const testedJobAttempts: readonly Mutant[] = [
     {
       file: machine,
       replace: 'override onClockStepBack(',
-      by: 'onUnregister({ id }, at) { this.state.workers.onSessionEnded(id, at.time - 30_000); this.proceed(at) } onClockStepBack(',
+      by:
+        'onUnregister({ id }, logEntry) { this.state.workers.onSessionEnded(id, logEntry.time - 30_000); '
+        + 'this.proceed(logEntry) } onClockStepBack(',
     },
   ),
   tested('Z23-clock', 'The lock of a worker runs out by the time of day.', 'keeps its jobs when the time of day jumps', {
     file: attempts,
-    replace: 'workers.nextLockEnd <= at.time',
-    by: 'workers.nextLockEnd <= at.timeOfDay',
+    replace: 'workers.nextLockEnd <= logEntry.time',
+    by: 'workers.nextLockEnd <= logEntry.timeOfDay',
   }),
   tested('Z23-renewal', 'An attempt ends after lockDuration although its worker has a session.', 'needs no renewal', {
     file: attempts,
@@ -61,8 +63,8 @@ export const testedJobAttempts: readonly Mutant[] = [
     'does not end between the parts',
     {
       file: machine,
-      replace: 'if (timerDue !== undefined) { attempts.runDue(at, hasTime)',
-      by: 'attempts.runDue(at, hasTime); if (timerDue !== undefined) {',
+      replace: 'if (timerDue !== undefined) { attempts.runDue(logEntry, hasTime)',
+      by: 'attempts.runDue(logEntry, hasTime); if (timerDue !== undefined) {',
     },
   ),
   tested('Z23-gone', 'A worker that catches up does not stop the jobs that it has lost.', 'abandons its old handlers', {
@@ -117,8 +119,8 @@ export const testedJobAttempts: readonly Mutant[] = [
   }),
   tested('Z28-place', 'A requeued job goes to the end of the line.', 'stops the attempt', {
     file: transitions,
-    replace: "this.stop(job, 'requeue', at)",
-    by: "this.stop({ ...job, place: 0 }, 'requeue', at)",
+    replace: "this.stop(job, 'requeue', logEntry)",
+    by: "this.stop({ ...job, place: 0 }, 'requeue', logEntry)",
   }),
   tested('Z29-failed', 'A job that is atMostOnce is retried after its attempt has failed.', 'fails the job', {
     file: attempts,
@@ -129,7 +131,11 @@ export const testedJobAttempts: readonly Mutant[] = [
     'Z29-unbegun',
     'A job that is atMostOnce fails although its handler has not begun.',
     'returns a job that may run only once',
-    { file: attempts, replace: 'this.end(jobs.get(id)!, returned, at)', by: 'this.end(jobs.get(id)!, stoppedEnd, at)' },
+    {
+      file: attempts,
+      replace: 'this.end(jobs.get(id)!, returned, logEntry)',
+      by: 'this.end(jobs.get(id)!, stoppedEnd, logEntry)',
+    },
   ),
   tested('Z29-rejected', 'A closing worker gives back a job whose report was rejected.', 'does not run the job again', {
     file: worker,
@@ -139,7 +145,7 @@ export const testedJobAttempts: readonly Mutant[] = [
   tested('Z29-snooze', 'A snooze fails a job that is atMostOnce.', 'starts the job again after a snooze', {
     file: attempts,
     replace: "case 'snoozed':",
-    by: "case 'snoozed': if (atMostOnce) return this.fail(job, error, true, at);",
+    by: "case 'snoozed': if (atMostOnce) return this.fail(job, error, true, logEntry);",
   }),
   tested('Z29-retry', 'A job that is atMostOnce cannot be retried.', 'fails the job', {
     file: transitions,

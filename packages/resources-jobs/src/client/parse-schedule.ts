@@ -69,8 +69,8 @@ function parseCalendar(cron: string): Calendar {
     if (unknown !== undefined) throw new RangeError(`'${unknown}' is not supported`)
 
     // The parser refuses `0/15`, which means `0-59/15`.
-    const texts = fields.map((items, at) =>
-      items.map((item) => item.replace(/^(\w+)\//, `$1-${lastValues.at(at - fields.length)}/`)),
+    const texts = fields.map((items, index) =>
+      items.map((item) => item.replace(/^(\w+)\//, `$1-${lastValues.at(index - fields.length)}/`)),
     )
     const pattern = new CronPattern(texts.join(' '), undefined, { mode: '5-or-6-parts' })
 

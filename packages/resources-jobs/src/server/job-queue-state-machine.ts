@@ -37,7 +37,7 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
   private readonly state = new QueueState()
   private readonly transitions = new JobTransitions(this.state, (name) => this.schedules.onJobEnded(name))
   private readonly attempts = new Attempts(this.state, this.transitions)
-  private readonly schedules: Schedules = new Schedules(this.state, this.transitions, (at) => this.proceedByTimer(at))
+  private readonly schedules: Schedules = new Schedules(this.state, this.transitions, (logEntry) => this.proceedByTimer(logEntry))
   /** Ended sessions whose pending `result` requests have not all been removed yet. */
   private readonly endedSessions = idMap()
   private readonly parts = new SnapshotParts(...this.state.parts, this.endedSessions, ...this.schedules.parts)
@@ -119,30 +119,30 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
     this.schedules.configure()
   }
 
-  override onClose({ id }: ClientSession, at: DatedPosition): void {
+  override onClose({ id }: ClientSession, logEntry: DatedPosition): void {
     const { workers, waiters } = this.state
     if (!workers.has(id) && !waiters.has(id)) return
 
-    this.changeWorkers(at, () => workers.onSessionEnded(id, at.time))
+    this.changeWorkers(logEntry, () => workers.onSessionEnded(id, logEntry.time))
     if (waiters.has(id)) this.endedSessions.set(id, id)
-    this.proceed(at)
+    this.proceed(logEntry)
   }
 
-  override onConnectionChange({ id }: ClientSession, isConnected: boolean, at: DatedPosition): void {
+  override onConnectionChange({ id }: ClientSession, isConnected: boolean, logEntry: DatedPosition): void {
     const { workers } = this.state
     if (!workers.has(id)) return
 
     workers.setConnected(id, isConnected)
-    if (isConnected) this.proceed(at)
+    if (isConnected) this.proceed(logEntry)
   }
 
-  override onClockStepBack(at: DatedPosition): void {
+  override onClockStepBack(logEntry: DatedPosition): void {
     const { jobs, counters } = this.state
-    this.schedules.onClockStepBack(at)
+    this.schedules.onClockStepBack(logEntry)
     if (jobs.delays.size === 0) return
 
     counters.unadjustedBefore = counters.lastNumber + 1
-    this.setTimer(at.time, at.time)
+    this.setTimer(logEntry.time, logEntry.time)
   }
 
   override owningSessions(): Iterable<SessionId> {
@@ -250,31 +250,31 @@ export class JobQueueStateMachine extends StateMachine implements Snapshottable 
    * Does the follow-up work of any change.
    * @param timerDue when the running timer was due; undefined for a command or hook.
    */
-  private proceed(at: DatedPosition, timerDue?: number): void {
+  private proceed(logEntry: DatedPosition, timerDue?: number): void {
     const { state, transitions, attempts, hasTime } = this
     const { jobs, keys, ready, window, waiters } = state
     this.isUnfinished = false
 
     while (this.endedSessions.size > 0 && waiters.removeAll(this.endedSessions.firstKey, hasTime) && hasTime())
       this.endedSessions.delete(this.endedSessions.firstKey)
-    ready.settle(at.time, hasTime)
-    while (window.hasObsolete(state.settings.rateLimit, at.time) && hasTime()) window.removeObsolete(at.time)
+    ready.settle(logEntry.time, hasTime)
+    while (window.hasObsolete(state.settings.rateLimit, logEntry.time) && hasTime()) window.removeObsolete(logEntry.time)
 
     if (timerDue !== undefined) {
-      attempts.runDue(at, hasTime)
-      transitions.adjustDelays(at, hasTime)
-      transitions.promoteDue(at, hasTime)
-      keys.expire(at.time, hasTime)
+      attempts.runDue(logEntry, hasTime)
+      transitions.adjustDelays(logEntry, hasTime)
+      transitions.promoteDue(logEntry, hasTime)
+      keys.expire(logEntry.time, hasTime)
     }
 
-    attempts.dispatch(at, hasTime)
+    attempts.dispatch(logEntry, hasTime)
     waiters.notify(state.executor.context, hasTime)
-    const retentionDue = applyRetention(state, at.timeOfDay, hasTime)
+    const retentionDue = applyRetention(state, logEntry.timeOfDay, hasTime)
 
-    const now = timerDue ?? at.time
+    const now = timerDue ?? logEntry.time
     this.setTimer(this.isUnfinished ? now : this.nextDue(), now)
     // If work is unfinished, the timer above calls `proceed` again, and that call sets the time-of-day timer.
-    if (!this.isUnfinished) this.setDateTimer(Math.min(jobs.delays.firstKey, retentionDue), at.timeOfDay)
+    if (!this.isUnfinished) this.setDateTimer(Math.min(jobs.delays.firstKey, retentionDue), logEntry.timeOfDay)
   }
 
   /** Logged time at which the timer is needed next, or `Infinity`. */

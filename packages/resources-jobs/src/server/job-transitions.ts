@@ -24,7 +24,7 @@ export class JobTransitions {
     this.onScheduledJobEnded = onScheduledJobEnded
   }
 
-  add(input: JobInput, at: DatedPosition): AddedJob {
+  add(input: JobInput, logEntry: DatedPosition): AddedJob {
     const { jobs, keys, counters } = this.state
     const { key } = input.spec
     const owner = keys.ownerOf(key)
@@ -35,22 +35,22 @@ export class JobTransitions {
       this.leaveLine(old)
       this.countOpen(owner, old.spec, false)
       jobs.removeSteps(old)
-      this.begin(owner, input, at)
+      this.begin(owner, input, logEntry)
       return { id: owner, isNew: false }
     }
 
     // Replacing does not interrupt the old job's active attempt, which may still succeed. The new job runs after it.
     if (old?.state === 'active') keys.free(key, owner)
-    else if (old !== undefined && !hasEnded(old)) this.cancelQueued(old, at)
+    else if (old !== undefined && !hasEnded(old)) this.cancelQueued(old, logEntry)
 
     // Ids never fall below the log index. A restore from backup raises that index, so ids keep growing after it.
-    const id = Math.max(counters.lastId + 1, at.index)
+    const id = Math.max(counters.lastId + 1, logEntry.index)
     counters.lastId = id
-    this.begin(id, input, at)
+    this.begin(id, input, logEntry)
     return { id, isNew: true }
   }
 
-  cancel(selector: JobSelector, at: DatedPosition): boolean {
+  cancel(selector: JobSelector, logEntry: DatedPosition): boolean {
     const { keys } = this.state
     const job = this.state.select(selector)
     // The job is gone, but its key may still be reserved by `keyTtl`. Cancelling by key frees it.
@@ -60,28 +60,28 @@ export class JobTransitions {
     if (keys.ownerOf(job.spec.key) === job.id) keys.free(job.spec.key, job.state === 'active' ? job.id : undefined)
     if (hasEnded(job)) return false
 
-    if (job.state === 'active') this.stop(job, 'cancel', at)
-    else this.cancelQueued(job, at)
+    if (job.state === 'active') this.stop(job, 'cancel', logEntry)
+    else this.cancelQueued(job, logEntry)
     return true
   }
 
-  requeue(selector: JobSelector, at: DatedPosition): boolean {
+  requeue(selector: JobSelector, logEntry: DatedPosition): boolean {
     const job = this.state.select(selector)
     if (job?.state !== 'active' || job.stop === 'cancel') return false
 
-    this.stop(job, 'requeue', at)
+    this.stop(job, 'requeue', logEntry)
     return true
   }
 
   /** Moves a failed job back to `waiting`. It keeps its id and its steps, and its attempt count is reset. */
-  retry(selector: JobSelector, at: DatedPosition): boolean {
+  retry(selector: JobSelector, logEntry: DatedPosition): boolean {
     const { keys } = this.state
     const job = this.state.select(selector)
     if (job?.state !== 'failed' || ![0, job.id].includes(keys.ownerOf(job.spec.key))) return false
 
     keys.take(job.spec.key, job.id)
     this.countOpen(job.id, job.spec, true)
-    this.moveToWaiting({ ...job, place: 0, attempts: 0, interruptions: 0, worker: 0, error: '', output: '' }, at)
+    this.moveToWaiting({ ...job, place: 0, attempts: 0, interruptions: 0, worker: 0, error: '', output: '' }, logEntry)
     return true
   }
 
@@ -125,22 +125,23 @@ export class JobTransitions {
   }
 
   /** Moves the delayed and retrying jobs that are due to `waiting`. */
-  promoteDue(at: DatedPosition, hasTime: HasTime): void {
+  promoteDue(logEntry: DatedPosition, hasTime: HasTime): void {
     const { jobs } = this.state
-    while (jobs.delays.firstKey <= at.timeOfDay && hasTime()) this.moveToWaiting(jobs.get(jobs.delays.firstValue!)!, at)
+    while (jobs.delays.firstKey <= logEntry.timeOfDay && hasTime())
+      this.moveToWaiting(jobs.get(jobs.delays.firstValue!)!, logEntry)
   }
 
   /**
    * Moves a job to `waiting`, or to `delayed` or `retrying` if the time of day `dueAt` is in the future.
    * @param job must not be in the `ReadyQueue`. If `keepsGroup` is set, it must still be counted as active in its group.
    */
-  enqueue(job: JobRecord, dueAt: number, at: DatedPosition): void {
-    if (dueAt <= at.timeOfDay) return this.moveToWaiting(job, at)
+  enqueue(job: JobRecord, dueAt: number, logEntry: DatedPosition): void {
+    if (dueAt <= logEntry.timeOfDay) return this.moveToWaiting(job, logEntry)
 
     const { jobs, nextNumber } = this.state
     // Only a job whose attempt failed or was interrupted still has its place in the line.
     const state = job.place === 0 ? 'delayed' : 'retrying'
-    jobs.set({ ...job, state, position: nextNumber(), since: at.timeOfDay, stop: '', due: dueAt })
+    jobs.set({ ...job, state, position: nextNumber(), since: logEntry.timeOfDay, stop: '', due: dueAt })
   }
 
   /**
@@ -182,7 +183,7 @@ export class JobTransitions {
     return error !== '' && this.state.executor.isOverQuota ? withNameOnly(error) : error
   }
 
-  private begin(id: number, { spec, delay, runAt, steps }: JobInput, at: DatedPosition): void {
+  private begin(id: number, { spec, delay, runAt, steps }: JobInput, logEntry: DatedPosition): void {
     const { jobs, keys } = this.state
     let stepBytes = 0
     for (let number = 0; number < steps.length; number++) stepBytes += jobs.addStep(id, number, steps[number]!)
@@ -194,10 +195,10 @@ export class JobTransitions {
     const job: JobRecord = {
       id,
       spec,
-      addedAt: at.timeOfDay,
+      addedAt: logEntry.timeOfDay,
       state: 'waiting',
       position: 0,
-      since: at.timeOfDay,
+      since: logEntry.timeOfDay,
       place: 0,
       attempts: 0,
       interruptions: 0,
@@ -210,7 +211,7 @@ export class JobTransitions {
       error: '',
       output: '',
     }
-    this.enqueue(job, Math.max(at.timeOfDay + delay, Math.min(runAt, limits.date)), at)
+    this.enqueue(job, Math.max(logEntry.timeOfDay + delay, Math.min(runAt, limits.date)), logEntry)
   }
 
   private moveToWaiting(job: JobRecord, { timeOfDay }: DatedPosition): void {
@@ -225,9 +226,9 @@ export class JobTransitions {
     if (job.keepsGroup) ready.adjust(job.spec.group)
   }
 
-  private cancelQueued(job: JobRecord, at: DatedPosition): void {
+  private cancelQueued(job: JobRecord, logEntry: DatedPosition): void {
     this.leaveLine(job)
-    this.end(job, 'cancelled', at)
+    this.end(job, 'cancelled', logEntry)
   }
 
   /** Takes a waiting, delayed or retrying job out of the ready queue. */

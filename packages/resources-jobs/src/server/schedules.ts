@@ -65,10 +65,10 @@ export class Schedules {
   private timer: Scheduled | undefined
   private readonly queue: QueueState
   private readonly transitions: JobTransitions
-  private readonly onAdded: (at: DatedPosition) => void
+  private readonly onAdded: (logEntry: DatedPosition) => void
 
   /** @param onAdded called after jobs may have been added. */
-  constructor(queue: QueueState, transitions: JobTransitions, onAdded: (at: DatedPosition) => void) {
+  constructor(queue: QueueState, transitions: JobTransitions, onAdded: (logEntry: DatedPosition) => void) {
     this.queue = queue
     this.transitions = transitions
     this.onAdded = onAdded
@@ -97,11 +97,11 @@ export class Schedules {
   }
 
   /** After a backward clock step, any stored next occurrence may be too late. Starts the timer that recomputes all of them. */
-  onClockStepBack(at: DatedPosition): void {
+  onClockStepBack(logEntry: DatedPosition): void {
     if (this.specs.size === 0) return
 
     this.unadjusted = ''
-    this.setTimer(at)
+    this.setTimer(logEntry)
   }
 
   /** Called when a job of this schedule has ended. The schedule then no longer counts as skipping. */
@@ -126,9 +126,9 @@ export class Schedules {
     for (const [, spec] of this.specs) yield new SetSchedule(spec)
   }
 
-  private set(spec: ScheduleSpec, at: DatedPosition): void {
+  private set(spec: ScheduleSpec, logEntry: DatedPosition): void {
     const { name, calendar, job } = spec
-    const now = at.timeOfDay
+    const now = logEntry.timeOfDay
     const isValid = name !== '' && job.key === '' && job.data.length <= limits.scheduleDataBytes && isValidCalendar(calendar)
     if (!isValid || firstOccurrence(calendar, now + 1) === never)
       throw new ApplicationError('the schedule is not valid, or has no further occurrence', { outcome: 'not-applied' })
@@ -139,17 +139,17 @@ export class Schedules {
     const state = this.states.get(name) ?? newState
     this.specs.set(name, spec)
     this.save(name, { ...state, next: nextOccurrence(calendar, state, Math.min(now, state.next - 1)) })
-    this.setTimer(at)
+    this.setTimer(logEntry)
   }
 
-  private remove(name: string, at: DatedPosition): boolean {
+  private remove(name: string, logEntry: DatedPosition): boolean {
     const state = this.states.get(name)
     if (state === undefined) return false
 
     this.removeFromIndexes(name, state)
     this.states.delete(name)
     this.specs.delete(name)
-    this.setTimer(at)
+    this.setTimer(logEntry)
     return true
   }
 
@@ -164,13 +164,13 @@ export class Schedules {
     // A timer runs with the time at which it was due. If the leader was frozen since, as in a paused virtual machine, each
     // occurrence of the pause would seem punctual. They are missed, as after an outage.
     const pause = executor.timerLateness > maxLate ? executor.timerLateness : 0
-    const at = { index: commit.index, time: commit.time + pause, timeOfDay: commit.timeOfDay + pause }
-    while ((this.firstDue <= at.timeOfDay || this.unadjusted !== null) && this.hasTime()) {
-      if (this.firstDue <= at.timeOfDay) this.run(this.upcoming.first()![1], at)
-      else this.adjustNext(this.unadjusted!, at.timeOfDay)
+    const logEntry = { index: commit.index, time: commit.time + pause, timeOfDay: commit.timeOfDay + pause }
+    while ((this.firstDue <= logEntry.timeOfDay || this.unadjusted !== null) && this.hasTime()) {
+      if (this.firstDue <= logEntry.timeOfDay) this.run(this.upcoming.first()![1], logEntry)
+      else this.adjustNext(this.unadjusted!, logEntry.timeOfDay)
     }
 
-    this.setTimer(at)
+    this.setTimer(logEntry)
     this.onAdded(commit)
   }
 
@@ -182,10 +182,10 @@ export class Schedules {
   }
 
   /** Advances a schedule past all its due occurrences, and adds at most one job, for the latest of them. */
-  private run(name: string, at: DatedPosition): void {
+  private run(name: string, logEntry: DatedPosition): void {
     const spec = this.specs.get(name)!
     const before = this.states.get(name)!
-    const now = at.timeOfDay
+    const now = logEntry.timeOfDay
     const scheduledAt = lastOccurrence(spec.calendar, before.next, now)
     const isMissed = scheduledAt > before.next || now - scheduledAt > maxLate
 
@@ -193,25 +193,29 @@ export class Schedules {
     // Never catch up on an occurrence that was already processed. A corrected clock can jump forward over it a second time.
     if (!isMissed || (spec.catchesUp && scheduledAt !== before.through)) {
       const isBlocked = this.queue.scheduledJobs.countOf(name) >= (spec.mayOverlap ? maxOpenJobs : 1)
-      state = isBlocked ? this.skip(name, state, at) : this.addJob(spec, state, at)
+      state = isBlocked ? this.skip(name, state, logEntry) : this.addJob(spec, state, logEntry)
     }
 
     this.save(name, { ...state, next: nextOccurrence(spec.calendar, state, now) })
   }
 
-  private addJob({ name, job }: ScheduleSpec, state: ScheduleState, at: DatedPosition): ScheduleState {
+  private addJob({ name, job }: ScheduleSpec, state: ScheduleState, logEntry: DatedPosition): ScheduleState {
     const spec = { ...job, schedule: name, scheduledAt: state.through }
-    const { id } = this.transitions.add({ spec, delay: 0, runAt: 0, replaces: false, steps: noSteps }, at)
+    const { id } = this.transitions.add({ spec, delay: 0, runAt: 0, replaces: false, steps: noSteps }, logEntry)
     for (let left = job.data.length; left >= bytesPerUnit; left -= bytesPerUnit) this.queue.executor.consumeStep()
     return { ...state, lastScheduledAt: state.through, lastJob: id, skippingSince: 0 }
   }
 
-  private skip(name: string, state: ScheduleState, at: DatedPosition): ScheduleState {
+  private skip(name: string, state: ScheduleState, logEntry: DatedPosition): ScheduleState {
     const job = this.queue.jobs.get(this.queue.scheduledJobs.oldestOf(name))
     // End the blocking job's backoff, or an hour's backoff would stop a per-minute schedule. An interrupted job keeps its delay,
     // because it may be taking its process down.
-    if (job?.state === 'retrying' && job.interruptions === 0) this.transitions.enqueue(job, 0, at)
-    return { ...state, skipped: state.skipped + 1, skippingSince: state.skippingSince === 0 ? at.timeOfDay : state.skippingSince }
+    if (job?.state === 'retrying' && job.interruptions === 0) this.transitions.enqueue(job, 0, logEntry)
+    return {
+      ...state,
+      skipped: state.skipped + 1,
+      skippingSince: state.skippingSince === 0 ? logEntry.timeOfDay : state.skippingSince,
+    }
   }
 
   /** After a backward clock step, recomputes the next occurrence of the first schedule whose name is at or after `from`. */
