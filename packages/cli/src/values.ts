@@ -24,12 +24,12 @@ export function valueText(value: unknown): string {
     : inspect(truncateValue(value), { depth: Infinity, maxArrayLength: Infinity, maxStringLength: Infinity })
 }
 
-/** JSON of any stored value: big integers become texts, maps lists of entries, sets lists, and bytes Base64. */
+/** Formats any stored value as JSON. Bigints become strings, maps and sets become arrays, and bytes become Base64. */
 export function jsonText(value: unknown, indentation?: number): string {
-  return JSON.stringify(truncateValue(value), (_, each: unknown) => plain(each), indentation) ?? 'null'
+  return JSON.stringify(truncateValue(value), (_, nested: unknown) => toJsonValue(nested), indentation) ?? 'null'
 }
 
-function plain(value: unknown): unknown {
+function toJsonValue(value: unknown): unknown {
   if (typeof value === 'bigint') return String(value)
   if (value instanceof Map || value instanceof Set) return [...value]
   if (value instanceof Uint8Array) return Buffer.from(value.buffer, value.byteOffset, value.length).toString('base64')

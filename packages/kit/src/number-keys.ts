@@ -3,13 +3,20 @@ export const numberKeyLength = 8
 
 /** Encodes a non-negative safe integer as a part of a string key. The strings have one length, and sort like the numbers. */
 export function numberKey(number: number): string {
+  // Each character is one digit in base 128. Bit operators take only 32 bits, so the number is split into halves of four digits.
   const high = Math.floor(number / 2 ** 28)
   const low = number % 2 ** 28
-  const a = high >>> 21
-  const b = (high >>> 14) & 127
-  const c = (high >>> 7) & 127
-  const d = high & 127
-  return String.fromCharCode(a, b, c, d, low >>> 21, (low >>> 14) & 127, (low >>> 7) & 127, low & 127)
+
+  return String.fromCharCode(
+    high >>> 21,
+    (high >>> 14) & 127,
+    (high >>> 7) & 127,
+    high & 127,
+    low >>> 21,
+    (low >>> 14) & 127,
+    (low >>> 7) & 127,
+    low & 127,
+  )
 }
 
 /** Decodes the {@link numberKey} that begins at offset `start` of a key. */

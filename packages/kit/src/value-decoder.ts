@@ -24,8 +24,8 @@ interface Origin {
 export class ValueDecoder {
   private readonly origin: Origin
   private readonly listeners: Listeners<DecodeFailure>
-  private count = 0
-  private limit: LogLimit | undefined
+  private skippedCount = 0
+  private warningLimit: LogLimit | undefined
 
   constructor(resource: { readonly '~context': Origin }, options: DecodeErrorOptions | undefined) {
     this.origin = resource['~context']
@@ -55,6 +55,7 @@ export class ValueDecoder {
   /**
    * Decodes the previous value of a change. If that fails, it is treated as missing and not reported, because it has just been
    * overwritten.
+   * @param bytes undefined if there was no previous value; null if it did not fit into the event.
    */
   previous<T>(bytes: Uint8Array | undefined | null): { previous: T | undefined; isPreviousMissing: boolean } {
     try {
@@ -71,12 +72,12 @@ export class ValueDecoder {
   }
 
   private warn({ path, key, bytes, error }: DecodeFailure): void {
-    this.count += 1
-    this.limit ??= new LogLimit(warningRate)
-    if (this.limit.admit(this.origin.client.monotonic()) === undefined) return
+    this.skippedCount += 1
+    this.warningLimit ??= new LogLimit(warningRate)
+    if (this.warningLimit.admit(this.origin.client.monotonic()) === undefined) return
 
-    const name = typeof key === 'string' || typeof key === 'number' ? ` under ${formatValue(key, 100)}` : ''
-    const what = `'${path}' has an undecodable ${bytes.length}-byte value${name}`
-    this.origin.logger.warn(`${what}, which was skipped (${this.count} so far; see the onDecodeError option)`, error)
+    const underKey = typeof key === 'string' || typeof key === 'number' ? ` under ${formatValue(key, 100)}` : ''
+    const problem = `'${path}' has an undecodable ${bytes.length}-byte value${underKey}`
+    this.origin.logger.warn(`${problem}, which was skipped (${this.skippedCount} so far; see the onDecodeError option)`, error)
   }
 }

@@ -103,7 +103,9 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
     checkAddArguments(data, options, arguments.length)
     checkOptions(options, addRules, 'add(options)')
 
-    return (await this.submitJobs([this.inputOf(data, options)], callOptionsOf(options)))[0]!
+    const input = this.inputOf(data, options)
+    const added = await this.submitJobs([input], callOptionsOf(options))
+    return added[0]!
   }
 
   /** Adds up to 1,000 jobs in one step: all or none. The result has an entry for each job, in the same order. */
@@ -119,7 +121,9 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
       checkOptions(job ?? null, newJobRules, 'addBulk(jobs)')
       return this.inputOf(job.data, job)
     })
-    return [...(await this.submitJobs(inputs, options))]
+
+    const added = await this.submitJobs(inputs, options)
+    return [...added]
   }
 
   /**
@@ -207,9 +211,12 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
     checkState('jobs(state)', state)
     checkOptions(options, listRules, 'jobs(options)')
 
-    for (let page = await this.list(state, options); ; page = await this.list(state, { ...options, after: page.next })) {
+    let page = await this.list(state, options)
+    yield* page.jobs
+
+    while (page.next !== undefined) {
+      page = await this.list(state, { ...options, after: page.next })
       yield* page.jobs
-      if (page.next === undefined) return
     }
   }
 
@@ -279,12 +286,8 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
     const { state } = filter
     checkState('state', state)
 
-    return this.changeAll(
-      state,
-      filter,
-      state === 'completed' || state === 'failed' || state === 'cancelled' ? Remove : Cancel,
-      options,
-    )
+    const hasFinished = state === 'completed' || state === 'failed' || state === 'cancelled'
+    return this.changeAll(state, filter, hasFinished ? Remove : Cancel, options)
   }
 
   /** No job starts until {@link resume}. Active jobs keep running, and jobs can still be added. */
@@ -326,12 +329,10 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
 
     const context = this['~context']
     const job = specOf(encodeValue(context, data, 'the data of a schedule', limits.scheduleDataBytes), options)
+
     // Copy `schedule`, because the caller may mutate it while this call waits.
-    const wanted = {
-      name,
-      schedule: Object.prototype.toString.call(schedule) === '[object Object]' ? { ...schedule } : schedule,
-      job,
-    }
+    const isObject = Object.prototype.toString.call(schedule) === '[object Object]'
+    const wanted = { name, schedule: isObject ? { ...schedule } : schedule, job }
 
     return this.withinLimit({ ...callOptionsOf(options), operation: 'schedule' }, (callOptions) =>
       withSlot(context, callOptions.signal, () =>
@@ -410,14 +411,15 @@ export class DistributedJobQueue<T = unknown, R = unknown> extends Resource {
     return call
   }
 
-  private changeAll(state: JobState, filter: JobFilter, type: typeof Cancel, options?: CallOptions): Promise<number> {
+  private changeAll(state: JobState, filter: JobFilter, commandType: typeof Cancel, options?: CallOptions): Promise<number> {
     for (const [option, value] of Object.entries<unknown>({ ...filter }))
       if (value === undefined) throw new ConfigurationError(option, value, 'must have a value, or be left out to match all jobs')
+
     return changeAll(
       state,
       filter,
       (request) => this.submit(new ListJobs(request), { ...options, consistency: 'LINEARIZABLE' }),
-      (selector) => this.submit(new type(selector), options),
+      (selector) => this.submit(new commandType(selector), options),
     )
   }
 }

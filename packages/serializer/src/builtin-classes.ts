@@ -18,6 +18,8 @@ const errorClasses: Readonly<Record<string, ErrorConstructor>> = Object.freeze({
 /** Own properties of errors that are not enumerable. */
 export const hiddenErrorFields: readonly string[] = Object.freeze(['message', 'cause', 'errors'])
 
+// In all of these types, `parts[0]` is the type id, so the contents start at index 1.
+
 const map: BuiltinType = {
   id: builtinIds.map,
   prototypes: [Map.prototype],
@@ -84,7 +86,12 @@ const error: BuiltinType = {
   fill: (result: Error, parts) => {
     const firstField = 4
     const hiddenCount = numberOf(parts[3])
-    for (let i = firstField; i < parts.length; i += 2) define(result, parts[i], parts[i + 1], i >= firstField + hiddenCount * 2)
+    const firstEnumerableField = firstField + hiddenCount * 2
+
+    for (let i = firstField; i < parts.length; i += 2) {
+      const isEnumerable = i >= firstEnumerableField
+      define(result, parts[i], parts[i + 1], isEnumerable)
+    }
   },
 }
 
@@ -109,7 +116,9 @@ const regExp: BuiltinType = {
   id: builtinIds.regExp,
   prototypes: [RegExp.prototype],
   cost: costs.collection,
-  takeApart: (value: RegExp, parts) => void parts.push(value.source, value.flags),
+  takeApart: (value: RegExp, parts) => {
+    parts.push(value.source, value.flags)
+  },
   check: ([, source, flags]) => {
     // With the flag `v`, compiling a pattern of 256 characters can take the JavaScript engine a second.
     if (textOf(flags).includes('v'))
@@ -119,7 +128,8 @@ const regExp: BuiltinType = {
         `a regular expression must not have more than ${maxSourceLength} characters: store it as a string instead`,
       )
 
-    return (textOf(source).match(/\\p\{/gi)?.length ?? 0) * costs.unicodeProperty
+    const unicodeProperties = textOf(source).match(/\\p\{/gi)?.length ?? 0
+    return unicodeProperties * costs.unicodeProperty
   },
   make: ([, source, flags]) => new RegExp(textOf(source), textOf(flags)),
 }
@@ -134,10 +144,14 @@ const url: BuiltinType = {
   id: builtinIds.url,
   prototypes: [URL.prototype],
   cost: costs.collection,
-  takeApart: (value: URL, parts) => void parts.push(value.href),
+  takeApart: (value: URL, parts) => {
+    parts.push(value.href)
+  },
   check: ([, part]) => {
     const href = textOf(part)
-    if ((specialScheme.test(href) ? shortHost : scheme).test(href)) return 0
+    const requiredStart = specialScheme.test(href) ? shortHost : scheme
+    if (requiredStart.test(href)) return 0
+
     throw new SerializationError('a URL must be in its normal form, and its host must not be longer than DNS allows')
   },
   make: ([, href]) => new URL(textOf(href)),

@@ -1,5 +1,5 @@
 /** Comments and string literals, in which `#name` is only text. */
-const texts = /\/\/.*|\/\*[^]*?\*\/|'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"|`(?:\\[^]|[^`\\])*`/g
+const commentsAndStrings = /\/\/.*|\/\*[^]*?\*\/|'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"|`(?:\\[^]|[^`\\])*`/g
 
 /** The declaration of a private instance field: not a use after a dot, not static, and not a method or an accessor. */
 const declarations = /(?<!\.\s*|\bstatic\s*)#[\p{ID_Continue}$]+(?=[ \t]*[=;}\r\n])/gu
@@ -10,21 +10,22 @@ const declarations = /(?<!\.\s*|\bstatic\s*)#[\p{ID_Continue}$]+(?=[ \t]*[=;}\r\
  * @returns the name of the field, with its `#`.
  */
 export function findPrivateField(type: unknown): string | undefined {
-  for (
-    let current = type;
-    typeof current === 'function' && !countsReferences(current.prototype);
-    current = Object.getPrototypeOf(current)
-  ) {
-    const source = Function.prototype.toString.call(current)
-    if (!source.includes('.#')) continue
-
-    const field = source
-      .replace(texts, '')
-      .match(declarations)
-      ?.find((name) => source.includes(`.${name}`))
+  let current = type
+  while (typeof current === 'function' && !countsReferences(current.prototype)) {
+    const field = findInSource(Function.prototype.toString.call(current))
     if (field !== undefined) return field
+
+    current = Object.getPrototypeOf(current)
   }
+
   return undefined
+}
+
+function findInSource(source: string): string | undefined {
+  if (!source.includes('.#')) return undefined
+
+  const declaredFields = source.replace(commentsAndStrings, '').match(declarations)
+  return declaredFields?.find((name) => source.includes(`.${name}`))
 }
 
 /** The private fields of a class such as `PooledObject` belong to the pool, and are no part of the value. */

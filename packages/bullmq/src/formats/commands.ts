@@ -38,14 +38,14 @@ const audited = { allowedOverQuota: true, audited: true } as const
 
 /** Codec of a result that is a negative `ErrorCode`, or a non-negative number that the command documents. */
 const codeField = signedField
-const ids = listField(idField, limits.page)
+const idsField = listField(idField, limits.page)
 
-interface Id {
+interface WithId {
   readonly id: string
 }
 
 /** The result of adding a job: its id, or a negative `ErrorCode` in `code`. */
-export interface Added extends Id {
+export interface Added extends WithId {
   readonly code: number
 }
 
@@ -58,7 +58,7 @@ export const Add: CommandType<{ jobs: readonly NewJob[] }, readonly Added[]> = c
   listField(addedField, limits.flow),
 )
 
-interface Lock extends Id {
+interface Lock extends WithId {
   readonly token: string
 }
 
@@ -66,22 +66,22 @@ interface Lock extends Id {
 export const ExtendLocks: CommandType<{ locks: readonly Lock[]; duration: number }, readonly string[]> = command(
   'extendLocks',
   { locks: listField(recordField<Lock>({ id: idField, token: tokenField }), limits.page), duration: numberField },
-  ids,
+  idsField,
   always,
 )
 
 /** Moves stalled jobs, which are active with an expired lock, back to `waiting`. Returns the ids of those that it moved. */
 export const MoveStalled: CommandType<{ ids: readonly string[]; maxStalledCount: number }, readonly string[]> = command(
   'moveStalled',
-  { ids, maxStalledCount: numberField },
-  ids,
+  { ids: idsField, maxStalledCount: numberField },
+  idsField,
   always,
 )
 
 const inactiveStates = ['completed', 'failed', 'delayed'] as const
 type InactiveState = (typeof inactiveStates)[number]
 
-interface Requeueing extends Id {
+interface Requeueing extends WithId {
   readonly from: InactiveState
   readonly lifo: boolean
   readonly resetAttemptsMade: boolean
@@ -110,41 +110,41 @@ export const MoveAllToWait: CommandType<{ from: InactiveState; through: number; 
   always,
 )
 
-export const ChangeDelay: CommandType<Id & { delay: number }, number> = command(
+export const ChangeDelay: CommandType<WithId & { delay: number }, number> = command(
   'changeDelay',
   { id: idField, delay: numberField },
   codeField,
   always,
 )
 
-export const ChangePriority: CommandType<Id & { priority: number; lifo: boolean }, number> = command(
+export const ChangePriority: CommandType<WithId & { priority: number; lifo: boolean }, number> = command(
   'changePriority',
   { id: idField, priority: numberField, lifo: flagField },
   codeField,
   always,
 )
 
-export const UpdateData: CommandType<Id & { data: string }, number> = command(
+export const UpdateData: CommandType<WithId & { data: string }, number> = command(
   'updateData',
   { id: idField, data: dataField },
   codeField,
   reserve,
 )
 
-export const UpdateProgress: CommandType<Id & { progress: string }, number> = command(
+export const UpdateProgress: CommandType<WithId & { progress: string }, number> = command(
   'updateProgress',
   { id: idField, progress: progressField },
   codeField,
 )
 
 /** Appends a row to a job's log, and keeps the last `keep` rows (0: all). Returns the number of rows. */
-export const AddLog: CommandType<Id & { row: string; keep: number }, number> = command(
+export const AddLog: CommandType<WithId & { row: string; keep: number }, number> = command(
   'addLog',
   { id: idField, row: limitedText('a row of the log', limits.text), keep: numberField },
   codeField,
 )
 
-export const ClearLogs: CommandType<Id & { keep: number }, number> = command(
+export const ClearLogs: CommandType<WithId & { keep: number }, number> = command(
   'clearLogs',
   { id: idField, keep: numberField },
   codeField,
@@ -152,14 +152,14 @@ export const ClearLogs: CommandType<Id & { keep: number }, number> = command(
 )
 
 /** Removes a job. Returns 1, or 0 if the job or one of its descendants is locked. */
-export const Remove: CommandType<Id & { withChildren: boolean }, number> = command(
+export const Remove: CommandType<WithId & { withChildren: boolean }, number> = command(
   'remove',
   { id: idField, withChildren: flagField },
   codeField,
   always,
 )
 
-export const RemoveUnprocessedChildren: CommandType<Id, number> = command(
+export const RemoveUnprocessedChildren: CommandType<WithId, number> = command(
   'removeUnprocessedChildren',
   { id: idField },
   codeField,
@@ -167,10 +167,15 @@ export const RemoveUnprocessedChildren: CommandType<Id, number> = command(
 )
 
 /** Detaches a child job from its parent. Returns 1 if the parent was still waiting for it, and otherwise 0. */
-export const RemoveChildDependency: CommandType<Id, number> = command('removeChildDependency', { id: idField }, codeField, always)
+export const RemoveChildDependency: CommandType<WithId, number> = command(
+  'removeChildDependency',
+  { id: idField },
+  codeField,
+  always,
+)
 
 /** Frees a deduplication id. If `jobId` is given, only if that job owns the id. */
-export const RemoveDeduplication: CommandType<Id & { jobId: string }, boolean> = command(
+export const RemoveDeduplication: CommandType<WithId & { jobId: string }, boolean> = command(
   'removeDeduplication',
   { id: idField, jobId: idField },
   flagField,
@@ -208,7 +213,7 @@ const cleaningFields: Fields<Cleaning> = {
   limit: numberField,
   cursor: cursorField,
 }
-const cleanedField = recordField<Cleaned>({ ids, cursor: cursorField })
+const cleanedField = recordField<Cleaned>({ ids: idsField, cursor: cursorField })
 
 /** Only the first page (`Clean`) is audited. Hundreds of `CleanMore` pages would use up the client's audit lines. */
 export const Clean: CommandType<Cleaning, Cleaned> = command('clean', cleaningFields, cleanedField, audited)
@@ -296,7 +301,7 @@ export const UpsertScheduler: CommandType<Upsert, Scheduled> = command<Upsert, S
   reserve,
 )
 
-export interface Advance extends Id, Iteration {
+export interface Advance extends WithId, Iteration {
   /** The job that has started. Only the scheduler's latest one adds the next, so a retry adds none. */
   readonly producerId: string
   /**
@@ -321,7 +326,7 @@ export const AdvanceScheduler: CommandType<Advance, Advanced> = command<Advance,
   reserve,
 )
 
-export const RemoveScheduler: CommandType<Id, boolean> = command('removeScheduler', { id: idField }, flagField, always)
+export const RemoveScheduler: CommandType<WithId, boolean> = command('removeScheduler', { id: idField }, flagField, always)
 
 /** Adds a `Worker` or `QueueEvents` to the queue's client list, until it disconnects or its session ends. */
 export const Connect: CommandType<{ request: number; name: string }> = command(

@@ -9,9 +9,16 @@ import { endOf, textTable } from './store/tables.ts'
 /** The table measures the memory of each text that it stores or deletes. This many characters cost one step of work. */
 const charactersPerStep = 2_048
 
+/** The estimated memory of a successor in bytes, without its texts. */
+const successorOverhead = 700
+
+/** About this many characters of a successor's data are sampled for the state hash. */
+const hashedCharacters = 8
+
 /** The key prefix of a job's log rows, or of its child records of one kind. Without `kind`, the prefix covers all of them. */
 export function attachmentPrefix({ serial }: StoredJob, kind?: ChildKind | 'log'): string {
-  return numberKey(serial) + (kind?.[0] ?? '')
+  const kindInitial = kind?.[0] ?? ''
+  return numberKey(serial) + kindInitial
 }
 
 /** Extracts the child's job key from the key of its record under the parent. */
@@ -26,8 +33,8 @@ export function childKeyOf(recordKey: string): string {
 export class Attachments {
   /** The jobs that `keepLastIfActive` adds when an active job has finished, keyed by the serial number of the active job. */
   readonly successors: NumberMap<NewJob> = new NumberMap(newJobField, {
-    hash: ({ definition }) => hashText(definition.data, 8),
-    bytes: ({ definition }) => 700 + 2 * lengthOfJob({ ...blankJob, ...definition }),
+    hash: ({ definition }) => hashText(definition.data, hashedCharacters),
+    bytes: ({ definition }) => successorOverhead + 2 * lengthOfJob({ ...blankJob, ...definition }),
   })
   /** Each key is {@link attachmentPrefix}, followed by the number of a log row or by the job key of a child. */
   readonly table: VersionedMap<string> = textTable()
@@ -63,11 +70,15 @@ export class Attachments {
    * @param keep rows to retain; 0: all.
    * @returns the number of rows.
    */
-  addLog(found: StoredJob, row: string, keep: number): number {
-    this.table.set(attachmentPrefix(found, 'log') + numberKey(found.logEnd), row)
-    const job = this.store.update(found, { logEnd: Math.min(found.logEnd + 1, limits.number) })
-    if (keep > 0) this.trimLog(job, keep)
-    return Math.min(job.logEnd - job.logStart, keep === 0 ? Infinity : keep)
+  addLog(job: StoredJob, row: string, keep: number): number {
+    const rowKey = attachmentPrefix(job, 'log') + numberKey(job.logEnd)
+    this.table.set(rowKey, row)
+
+    const updated = this.store.update(job, { logEnd: Math.min(job.logEnd + 1, limits.number) })
+    if (keep > 0) this.trimLog(updated, keep)
+
+    const rowsBeforeTrim = updated.logEnd - updated.logStart
+    return keep === 0 ? rowsBeforeTrim : Math.min(rowsBeforeTrim, keep)
   }
 
   trimLog(job: StoredJob, keep: number): void {

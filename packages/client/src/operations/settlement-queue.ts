@@ -2,14 +2,14 @@
  * Microtasks by which a write's promise leads the next promise. Methods wrap the promise of their command in different numbers
  * of `then` and `await`, so without this lead, a write with few wrappers would overtake an earlier one with many.
  */
-const lead = 10
+const leadMicrotasks = 10
+
+const resolved = Promise.resolve()
 
 /** Resolves once the result of a write has had time to pass through the wrappers of its method. */
 export async function afterWrappers(): Promise<void> {
-  for (let left = lead; left > 0; left--) await resolved
+  for (let left = leadMicrotasks; left > 0; left--) await resolved
 }
-
-const resolved = Promise.resolve()
 
 interface Settlement {
   readonly settle: (value: never) => void
@@ -23,24 +23,31 @@ export class SettlementQueue {
   private waiting: Settlement[] | undefined
   /** The position in {@link waiting} of the next promise to settle. */
   private next = 0
-  /** Microtasks that must still pass before that. */
-  private pause = 0
+  /** Microtasks that must still pass before the next promise is settled. */
+  private microtasksLeft = 0
 
   /** Calls `settle` with `value`, now or after the writes that were added earlier. */
   add(settle: (value: never) => void, value: unknown, isWrite: boolean): void {
-    if (this.waiting !== undefined) this.waiting.push({ settle, value, isWrite })
-    else if (!isWrite) settle(value as never)
-    else {
+    if (this.waiting !== undefined) {
+      this.waiting.push({ settle, value, isWrite })
+    } else if (isWrite) {
       this.waiting = [{ settle, value, isWrite }]
       this.next = 0
       this.step()
+    } else {
+      settle(value as never)
     }
   }
 
   /** Runs once in each microtask. It waits as long as `await afterWrappers()` would, but at half the cost. */
   private readonly step = (): void => {
-    if (this.pause > 0) this.pause -= 1
-    else if (!this.settleThroughWrite()) return
+    if (this.microtasksLeft > 0) {
+      this.microtasksLeft -= 1
+    } else {
+      const hasSettledWrite = this.settleThroughWrite()
+      if (!hasSettledWrite) return
+    }
+
     void resolved.then(this.step)
   }
 
@@ -56,7 +63,7 @@ export class SettlementQueue {
       settle(value as never)
       if (!isWrite) continue
 
-      this.pause = lead
+      this.microtasksLeft = leadMicrotasks
       return true
     }
 

@@ -30,20 +30,35 @@ export interface PendingRevision {
 
 /** For each active resource type, the lowest newer code revision that some member has announced, if any. */
 export function pendingRevisions(active: Capabilities, members: readonly MemberCode[]): PendingRevision[] {
-  return [...active].flatMap(([type, present]) => {
-    const revisionOf = ({ code }: MemberCode): number => code?.get(type)?.revision ?? 0
-    const newer = members.map(revisionOf).filter((revision) => revision > present.revision)
-    if (newer.length === 0) return []
+  const pending: PendingRevision[] = []
+
+  for (const [type, activeType] of active) {
+    const announced = members.map((member) => revisionOf(member, type))
+    const newer = announced.filter((revision) => revision > activeType.revision)
+    if (newer.length === 0) continue
 
     const revision = Math.min(...newer)
-    const waitingFor = members.flatMap((member) => {
-      if (member.code !== undefined && revisionOf(member) < revision)
-        return [`member ${member.id}, which is running an older release`]
-      return member.code !== undefined && member.isConnected ? [] : [`member ${member.id}, which is not connected`]
-    })
+    const isAnnounced = newer.length === members.length
+    pending.push({ type, revision, isAnnounced, waitingFor: describeBlockers(members, type, revision) })
+  }
 
-    return [{ type, revision, isAnnounced: newer.length === members.length, waitingFor: waitingFor.join(', and for ') }]
-  })
+  return pending
+}
+
+/** Names the members that keep a code revision from being activated, each with the reason. */
+function describeBlockers(members: readonly MemberCode[], type: string, revision: number): string {
+  const blockers: string[] = []
+
+  for (const member of members) {
+    const hasSentHello = member.code !== undefined
+    if (hasSentHello && revisionOf(member, type) < revision) {
+      blockers.push(`member ${member.id}, which is running an older release`)
+    } else if (!hasSentHello || !member.isConnected) {
+      blockers.push(`member ${member.id}, which is not connected`)
+    }
+  }
+
+  return blockers.join(', and for ')
 }
 
 /**
@@ -58,50 +73,62 @@ export function nextActive(
   members: readonly MemberCode[],
   revisionChanges: readonly PendingRevision[],
 ): Capabilities {
-  const counted = members.filter(({ isOutdated }) => !isOutdated)
-  const heard = counted.flatMap(({ code }) => (code === undefined ? [] : [code]))
+  const upToDate = withoutOutdated(members)
+  const changes = new Map<string, TypeCapabilities>()
 
-  const changes = typesOf(counted).flatMap((type): [string, TypeCapabilities][] => {
-    const present = active.get(type)
-    const codes = heard.flatMap((code) => code.get(type) ?? [])
-    if (present === undefined && codes.length < heard.length) return []
+  for (const type of typesOf(upToDate)) {
+    const activeType = active.get(type)
+    if (activeType === undefined && membersWithoutType(upToDate, type).length > 0) continue
+
+    const offers = upToDate.map(({ code }) => code?.get(type)).filter((offer) => offer !== undefined)
+    const isHelloMissing = upToDate.some(({ code }) => code === undefined)
+    if (activeType !== undefined && isHelloMissing) offers.push(activeType)
 
     // A new resource type has no state yet, so it starts at the newest code revision that all members have.
-    const decided = revisionChanges.find((each) => each.type === type) ?? present
-    const revision = decided?.revision ?? Math.min(...codes.map((code) => code.revision))
+    const upgrade = revisionChanges.find((change) => change.type === type)
+    const revision = upgrade?.revision ?? activeType?.revision ?? Math.min(...offers.map((offer) => offer.revision))
 
-    if (present !== undefined && heard.length < counted.length) codes.push(present)
-    const usable = codes.map((code) => capabilitiesAt(revision, code).operations)
-    const common = [...usable[0]!].filter(([name]) => usable.every((operations) => operations.has(name)))
+    const next = intersectAt(revision, offers)
+    if (activeType === undefined || !isSame(next, activeType)) changes.set(type, next)
+  }
 
-    const isSame =
-      revision === present?.revision
-      && common.length === present.operations.size
-      && common.every(([name]) => present.operations.has(name))
-    return isSame ? [] : [[type, { revision, operations: new Map(common) }]]
-  })
+  return changes.size === 0 ? active : new Map([...active, ...changes])
+}
 
-  return changes.length === 0 ? active : new Map([...active, ...changes])
+/** The operations that all `offers` have at a code revision. There must be at least one offer. */
+function intersectAt(revision: number, offers: readonly TypeCapabilities[]): TypeCapabilities {
+  const usable = offers.map((offer) => capabilitiesAt(revision, offer).operations)
+  const common = [...usable[0]!].filter(([name]) => usable.every((operations) => operations.has(name)))
+  return { revision, operations: new Map(common) }
+}
+
+function isSame(one: TypeCapabilities, other: TypeCapabilities): boolean {
+  return (
+    one.revision === other.revision
+    && one.operations.size === other.operations.size
+    && [...one.operations.keys()].every((name) => other.operations.has(name))
+  )
 }
 
 /** For each resource type or operation that some member has but the cluster cannot use yet: the reason, as text. */
 export function findUnavailableReasons(active: Capabilities, members: readonly MemberCode[]): UnavailableReasons {
-  const counted = members.filter(({ isOutdated }) => !isOutdated)
+  const upToDate = withoutOutdated(members)
   const unavailableReasons = new Map<string, string>()
 
-  for (const type of typesOf(counted)) {
-    const present = active.get(type)
-    const without = counted.filter(({ code }) => code?.has(type) === false)
-    if (without.length > 0) unavailableReasons.set(type, `the type ${type} is not in the \`resources\` of ${namesOf(without)}`)
-    else if (present === undefined) unavailableReasons.set(type, notActiveYet(type))
-    if (present === undefined) continue
+  for (const type of typesOf(upToDate)) {
+    const activeType = active.get(type)
+    const lackingType = membersWithoutType(upToDate, type)
+    if (lackingType.length > 0)
+      unavailableReasons.set(type, `the type ${type} is not in the \`resources\` of ${namesOf(lackingType)}`)
+    else if (activeType === undefined) unavailableReasons.set(type, notActiveYet(type))
+    if (activeType === undefined) continue
 
-    const operations = new Map(counted.flatMap(({ code }) => [...(code?.get(type)?.operations ?? [])]))
+    const operations = new Map(upToDate.flatMap(({ code }) => [...(code?.get(type)?.operations ?? [])]))
     for (const [name, since] of operations) {
-      const lacking = counted.filter(({ code = active }) => code.get(type)?.operations.has(name) === false)
+      const lacking = upToDate.filter(({ code = active }) => code.get(type)?.operations.has(name) === false)
       const reasons: string[] = []
       if (lacking.length > 0) reasons.push(`is not known to ${namesOf(lacking)}`)
-      if (since > present.revision) reasons.push(`needs revision ${since}, but revision ${present.revision} is active`)
+      if (since > activeType.revision) reasons.push(`needs revision ${since}, but revision ${activeType.revision} is active`)
 
       if (reasons.length > 0)
         unavailableReasons.set(`${type} ${name}`, `operation '${name}' of ${type} ${reasons.join(', and ')}`)
@@ -113,11 +140,11 @@ export function findUnavailableReasons(active: Capabilities, members: readonly M
 
 /** Describes the resource types that some members lack. Types that the same members lack share one sentence. */
 export function describeMissingTypes(members: readonly MemberCode[]): string[] {
-  const counted = members.filter(({ isOutdated }) => !isOutdated)
+  const upToDate = withoutOutdated(members)
 
   const typesByMembers = new Map<string, string[]>()
-  for (const type of typesOf(counted)) {
-    const names = namesOf(counted.filter(({ code }) => code?.has(type) === false))
+  for (const type of typesOf(upToDate)) {
+    const names = namesOf(membersWithoutType(upToDate, type))
     if (names !== '') typesByMembers.set(names, [...(typesByMembers.get(names) ?? []), type])
   }
 
@@ -131,6 +158,19 @@ export function describeMissingTypes(members: readonly MemberCode[]): string[] {
 function typesOf(members: readonly MemberCode[]): string[] {
   const types = new Set(members.flatMap(({ code }) => [...(code?.keys() ?? [])]))
   return [...types].filter((type) => !type.startsWith(definitionPrefix))
+}
+
+function withoutOutdated(members: readonly MemberCode[]): MemberCode[] {
+  return members.filter(({ isOutdated }) => !isOutdated)
+}
+
+/** The members whose hello lacks the type. Those that have sent no hello are not among them. */
+function membersWithoutType(members: readonly MemberCode[], type: string): MemberCode[] {
+  return members.filter(({ code }) => code?.has(type) === false)
+}
+
+function revisionOf({ code }: MemberCode, type: string): number {
+  return code?.get(type)?.revision ?? 0
 }
 
 function namesOf(members: readonly MemberCode[]): string {

@@ -23,7 +23,11 @@ const pairsResult: ResultCodec<readonly string[]> = Object.freeze({
 
 /** Reads a result that is a list of pairs. `decode` gets a view of each pair. */
 export function decodePairs<T>(bytes: Uint8Array | undefined, decode: (pair: Uint8Array) => T): T[] {
-  return bytes === undefined ? [] : decodeOptionals(bytes, (pair) => ({ pair: decode(pair) })).map((one) => one!.pair)
+  if (bytes === undefined) return []
+
+  // `decode` may return undefined. The wrapper tells that apart from an absent pair, which is malformed and throws.
+  const wrappers = decodeOptionals(bytes, (pair) => ({ pair: decode(pair) }))
+  return wrappers.map((wrapper) => wrapper!.pair)
 }
 
 /** Returns the pairs of a key. */

@@ -10,8 +10,9 @@ export const diskCases: readonly FileSystemCase[] = [
       const file = await makeFile(setup, 'file', pattern(5_000))
       file.write(pattern(5_000, 2), 5_000)
 
-      const after = await readContent(await setup.powerCut!(), `${setup.directory}/file`)
-      assert.deepEqual([...after.subarray(0, 5_000)], [...pattern(5_000)])
+      const restarted = await setup.powerCut!()
+      const content = await readContent(restarted, `${setup.directory}/file`)
+      assert.deepEqual([...content.subarray(0, 5_000)], [...pattern(5_000)])
     },
   },
   {
@@ -25,9 +26,10 @@ export const diskCases: readonly FileSystemCase[] = [
       await file.truncate(8_120)
       await file.sync()
 
-      const after = await readContent(await setup.powerCut!(), `${setup.directory}/file`)
+      const restarted = await setup.powerCut!()
+      const content = await readContent(restarted, `${setup.directory}/file`)
       const expected = [...pattern(10), ...new Uint8Array(7_990), ...pattern(50, 2), ...pattern(70, 3)]
-      assert.deepEqual([...after], expected)
+      assert.deepEqual([...content], expected)
     },
   },
   {
@@ -35,15 +37,20 @@ export const diskCases: readonly FileSystemCase[] = [
     needs: 'powerCut',
     run: async (setup) => {
       const { fileSystem, directory } = setup
-      for (const name of ['removed', 'replaced', 'from']) await (await makeFile(setup, name, pattern(10, name.length))).close()
+      for (const name of ['removed', 'replaced', 'from']) {
+        const file = await makeFile(setup, name, pattern(10, name.length))
+        await file.close()
+      }
 
       await fileSystem.unlink(`${directory}/removed`)
       await fileSystem.rename(`${directory}/from`, `${directory}/replaced`)
       await fileSystem.syncDirectory(directory)
 
-      const after = await setup.powerCut!()
-      assert.deepEqual(await after.list(directory), ['replaced'])
-      assert.deepEqual([...(await readContent(after, `${directory}/replaced`))], [...pattern(10, 4)])
+      const restarted = await setup.powerCut!()
+      assert.deepEqual(await restarted.list(directory), ['replaced'])
+
+      const content = await readContent(restarted, `${directory}/replaced`)
+      assert.deepEqual([...content], [...pattern(10, 4)])
     },
   },
   {
@@ -51,12 +58,14 @@ export const diskCases: readonly FileSystemCase[] = [
     needs: 'powerCut',
     run: async (setup) => {
       const { fileSystem, directory } = setup
-      await (await makeFile(setup, 'file', pattern(10, 1))).close()
-      await (await makeFile(setup, 'next', pattern(10, 2))).close()
+      const file = await makeFile(setup, 'file', pattern(10, 1))
+      await file.close()
+      const next = await makeFile(setup, 'next', pattern(10, 2))
+      await next.close()
       await fileSystem.rename(`${directory}/next`, `${directory}/file`)
 
-      const after = await setup.powerCut!()
-      const content = await readContent(after, `${directory}/file`)
+      const restarted = await setup.powerCut!()
+      const content = await readContent(restarted, `${directory}/file`)
       const found = [...content].join()
       assert.ok([1, 2].some((seed) => found === [...pattern(10, seed)].join()))
     },
@@ -68,8 +77,8 @@ export const diskCases: readonly FileSystemCase[] = [
       const path = `${setup.directory}/lock`
       await setup.fileSystem.lock(path)
 
-      const after = await setup.powerCut!()
-      const lock = await after.lock(path)
+      const restarted = await setup.powerCut!()
+      const lock = await restarted.lock(path)
       await lock.release()
     },
   },
@@ -78,7 +87,8 @@ export const diskCases: readonly FileSystemCase[] = [
     needs: 'fullDisk',
     run: async (setup) => {
       const file = await makeFile(setup, 'file', pattern(100_000))
-      await (await makeFile(setup, 'other', pattern(100_000))).close()
+      const other = await makeFile(setup, 'other', pattern(100_000))
+      await other.close()
       await setup.limit!(0)
 
       assert.throws(() => file.write(pattern(50_000, 2), 100_000), isOutOfSpace)
