@@ -86,6 +86,16 @@ describe("a step's error", () => {
     expect(job).toMatchObject({ state: 'failed', attemptsMade: 2, calls: 'charge,flaky,flaky' })
   })
 
+  it('is not taken for the cause of another error if it is undefined', async () => {
+    const job = await runJob(async (step, job) => {
+      // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- Some libraries reject without a reason.
+      await job.step('charge', () => Promise.reject()).catch(() => step('invoice'))
+      if (job.attempt === 1) throw new Error('the database is down')
+    })
+
+    expect(job).toMatchObject({ state: 'completed', calls: 'invoice' })
+  })
+
   it.each(['another step', 'no step'])('fails the job if its replay leads to %s', async (path) => {
     const job = await runJob(async (step, { sleep }) => {
       const error = await step('charge').catch((thrown: unknown) => thrown)

@@ -27,6 +27,9 @@ export function findError(errors: ReadonlyMap<string, unknown>, thrown: unknown,
   if (errors.size === 0 || depth === maxCauses || !(thrown instanceof Error)) return undefined
 
   const wrapped: unknown[] = thrown instanceof AggregateError ? thrown.errors : [thrown.cause]
+  // An error without a cause does not wrap that of a step which has thrown `undefined`.
+  if (wrapped.includes(undefined)) return undefined
+
   const names = wrapped.map((inner) => findError(errors, inner, depth + 1))
   return names.includes(undefined) ? undefined : names[0]
 }
