@@ -1,4 +1,5 @@
 import { Duplex } from 'node:stream'
+import type { RaftClient } from '@copycat/client'
 import { MemoryFileSystem } from '@copycat/storage'
 import type { Address } from '@copycat/transport'
 import {
@@ -106,4 +107,35 @@ it('sends a snapshot only once, although its chunk takes longer than the timeout
 
   expect(links.sentBytes).toBeGreaterThan(600_000)
   expect(links.sentBytes).toBeLessThan(700_000)
+})
+
+/** Queues about ten seconds of messages between the members. Each of them is too short to count as progress. */
+async function writeBurst(client: RaftClient): Promise<void> {
+  links.bytesPerMilli = 30
+  links.sentBytes = 0
+
+  const writes: Promise<void>[] = []
+  for (let count = 0; count < 100; count++) {
+    writes.push(client.submit(new Store(3_000)))
+    await cluster.time.sleep(2)
+  }
+  await Promise.allSettled(writes)
+}
+
+it('sends a backlog of short messages only once, although pings are queued after it', async () => {
+  const { client } = await start()
+  await writeBurst(client)
+
+  expect(links.sentBytes).toBeLessThan(800_000)
+})
+
+it('keeps a session whose renewals arrive, but cannot be confirmed in time', async () => {
+  const { leader, client } = await start()
+  const idle = await cluster.client({ transport: new ThinTransport('client'), strategy: () => [leader.address] })
+  const { session } = idle
+
+  await writeBurst(client)
+  await cluster.time.sleep(5_000)
+
+  expect(session.state).toBe('CONNECTED')
 })

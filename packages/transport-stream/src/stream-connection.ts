@@ -59,8 +59,8 @@ export class StreamConnection extends BaseConnection {
   #partialSince = Infinity
   /** The bytes of the incomplete message that have been reported as progress. */
   #reportedBytes = 0
-  /** Whether a long message has made progress in this heartbeat interval. */
-  #hasProgressed = false
+  /** The bytes that have arrived in this heartbeat interval. */
+  #recentBytes = 0
   #progressCallback: (() => void) | undefined
   #sentWhileClosing = 0
   #openCallback: ((error: TransportError | undefined) => void) | undefined
@@ -287,6 +287,7 @@ export class StreamConnection extends BaseConnection {
     const decoder = this.#decoder
     if (load?.scheduler.begin() === false) return this.#waitForTurn(load, chunk)
 
+    this.#recentBytes += chunk.length
     const framesBefore = decoder.frames
     if (decoder.isPaused) decoder.resume()
     else decoder.decode(chunk)
@@ -307,7 +308,6 @@ export class StreamConnection extends BaseConnection {
     if (partialBytes - this.#reportedBytes < progressBytes) return
 
     this.#reportedBytes = partialBytes
-    this.#hasProgressed = true
     this.#progressCallback?.()
   }
 
@@ -355,9 +355,9 @@ export class StreamConnection extends BaseConnection {
       )
     }
 
-    // The peer's pings are queued after its long message, so answer them in advance.
-    if (this.#hasProgressed) this.#sendPong()
-    this.#hasProgressed = false
+    // The peer's pings may be queued after the data that it is sending, so answer them in advance.
+    if (this.#recentBytes >= progressBytes) this.#sendPong()
+    this.#recentBytes = 0
 
     // The peer is alive: its data has arrived, and only waits for the scheduler.
     if (this.#held !== undefined) this.#heartbeat.heard = true

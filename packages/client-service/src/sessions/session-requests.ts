@@ -191,6 +191,9 @@ export class SessionRequests {
       },
       mayWait,
     )
+
+    // The round can take seconds on a congested link. A client that is waiting for it must not count as silent.
+    this.leases.renew(session.id, receivedAt)
   }
 
   /** Ends a session at its client's request. It also succeeds if the session has ended already. */
