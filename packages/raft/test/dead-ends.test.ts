@@ -85,3 +85,46 @@ describe('a founder that was reverted to a copy from when it was the only voter'
     await cluster.join(1, 2, { storage: new Storage({ level: 'MEMORY' }) })
   })
 })
+
+describe('the only voter, reverted to a copy that lacks entries of its learner', () => {
+  // A copy of a stopped voter elects itself into the same term as the original did, so their entries look alike.
+  it.each([
+    { copied: 'running', learner: 'running', starts: 0 },
+    { copied: 'stopped', learner: 'running', starts: 0 },
+    { copied: 'stopped', learner: 'stopped', starts: 1 },
+    { copied: 'running', learner: 'stopped', starts: 2 },
+  ])("stops for good, and leaves the learner's log alone (%o)", async ({ copied, learner, starts }) => {
+    const { cluster, disks, stop } = await openCluster(1)
+    const second = await cluster.join(2, 1)
+
+    async function write(count: number): Promise<void> {
+      await using client = await cluster.client()
+      for (let each = 0; each < count; each++) await client.submit(new Add(1))
+      await cluster.time.sleep(500)
+    }
+
+    if (copied === 'stopped') await stop(1)
+    const storage = new Storage({ directory: 'data', fileSystem: disks[0]!.copy(), maxSegmentSize: 64 * 1024 })
+    if (copied === 'stopped') await cluster.open(1)
+
+    await write(5)
+    await stop(1)
+    const { lastIndex } = second.status
+
+    if (learner === 'running') {
+      await cluster.open(1, 10_000, { storage }).catch(() => undefined)
+      await cluster.time.sleep(2_000)
+      expect(second.status).toMatchObject({ lastIndex, state: 'follower' })
+    } else {
+      await stop(2)
+      for (let start = 0; start < starts; start++) {
+        await stop(1)
+        await cluster.open(1, 10_000, { storage })
+        await write(20)
+      }
+      await expect(cluster.join(2, 1)).rejects.toThrow(/no majority without member 1, .*recoverBackup/)
+    }
+
+    await expect(cluster.open(1, 10_000, { storage })).rejects.toThrow(/is an old copy .*recoverBackup/)
+  })
+})

@@ -1,5 +1,6 @@
 import type { RaftCore } from '@copycat/consensus'
 import type { Feature } from '../base/feature.ts'
+import { OldCopyCheck } from './old-copy-check.ts'
 import type { Peers } from './peers.ts'
 
 /**
@@ -7,12 +8,14 @@ import type { Peers } from './peers.ts'
  * because the bootstrap needs it.
  */
 export function createPeers(peers: Peers, core: RaftCore): Feature {
+  const oldCopyCheck = new OldCopyCheck(core)
+  peers.hellos.oldCopyCheck = oldCopyCheck
+
   return {
     roleChanged: ({ leader }) => peers.handleLeaderChange(leader),
     configurationChanged(configuration) {
-      // A committed entry may have been compacted, so the term of the last committed one stands in for its own.
-      const index = core.configurationIndex
-      peers.setConfiguration(configuration, { index, term: core.term(Math.max(index, core.commitIndex)) })
+      oldCopyCheck.recordConfiguration()
+      peers.setConfiguration(configuration)
     },
     problems: () => peers.otherClusters,
   }

@@ -2,11 +2,12 @@ import type { Member } from '@copycat/protocol'
 import type { Capabilities } from '@copycat/state-machine/runtime'
 import type { BootstrapRecord, Identity, InitialMember } from '@copycat/storage'
 import type { MemberId } from '@copycat/utils'
-import type { Configuration, Incarnation, LogPosition, Server } from '@copycat/raft-types'
+import type { Configuration, Incarnation, Server } from '@copycat/raft-types'
 import { anyAddresses } from '../base/options.ts'
 import { encodeHello, type Hello, type MemberMemory, memoryField, serverVersions } from '../wire/hello.ts'
 import type { StopNotification } from '../wire/stop-notification.ts'
 import { checkCluster, checkParties, type Bootstrapper, unknownInitialMembers, uniqueIdOf } from './handshake.ts'
+import type { OldCopyCheck } from './old-copy-check.ts'
 
 /** Writes this server's hello, checks the hellos of other servers, and remembers the latest one of each member. */
 export class HelloExchange {
@@ -17,7 +18,8 @@ export class HelloExchange {
   private readonly hellos = new Map<MemberId, Hello>()
   private readonly stops = new Map<MemberId, StopNotification>()
   private servers: readonly Server[] | undefined
-  private configuredAt: LogPosition = { index: 0, term: 0 }
+  /** Set once this server has recovered its log. */
+  oldCopyCheck: OldCopyCheck | undefined
   /** The identity of this server. */
   identity: Identity
   /** The unique id of the cluster, which clients check. Undefined before the bootstrap, or if the id is not unique. */
@@ -59,14 +61,12 @@ export class HelloExchange {
   }
 
   /** Called when the current configuration changes. */
-  setConfiguration({ servers }: Configuration, position: LogPosition): void {
+  setConfiguration({ servers }: Configuration): void {
     this.servers = servers
-    this.configuredAt = position
   }
 
   /** Encodes this server's hello (handshake message) for the member `to`. */
   hello(to: MemberId): Uint8Array {
-    const hasOtherVoters = this.servers?.some(({ id, role }) => id !== to && role === 'voter') === true
     return encodeHello({
       minVersion: serverVersions.min,
       maxVersion: serverVersions.max,
@@ -84,7 +84,7 @@ export class HelloExchange {
       wall: this.bootstrapper.wall,
       initialMembers: this.bootstrapper.initialMembers,
       listsReceiver: this.servers?.some(({ id }) => id === to) === true,
-      ...(hasOtherVoters && { otherVotersAt: this.configuredAt }),
+      ...this.oldCopyCheck?.evidenceFor(to),
     })
   }
 
@@ -98,17 +98,9 @@ export class HelloExchange {
     if (!this.isBootstrapped) this.bootstrapper.check(hello)
   }
 
-  /**
-   * Whether the hello proves that this server's directory is from before its cluster grew. Nobody gets a vote unless the only
-   * voter has stored that change. So if this server is the only voter, no peer can have a later configuration with other voters.
-   */
-  showsOldCopy({ listsReceiver, otherVotersAt }: Hello): boolean {
-    if (!listsReceiver || otherVotersAt === undefined) return false
-
-    const { servers = [], configuredAt, identity } = this
-    const voters = servers.filter(({ role, targetRole }) => role === 'voter' || targetRole === 'voter')
-    const isOnlyVoter = voters.length === 1 && voters[0]!.incarnation === identity.incarnation
-    return isOnlyVoter && otherVotersAt.index > configuredAt.index && otherVotersAt.term >= configuredAt.term
+  /** Whether the hello proves that this server, which takes itself for the only voter, runs on an old copy of its directory. */
+  showsOldCopy(hello: Hello): boolean {
+    return this.oldCopyCheck?.showsOldCopy(hello, this.hellos.size === 0) === true
   }
 
   /** The initial members whose incarnations this server first learns from `hello`. */

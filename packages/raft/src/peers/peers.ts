@@ -5,7 +5,7 @@ import { type ClusterView, encodeFailure, encodeOk } from '@copycat/protocol/wir
 import type { BootstrapRecord, InitialMember } from '@copycat/storage'
 import type { Connection, Parts, Respond } from '@copycat/transport'
 import { ClosedError, CopycatError, type MemberId } from '@copycat/utils'
-import type { Configuration, Incarnation, LogPosition } from '@copycat/raft-types'
+import type { Configuration, Incarnation } from '@copycat/raft-types'
 import { cover } from '@copycat/utils/instruments'
 import { IdentityError, oldCopyError, WrongMemberError } from '../base/errors.ts'
 import { anyAddresses, type ResolvedRaftServerOptions } from '../base/options.ts'
@@ -30,7 +30,7 @@ export interface PeerEvents {
   store(bootstrap: BootstrapRecord, done: () => void): void
   /** Called when the handshake with a member of another cluster was refused. */
   onOtherCluster(hello: Hello): void
-  /** Called when a peer's hello shows that this server's directory is from before the cluster had other voters. */
+  /** Called when a peer's hello shows that this server's directory is an old copy from when it was the only voter. */
   onOldCopy(): void
   /**
    * Called for initial members that were missing at bootstrap.
@@ -185,8 +185,8 @@ export class Peers {
   }
 
   /** Called when the current configuration changes. */
-  setConfiguration(configuration: Configuration, position: LogPosition): void {
-    this.hellos.setConfiguration(configuration, position)
+  setConfiguration(configuration: Configuration): void {
+    this.hellos.setConfiguration(configuration)
 
     // While a wiped member rejoins, its id is listed twice. Skip the old incarnation.
     const servers = configuration.servers.filter(

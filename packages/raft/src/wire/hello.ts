@@ -14,7 +14,7 @@ export const serverVersions: { readonly min: number; readonly max: number } = Ob
  * The handshake message between two servers. On the wire: u16 version min, u16 version max, u32 features, u32 member, u32 to,
  * string incarnation, string host, u16 port, u64 bytes of memory, the bootstrap ({@link writeBootstrap}); the capabilities;
  * string backup, u64 wall clock, u8 whether the receiver is listed, u32 process id,
- * u16 count of initial members, and a u32 id for each; u64 index and u64 term of `otherVotersAt`.
+ * u16 count of initial members, and a u32 id for each; u64 index and u64 term of `otherVotersAt`, and the same of `receiverHad`.
  * Strings are a varint of their length in bytes and UTF-8.
  */
 export interface Hello {
@@ -46,6 +46,8 @@ export interface Hello {
   readonly initialMembers: readonly MemberId[]
   /** The position of the sender's configuration, if that has a voter other than `to`. Otherwise absent, and 0 on the wire. */
   readonly otherVotersAt?: LogPosition
+  /** The last entry that `to` is known to have stored. If there is none, it is absent, and 0 on the wire. */
+  readonly receiverHad?: LogPosition
 }
 
 /** The bytes of memory that a member has announced for the state. */
@@ -71,6 +73,7 @@ export function encodeHello(hello: Hello): Uint8Array {
   out.writeUint32(hello.processId).writeUint16(hello.initialMembers.length)
   for (const id of hello.initialMembers) out.writeUint32(id)
   out.writeSafeInteger(hello.otherVotersAt?.index ?? 0).writeSafeInteger(hello.otherVotersAt?.term ?? 0)
+  out.writeSafeInteger(hello.receiverHad?.index ?? 0).writeSafeInteger(hello.receiverHad?.term ?? 0)
 
   return out.flip().readBytes(out.remaining)
 }
@@ -99,9 +102,10 @@ export function decodeHello(bytes: Uint8Array): Hello {
     const processId = input.readUint32()
     const initialMembers = Array.from({ length: input.readUint16() }, () => input.readUint32())
     const otherVotersAt = { index: input.readSafeInteger(), term: input.readSafeInteger() }
+    const receiverHad = { index: input.readSafeInteger(), term: input.readSafeInteger() }
 
     const hello = { ...head, capabilities, backup, wall, listsReceiver, processId, initialMembers }
-    return otherVotersAt.index === 0 ? hello : { ...hello, otherVotersAt }
+    return { ...hello, ...(otherVotersAt.index > 0 && { otherVotersAt }), ...(receiverHad.index > 0 && { receiverHad }) }
   } catch (error) {
     throw new ProtocolError('a hello is malformed', { cause: error })
   }

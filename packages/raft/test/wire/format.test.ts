@@ -70,6 +70,7 @@ const memberHello: Hello = {
   backup: 'b1',
   listsReceiver: true,
   otherVotersAt: { index: 70, term: 3 },
+  receiverHad: { index: 90, term: 4 },
   initialMembers: [],
 }
 

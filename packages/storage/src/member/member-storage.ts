@@ -36,7 +36,7 @@ export interface Identity {
   readonly bootstrap: BootstrapRecord | undefined
   /**
    * Set if this member has stopped because an older cluster also lists it as a member: the id of that cluster. It is the member's
-   * own cluster id if the directory is a copy from before that cluster grew.
+   * own cluster id if the directory is an old copy from when it was the only voter.
    */
   readonly conflictingClusterId?: string
 }
