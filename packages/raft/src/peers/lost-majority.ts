@@ -21,5 +21,7 @@ export function lostMajorityAdvice(peers: Peers): string {
   const survivor = peers.voters.find(({ id }) => !missing.includes(id))
   if (peers.voters.length !== 2 || survivor === undefined) return `${restart}, ${recoveryAdvice}`
 
-  return `${restart}, remove it with the force option (--force), on member ${survivor.id} only`
+  // In a partition, the other voter gives the same advice about this one.
+  const warning = 'First make sure that it is switched off, because using force on both makes two clusters'
+  return `${restart}, remove it with the force option (--force), on member ${survivor.id} only. ${warning}`
 }
