@@ -1,15 +1,16 @@
 import { decodeControlRecord } from '@copycat/replicated-state/test/white-box'
 import type { Block } from '@copycat/raft-types'
 import type { MemberId } from '@copycat/utils'
+import { upgradeAfter } from '../cluster/sim-server.ts'
 import type { ServerView } from './server-view.ts'
 
 /**
  * Checks invariant I60: a leader activates a new code revision only when every member, learners included, has been started with
- * it. A learner that waits for its promotion is exempt, because the leader ignores one that has been away (decision 0085).
+ * it. A learner that waits for its promotion is exempt once it has been silent for a while (decision 0085).
  * @returns a description of the violation, or undefined.
  */
 export function earlyUpgrade(
-  { core, server }: ServerView,
+  { core, server, heard }: ServerView,
   blocks: readonly Block[],
   viewOf: (id: MemberId) => ServerView,
 ): string | undefined {
@@ -17,7 +18,12 @@ export function earlyUpgrade(
   for (const { kind, body, firstIndex } of blocks) {
     const record = kind === 'control' ? decodeControlRecord(body) : undefined
     if (record?.kind !== 'capabilities' || [...record.active.values()].every(({ revision }) => revision === 1)) continue
-    const counted = core.configuration.servers.filter(({ isPromotionDeferred }) => isPromotionDeferred !== true)
+
+    // The leader counts from the loss of its own connection, and answers may still arrive over the other one.
+    const awaySince = server.process.clock.monotonic() - upgradeAfter / 2
+    const counted = core.configuration.servers.filter(
+      ({ incarnation, isPromotionDeferred }) => isPromotionDeferred !== true || (heard.get(incarnation) ?? -Infinity) > awaySince,
+    )
     const old = counted.find(({ id }) => !viewOf(id).server.wasUpdated)
     if (old !== undefined)
       return `member ${core.id} logs a new revision at entry ${firstIndex}, but ${old.role} ${old.id} has never had it`

@@ -16,7 +16,7 @@ export const serverPort = 5001
 /**
  * The servers' `upgradeAfter` delay in milliseconds: short enough for an upgrade within a run, long enough for a rollback first.
  */
-const upgradeAfter = 2_000
+export const upgradeAfter = 2_000
 
 /** Options that all servers of a run share. */
 export interface SimServerSettings {
