@@ -211,8 +211,14 @@ export class MembershipChanges {
     if (request.type === 'join') return this.withJoiningMember(servers, request)
     if (request.role !== 'removed') return withRole(servers, request)
 
-    const { core, peers } = this.view
-    return withoutMember(core.configuration, request.id, ({ incarnation }) => peers.isReached(incarnation))
+    return withoutMember(this.view.core.configuration, request.id, (server) => this.mayPromote(server))
+  }
+
+  /** A learner that has missed an upgrade stores entries like any other, but stops as soon as it has to apply that one. */
+  private mayPromote({ id, incarnation }: Server): boolean {
+    const { peers, upgrades } = this.view
+    const code = peers.hellos.capabilitiesOf(id, incarnation)
+    return peers.isReached(incarnation) && upgrades.missingRevisionOf(code) === undefined
   }
 
   private change(servers: readonly Server[]): 'started' | 'refused' {
@@ -273,7 +279,7 @@ export class MembershipChanges {
   }
 
   private withPromotions(servers: readonly Server[]): readonly Server[] {
-    const promoted = withPromotions(servers, ({ incarnation }) => this.view.peers.isReached(incarnation))
+    const promoted = withPromotions(servers, (server) => this.mayPromote(server))
 
     const waiting = (some: readonly Server[]): number => some.filter((server) => server.isPromotionDeferred === true).length
     if (waiting(promoted) > 0) cover('membership-changes.learner-waits')

@@ -50,7 +50,8 @@ export function withoutMember(
   if (waiting.length === 0) return withRole(servers, removal)
 
   const successor = waiting.find(responds)
-  if (successor === undefined) throw lastVoterError(id, `Start member ${waiting[0]!.id}, which is not connected, and try again`)
+  if (successor === undefined)
+    throw lastVoterError(id, `Start member ${waiting[0]!.id}, which is not connected or needs a newer release, and try again`)
 
   return withRole(withRole(servers, { id: successor.id, role: 'voter' }), removal)
 }

@@ -18,7 +18,7 @@ const server = (id: number, rest: Partial<Server>): Server => ({
 function changesOf(
   servers: readonly Server[],
   work: (changes: MembershipChanges) => void,
-  { reached = '', silence = Infinity } = {},
+  { reached = '', silence = Infinity, isOutdated = false } = {},
 ): readonly Server[] | undefined {
   let changed: readonly Server[] | undefined
   const configuration = { servers, settings: { leases: false } }
@@ -28,13 +28,13 @@ function changesOf(
         changed = input.servers
         configured(2)
       },
-      reads: undefined!,
+      reads: fake({ add: () => undefined }),
     }),
     {
       core: fake({ id: 1, configuration, lastIndex: 1, lag: () => 1 }),
       state: fake({ configuration: { index: 1, configuration } }),
       disk: fake({ shortageOf: () => undefined }),
-      upgrades: fake({ missingRevisionOf: () => undefined }),
+      upgrades: fake({ missingRevisionOf: () => (isOutdated ? 'revision 2 of order' : undefined) }),
       peers: fake({
         hellos: fake({ capabilitiesOf: () => undefined }),
         isReached: (incarnation) => incarnation === reached,
@@ -75,6 +75,20 @@ describe('a joining member that falls silent before it has its vote', () => {
       ...voters,
       server(2, {}),
     ])
+  })
+})
+
+describe('a waiting learner that has missed an upgrade, and will stop when it applies that entry', () => {
+  const learner = server(2, { role: 'learner', isPromotionDeferred: true })
+  const outdated = { reached: '2', isOutdated: true }
+
+  it('is not promoted', () => {
+    expect(changesOf([voter, learner, server(3, {})], (changes) => changes.maintainMembers(), outdated)).toBeUndefined()
+  })
+
+  it('does not take over from the only voter', () => {
+    const removal = encodeMembershipRequest({ type: 'role', id: 1, role: 'removed' })
+    expect(changesOf([voter, learner], (changes) => changes.receive(removal, () => undefined), outdated)).toBeUndefined()
   })
 })
 
