@@ -21,8 +21,8 @@ jobs:
           - { shard: 3, node: 24 }
           - { shard: 4, node: 26 }
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
+      - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
         with:
           node-version: ${{ matrix.node }}
           check-latest: true
@@ -48,8 +48,11 @@ jobs:
           - pnpm build && pnpm --filter check packages && pnpm --filter docs site
           - pnpm release:rehearse
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
+        with:
+          # The test of a rolling upgrade builds the previous release from its commit.
+          fetch-depth: 0
+      - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
         with:
           node-version: 24
           check-latest: true

@@ -29,6 +29,7 @@ const places: readonly (readonly [RegExp, string])[] = [
 /** Patterns of Markdown files that are not pages, for vitepress. */
 export const otherFiles: string[] = [
   '!(CHANGELOG|CONTRIBUTING|SECURITY).md',
+  'packages/README.md',
   'packages/!(docs)/!(README).md',
   'packages/!(docs|examples)/*/**',
   'packages/{docs,examples}/README.md',
