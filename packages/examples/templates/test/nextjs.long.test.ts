@@ -33,7 +33,7 @@ function run(script: string, variables: object = {}): { child: ChildProcess; out
   const { scripts } = JSON.parse(readFileSync(path.join(template, 'package.json'), 'utf8')) as { scripts: Record<string, string> }
   const PATH = `${path.join(project, 'node_modules/.bin')}${path.delimiter}${process.env['PATH']}`
   const env = { PATH, HOME: project, NEXT_TELEMETRY_DISABLED: '1', NO_COLOR: '1', ...variables }
-  const command = `exec env ${scripts[script]} ${script === 'build' ? '' : '--hostname 127.0.0.1'}`
+  const command = `exec ${scripts[script]} ${script === 'build' ? '' : '--hostname 127.0.0.1'}`
   const child = spawn('sh', ['-c', command], { cwd: project, env, stdio: ['ignore', 'pipe', 'pipe'], detached: true })
   let output = ''
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += String(chunk)))
