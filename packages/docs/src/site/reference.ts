@@ -6,11 +6,14 @@ import type { Context, DocumentationEntryPoint, TypeDocOptions } from 'typedoc'
 import type { PluginOptions } from 'typedoc-plugin-markdown'
 import { compilerOptions } from '../snippets.ts'
 import { publishedFolders } from './pages.ts'
+import { referenceOrderOf, referencePageOf, renderReferenceIndex } from './reference-index.ts'
 
 /** A module that users import. */
 export interface PublicModule {
   /** As in an import, such as `@copycat/kit`. */
   readonly name: string
+  /** The description of its package. */
+  readonly description: string
   /** Absolute path of its source file. */
   readonly source: string
 }
@@ -53,14 +56,15 @@ const pageOptions: Partial<PluginOptions & TypeDocOptions> = {
 export function publicModules(root: string): PublicModule[] {
   return publishedFolders(root).flatMap((folder) => {
     const directory = path.join(root, 'packages', folder)
-    const { name, exports } = JSON.parse(readFileSync(path.join(directory, 'package.json'), 'utf8')) as {
+    const { name, description, exports } = JSON.parse(readFileSync(path.join(directory, 'package.json'), 'utf8')) as {
       readonly name: string
+      readonly description: string
       readonly exports: Readonly<Record<string, unknown>>
     }
 
     return entryPoints(exports)
       .filter(({ subpath }) => subpath !== './internal' && subpath !== './testing')
-      .map(({ subpath, source }) => ({ name: path.posix.join(name, subpath), source: path.join(directory, source) }))
+      .map(({ subpath, source }) => ({ name: path.posix.join(name, subpath), description, source: path.join(directory, source) }))
   })
 }
 
@@ -91,23 +95,25 @@ export async function writeReference(
   await application.generateOutputs(project)
   if (application.logger.hasErrors() || application.logger.hasWarnings()) throw new Error('the API reference has warnings')
 
+  writeFileSync(path.join(directory, 'index.md'), renderReferenceIndex(modules))
+
   return entries.map((entry, at) => {
     const { name } = modules[at]!
     const exported = exportsOf(entry)
 
-    const file = path.join(directory, `${name.replace('@copycat/', '')}.md`)
+    const file = path.join(directory, referencePageOf(name))
     const page = readFileSync(file, 'utf8')
-      // typedoc takes the tag behind an example for a part of the example.
+      // typedoc takes the tag after an example for a part of the example.
       .replaceAll(/\n+@packageDocumentation\n/g, '\n')
       // The title `@copycat/replica` would have the id of the class `CopycatReplica`.
       .replace(/^# .*$/m, '$& {#module}')
-    writeFileSync(file, page)
+    writeFileSync(file, `---\norder: ${referenceOrderOf(name)}\n---\n${page}`)
 
     return { name, exported, missing: withoutHeading(page, exported) }
   })
 }
 
-/** Those of `names` that are not the heading of a section. Functions have `()` behind their name. */
+/** Those of `names` that are not the heading of a section. Functions have `()` after their name. */
 export function withoutHeading(markdown: string, names: readonly string[]): string[] {
   const headings = new Set(
     [...markdown.matchAll(/^### (?:`abstract` )?([\w$\\]+)/gm)].map((match) => match[1]!.replaceAll('\\', '')),
