@@ -2,6 +2,8 @@
  * Raft as a pure state machine: {@link RaftCore} takes inputs and returns effects. It holds no promise, timer, socket, file or
  * logger.
  *
+ * This module is experimental, except for the names that stable modules re-export or use in their signatures.
+ *
  * @example
  * const core = new RaftCore(options)
  * for (const effect of core.step({ type: 'tick' }, now)) {

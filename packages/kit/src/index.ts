@@ -2,6 +2,9 @@
  * The building blocks of Copycat's own resources, for resources of yours that must be as small, quick and robust. A simple
  * resource needs none of them. The manual's page "The resource kit" says which one solves which problem.
  *
+ * This module is experimental, except for the names that stable modules re-export or use in their signatures, and
+ * `notifyDeletion`.
+ *
  * @example
  * const Take = defineCommand('take', { item: textField, count: countField }, booleanResult)
  * executor.register(Take, ({ operation: { input } }) => this.take(input.item, input.count))

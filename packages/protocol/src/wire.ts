@@ -2,6 +2,8 @@
  * The messages between clients and servers, for those who implement either side. A request is sent with its {@link MessageType}.
  * Its response is wrapped by {@link encodeOk} or {@link encodeFailure}, and unwrapped by {@link decodeResponse}.
  *
+ * This module is experimental, except for the names that stable modules re-export or use in their signatures.
+ *
  * @packageDocumentation
  */
 

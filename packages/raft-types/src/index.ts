@@ -1,6 +1,8 @@
 /**
  * The types that the Raft algorithm, its storage and its server share: log blocks, votes and configurations.
  *
+ * This module is experimental, except for the names that stable modules re-export or use in their signatures.
+ *
  * @packageDocumentation
  */
 export type {

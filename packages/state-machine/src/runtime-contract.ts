@@ -2,6 +2,8 @@
  * The contract between a server and the {@link StateMachineRuntime} to which it applies the log. `@copycat/executor` implements
  * it for one state machine, and `@copycat/resource-manager` for many. Authors of state machines need none of this.
  *
+ * This module is experimental, except for the names that stable modules re-export or use in their signatures.
+ *
  * @packageDocumentation
  */
 

@@ -1,6 +1,8 @@
 /**
  * Copycat's transport over WebSocket, with servers and clients for Node.js. Browsers load `@copycat/transport-ws/client`.
  *
+ * This module is experimental, except for the names that stable modules re-export or use in their signatures.
+ *
  * @example
  * const transport = new WebSocketTransport({ origins: ['https://app.example'] })
  * const server = await transport.listen({ host: '127.0.0.1', port: 0 }, (connection) => {

@@ -1,6 +1,8 @@
 /**
  * Codecs for the fields of operations, results and messages. Authors of resources import them from `@copycat/kit`.
  *
+ * This module is experimental, except for the names that stable modules re-export or use in their signatures.
+ *
  * @example
  * const Take = defineCommand('take', { item: textField, count: countField }, booleanResult)
  *

@@ -2,6 +2,8 @@
  * Limits and fairness: the parts from which servers and clients build their flow control. They belong to one process, and some
  * read its clock, so a state machine must not use them, except for `backoffDelay`.
  *
+ * This module is experimental, except for the names that stable modules re-export or use in their signatures.
+ *
  * @packageDocumentation
  */
 export { LogLimit } from '../log-limit.ts'
