@@ -235,8 +235,8 @@ function clusterViewOf(
   return { isReached: witnesses.some(({ health }) => !health.problems.some((problem) => isAboutMissing(problem, member))) }
 }
 
-function isAboutMissing({ code, message }: HealthProblem, member: ClusterMember | undefined): boolean {
-  return code === 'COPYCAT_MEMBER_MISSING' && message.startsWith(`member ${member?.id} `)
+function isAboutMissing({ code, memberId }: HealthProblem, member: ClusterMember | undefined): boolean {
+  return code === 'COPYCAT_MEMBER_MISSING' && memberId === member?.id
 }
 
 /**

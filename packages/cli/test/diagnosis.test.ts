@@ -45,7 +45,12 @@ function silent(memberId: number): MemberReportResult {
 
 /** The problems of a member that has no connection to these members. */
 function missing(...ids: readonly number[]): HealthProblem[] {
-  return ids.map((id) => ({ code: 'COPYCAT_MEMBER_MISSING', message: `member ${id} cannot be reached: refused`, since: 0 }))
+  return ids.map((id) => ({
+    code: 'COPYCAT_MEMBER_MISSING',
+    message: `member ${id} cannot be reached: refused`,
+    since: 0,
+    memberId: id,
+  }))
 }
 
 describe('diagnose', () => {

@@ -1,5 +1,4 @@
 import type { BufferOutput } from '@copycat/buffer'
-import { notActiveYet } from '@copycat/state-machine/internal'
 import { ClosedError, CopycatError, withoutAsyncContext } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
 import { ResourceDeletedError, ResourceTypeError } from './errors.ts'
@@ -67,7 +66,7 @@ export class ResourceCreator {
 
     let result = await this.attempt(path, type, options)
     // All members have the type, and the leader is about to activate it in the log. That takes only one commit, so retry here.
-    while (result === notActiveYet(key) && client.monotonic() < deadline) {
+    while (CopycatError.is(result, 'COPYCAT_TYPE_ACTIVATING') && client.monotonic() < deadline) {
       await client.backoff()
       result = await this.attempt(path, type, inTimeLeft())
     }
@@ -79,7 +78,7 @@ export class ResourceCreator {
 
     // Only a cluster answers this query. Elsewhere it rejects, and so does `create`, because no rolling update can add the type.
     await this.unavailableReasonFor(path, type, inTimeLeft())
-    return this.postpone(path, type, result)
+    return this.postpone(path, type, result.message)
   }
 
   /** Cancels pending creations at a path that the application deletes. Otherwise the resource would appear afterwards. */
@@ -91,18 +90,18 @@ export class ResourceCreator {
    * Sends the command once.
    * @returns the id of the resource, or why the leader refuses its type.
    */
-  private async attempt(path: string, type: ResourceType, options: CallOptions): Promise<ResourceId | string> {
+  private async attempt(path: string, type: ResourceType, options: CallOptions): Promise<ResourceId | CopycatError> {
     let creation: Creation | undefined
     try {
       const decode = (bytes: Uint8Array = new Uint8Array(0)): Creation => decodeCreation(bytes)
       creation = await this.client.submitCommand(createWriter(ManagerTag.create, path, type), decode, options)
     } catch (error) {
-      const isUnknown = CopycatError.is(error) && error.code === 'COPYCAT_UNKNOWN_RESOURCE'
+      const isUnknown = CopycatError.is(error) && ['COPYCAT_UNKNOWN_RESOURCE', 'COPYCAT_TYPE_ACTIVATING'].includes(error.code)
       // An existing resource can still be opened by a read-only client, and while the cluster is over quota.
       const isRefused = CopycatError.is(error) && ['COPYCAT_FORBIDDEN', 'COPYCAT_QUOTA'].includes(error.code)
       if (isUnknown || isRefused) creation = await this.find(path, options)
 
-      if (creation === undefined && isUnknown) return error.message
+      if (creation === undefined && isUnknown) return error
       if (creation === undefined) throw error
     }
 
@@ -175,8 +174,13 @@ export class ResourceCreator {
       const unavailableReason = await this.unavailableReasonFor(path, pendingType.type, {})
       if (!pending.isPending) return true
 
-      const result = unavailableReason === '' ? await this.attempt(path, pendingType.type, {}) : unavailableReason
-      if (typeof result === 'string') pendingType.unavailableReason = result
+      if (unavailableReason !== '') {
+        pendingType.unavailableReason = unavailableReason
+        return false
+      }
+
+      const result = await this.attempt(path, pendingType.type, {})
+      if (typeof result !== 'number') pendingType.unavailableReason = result.message
       else if (pending.isPending) {
         cover('resource-creator.created-later')
         this.settle(key, path, result)

@@ -1,5 +1,4 @@
 import { HeapBuffer } from '@copycat/buffer'
-import { notActiveYet } from '@copycat/state-machine/internal'
 import { describe, expect, it } from 'vitest'
 import { isResourcePath, ResourceHeldError } from '../src/index.ts'
 import { encodeCreation, encodeKeys, operationResource, readForce } from '../src/internal.ts'
@@ -88,7 +87,7 @@ describe('ResourceClient', () => {
     const client = new ScriptedClient()
     const created = client.resources.create('/a', Shelf, { timeout: 100 })
     await client.advance(40)
-    await client.fail('create', refusal('COPYCAT_UNKNOWN_RESOURCE', notActiveYet('shelf')))
+    await client.fail('create', refusal('COPYCAT_TYPE_ACTIVATING', 'in the words of another release'))
     await client.answer('get')
     expect((await client.answer('create', creation)).options).toEqual({ timeout: 60 })
     await (await created).waitUntilCreated()

@@ -47,6 +47,6 @@ export class TypeRevisions {
 
     const key = `${this.type} ${operationNameAt(bytes, start, end)}`
     const unavailableReason = unavailableReasons.get(key) ?? (isPart ? unavailableReasons.get(key + withCheck) : undefined)
-    return unavailableReason === undefined ? undefined : new UnknownOperationError(unavailableReason)
+    return unavailableReason === undefined ? undefined : new UnknownOperationError(unavailableReason.message)
   }
 }

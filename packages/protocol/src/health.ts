@@ -1,3 +1,5 @@
+import type { MemberId } from '@copycat/utils'
+
 /** A problem that keeps a replica or client from working, or that its operator should know about. */
 export interface HealthProblem {
   /** A stable code for programs to check: `COPYCAT_NO_LEADER`, `COPYCAT_NOT_DURABLE` and so on. */
@@ -6,6 +8,8 @@ export interface HealthProblem {
   readonly message: string
   /** When the problem began, in milliseconds since 1970 by the local wall clock. */
   readonly since: number
+  /** For `COPYCAT_MEMBER_MISSING`, the member that cannot be reached. */
+  readonly memberId?: MemberId
 }
 
 /**

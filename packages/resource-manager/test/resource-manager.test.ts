@@ -1,9 +1,8 @@
 import { type ReadOptions, Resource, ResourceClient, ResourceDeletedError, ResourceTypeError } from '@copycat/core'
-import { Command, Query, ScheduledCommand, UnknownResourceError } from '@copycat/protocol'
+import { Command, Query, ScheduledCommand } from '@copycat/protocol'
 import { Serializer } from '@copycat/serializer'
 import { type ClientSession, type Commit, type Executor, StateMachine } from '@copycat/state-machine'
 import { HaltError } from '@copycat/state-machine/runtime'
-import { notActiveYet } from '@copycat/state-machine/internal'
 import { CopycatError, type Logger, type SessionId, silentLogger } from '@copycat/utils'
 import { describe, expect, expectTypeOf, it, vi } from 'vitest'
 import { ResourceManager } from '../src/index.ts'
@@ -199,7 +198,7 @@ describe('ResourceManager', () => {
     await expect(copycat.create('/b', Other)).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_RESOURCE', outcome: 'not-applied' })
     await expect(copycat.create('/b', Newer)).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_RESOURCE' })
     expect(machines.index).toBe(1)
-    manager.attach({ publish: () => {}, unavailableReasons: () => new Map([['counter', 'member 3 lacks it']]) })
+    manager.attach({ publish: () => {}, unavailableReasons: () => new Map([['counter', { message: 'member 3 lacks it' }]]) })
     const bytes = createBytes('/b', 'counter')
     const refusal = manager.admit(bytes, 0, bytes.length)
     expect(refusal).toMatchObject({ message: 'member 3 lacks it' })
@@ -208,8 +207,11 @@ describe('ResourceManager', () => {
 
   it('lets create wait while the leader only has to log a type that all members have', async () => {
     const { copycat, manager } = cluster([Counter])
-    const refusal = new UnknownResourceError(notActiveYet('counter'))
-    vi.spyOn(manager, 'admit').mockReturnValueOnce(refusal).mockReturnValueOnce(refusal)
+    const activating = new Map([['counter', { message: 'not yet', isActivating: true }]])
+    const unavailableReasons = vi.fn((): typeof activating => new Map())
+    unavailableReasons.mockReturnValueOnce(activating).mockReturnValueOnce(activating)
+    manager.attach({ publish: () => {}, unavailableReasons })
+
     expect(await (await copycat.create('/a', Counter)).value()).toBe(0)
   })
 

@@ -84,7 +84,10 @@ describe('During an update, a transaction', () => {
 
   it.each(['pay', 'total', 'pay+check', 'total+check'])('is refused by the leader while a member lacks %s', async (name) => {
     const { manager, run } = await open('checked', 'checked')
-    manager.attach({ publish: () => undefined, unavailableReasons: () => new Map([[`till ${name}`, 'member 3 lacks it']]) })
+    manager.attach({
+      publish: () => undefined,
+      unavailableReasons: () => new Map([[`till ${name}`, { message: 'member 3 lacks it' }]]),
+    })
     await expect(run(new Pay())).rejects.toMatchObject({ message: 'member 3 lacks it', outcome: 'not-applied' })
   })
 

@@ -9,13 +9,11 @@ export interface TypeCapabilities {
 /** Capabilities by type: the name of a resource type, and `state-machine` for a state machine that a server runs directly. */
 export type Capabilities = ReadonlyMap<string, TypeCapabilities>
 
-/** Why a type cannot be created, or an operation cannot be used yet, as text. The keys are `TYPE` and `TYPE OPERATION`. */
-export type UnavailableReasons = ReadonlyMap<string, string>
-
-/** The refusal message for a type that all members support, but the leader has not activated yet. Clients retry on it. */
-export function notActiveYet(type: string): string {
-  return `the leader has not activated the type ${type} yet`
-}
+/**
+ * Why a type cannot be created, or an operation cannot be used yet. The keys are `TYPE` and `TYPE OPERATION`. `isActivating`
+ * means that all members support the type, so the leader only has to log that.
+ */
+export type UnavailableReasons = ReadonlyMap<string, { readonly message: string; readonly isActivating?: boolean }>
 
 /** The operations of `code` that may be used while the cluster runs the code revision `revision`. */
 export function capabilitiesAt(revision: number, code: TypeCapabilities): TypeCapabilities {

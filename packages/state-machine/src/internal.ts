@@ -18,6 +18,3 @@ export { decodeExactly, encodeExactly, UnstorableValueError } from './exact-valu
 // Indexes of keys and deadlines, for the kit and the resource manager.
 export { SortedKeys } from './collections/sorted-keys.ts'
 export type { DeadlineExecutor } from './deadline-executor.ts'
-
-// The message by which a client recognizes that it should try to create a resource again.
-export { notActiveYet } from './capabilities.ts'

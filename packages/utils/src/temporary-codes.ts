@@ -19,6 +19,7 @@ export const temporaryCodes: ReadonlySet<string> = /* @__PURE__ */ new Set([
   // A rolling update has not reached every member yet.
   'COPYCAT_UNKNOWN_RESOURCE',
   'COPYCAT_UNKNOWN_OPERATION',
+  'COPYCAT_TYPE_ACTIVATING',
   // A defined resource is being migrated, or its handler ran out of time, perhaps only because the process was paused.
   'COPYCAT_MIGRATING',
   'COPYCAT_HANDLER_TIMEOUT',

@@ -56,8 +56,8 @@ export const upgrades: readonly Mutant[] = [
     edits: [
       {
         file: 'core/src/resource-creator.ts',
-        replace: 'result === notActiveYet(key) && client.monotonic() < deadline',
-        by: "typeof result === 'string'",
+        replace: "CopycatError.is(result, 'COPYCAT_TYPE_ACTIVATING') && client.monotonic() < deadline",
+        by: "typeof result !== 'number'",
       },
     ],
   },

@@ -413,7 +413,12 @@ export class CommandSender extends Sender<Frame> {
   }
 }
 
-/** Whether retrying is pointless, because servers will always refuse the command with this error. */
+/** Whether the error is about the command itself, so that resending it to another server would not help. */
 function isPermanent({ code }: CopycatError): boolean {
-  return code === 'COPYCAT_PROTOCOL' || code === 'COPYCAT_UNKNOWN_RESOURCE' || code === 'COPYCAT_TRANSPORT_FRAME_TOO_LARGE'
+  return [
+    'COPYCAT_PROTOCOL',
+    'COPYCAT_UNKNOWN_RESOURCE',
+    'COPYCAT_TYPE_ACTIVATING',
+    'COPYCAT_TRANSPORT_FRAME_TOO_LARGE',
+  ].includes(code)
 }

@@ -170,7 +170,7 @@ export class ServerHealth {
   /** Reports a member that is unreachable or far behind. The cluster may still work, but it tolerates one failure less. */
   private absence({ id, reason, reachedAt, behind }: MissingMember): HealthProblem[] {
     if (reason !== undefined)
-      return [this.problem('COPYCAT_MEMBER_MISSING', `member ${id} cannot be reached: ${reason}`, reachedAt)]
+      return [{ ...this.problem('COPYCAT_MEMBER_MISSING', `member ${id} cannot be reached: ${reason}`, reachedAt), memberId: id }]
     if (behind <= maxBehind) return []
 
     const now = this.context.monotonic()

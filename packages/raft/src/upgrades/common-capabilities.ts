@@ -5,7 +5,6 @@ import {
   type TypeCapabilities,
   type UnavailableReasons,
 } from '@copycat/state-machine/runtime'
-import { notActiveYet } from '@copycat/state-machine/internal'
 import type { MemberId } from '@copycat/utils'
 
 /** What this server knows about the resource types, code revisions and operations that a member can run. */
@@ -110,17 +109,18 @@ function isSame(one: TypeCapabilities, other: TypeCapabilities): boolean {
   )
 }
 
-/** For each resource type or operation that some member has but the cluster cannot use yet: the reason, as text. */
+/** For each resource type or operation that some member has but the cluster cannot use yet: the reason. */
 export function findUnavailableReasons(active: Capabilities, members: readonly MemberCode[]): UnavailableReasons {
   const upToDate = withoutOutdated(members)
-  const unavailableReasons = new Map<string, string>()
+  const unavailableReasons = new Map<string, { message: string; isActivating?: boolean }>()
 
   for (const type of typesOf(upToDate)) {
     const activeType = active.get(type)
     const lackingType = membersWithoutType(upToDate, type)
     if (lackingType.length > 0)
-      unavailableReasons.set(type, `the type ${type} is not in the \`resources\` of ${namesOf(lackingType)}`)
-    else if (activeType === undefined) unavailableReasons.set(type, notActiveYet(type))
+      unavailableReasons.set(type, { message: `the type ${type} is not in the \`resources\` of ${namesOf(lackingType)}` })
+    else if (activeType === undefined)
+      unavailableReasons.set(type, { message: `the leader has not activated the type ${type} yet`, isActivating: true })
     if (activeType === undefined) continue
 
     const operations = new Map(upToDate.flatMap(({ code }) => [...(code?.get(type)?.operations ?? [])]))
@@ -131,7 +131,7 @@ export function findUnavailableReasons(active: Capabilities, members: readonly M
       if (since > activeType.revision) reasons.push(`needs revision ${since}, but revision ${activeType.revision} is active`)
 
       if (reasons.length > 0)
-        unavailableReasons.set(`${type} ${name}`, `operation '${name}' of ${type} ${reasons.join(', and ')}`)
+        unavailableReasons.set(`${type} ${name}`, { message: `operation '${name}' of ${type} ${reasons.join(', and ')}` })
     }
   }
 

@@ -50,7 +50,14 @@ describe('ServerHealth', () => {
       isLive: true,
       isReady: true,
       canWrite: true,
-      problems: [{ code: 'COPYCAT_MEMBER_MISSING', message: 'member 3 cannot be reached: connection refused', since: 1_004_000 }],
+      problems: [
+        {
+          code: 'COPYCAT_MEMBER_MISSING',
+          message: 'member 3 cannot be reached: connection refused',
+          since: 1_004_000,
+          memberId: 3,
+        },
+      ],
     })
   })
 
