@@ -15,6 +15,7 @@ export type { RaftClientOptions, RaftSession, SessionLease, SessionState } from 
 export {
   CopycatClient,
   EventType,
+  ForwardingCopycat,
   LockLostError,
   inTransaction,
   isResourcePath,

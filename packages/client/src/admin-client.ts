@@ -203,7 +203,7 @@ export class AdminClient extends ClusterAdmin implements AsyncDisposable {
   }
 
   protected async call<Result>(
-    method: keyof AdminMethods,
+    method: keyof ClusterAdmin | 'assignId' | 'report' | 'snapshot',
     args: readonly unknown[],
     options: MembershipOptions = {},
   ): Promise<Result> {

@@ -9,7 +9,7 @@ export type { RaftSession } from './raft-session.ts'
 export type { SessionState } from './raft-session.ts'
 export { anyServer, followersFirst, leaderFirst } from './connection/connection-strategy.ts'
 export type { ConnectionStrategy } from './connection/connection-strategy.ts'
-export type { RaftClientOptions } from './options.ts'
+export type { ClientDrainOptions, RaftClientOptions } from './options.ts'
 export type { SubmitOptions } from './operations/pending-operation.ts'
 export { RaftClient } from './raft-client.ts'
 export type { QueryOptions } from './operations/query-options.ts'
@@ -18,3 +18,4 @@ export type { SessionLease } from './session-lease.ts'
 
 // What no program that uses this package can do without. Under pnpm, a program can import only what it has installed itself.
 export { Command, Query } from '@copycat/protocol'
+export type { ClientStall } from './stall-watch.ts'

@@ -4,8 +4,7 @@
 export { ClientCore } from './client-core.ts'
 export { errorForCaller } from './error-for-caller.ts'
 export { resolveRaftClientOptions } from './options.ts'
-export type { ClientDrainOptions, ResolvedRaftClientOptions } from './options.ts'
-export type { ClientStall } from './stall-watch.ts'
+export type { ResolvedRaftClientOptions } from './options.ts'
 export { afterWrappers } from './operations/settlement-queue.ts'
 
 // `TestCluster` follows running work through this channel.

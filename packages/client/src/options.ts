@@ -100,10 +100,7 @@ export interface RaftClientOptions {
   readonly maxEntrySize?: number
 }
 
-/**
- * Options for `RaftClient.drain`.
- * @inline
- */
+/** Options for `RaftClient.drain`. */
 export interface ClientDrainOptions {
   /**
    * Total milliseconds to wait for running handlers and then for calls in flight.

@@ -1,9 +1,6 @@
 import type { Context, SessionId, Timer } from '@copycat/utils'
 
-/**
- * A period in which the event loop of a client's thread was blocked.
- * @inline
- */
+/** A period in which the event loop of a client's thread was blocked. */
 export interface ClientStall {
   readonly type: 'stalled'
   readonly session: SessionId

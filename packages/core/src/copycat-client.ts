@@ -1,5 +1,11 @@
-import type { RaftClientOptions, RaftSession, SessionRecovery, SessionState } from '@copycat/client'
-import type { ClientDrainOptions, ClientStall } from '@copycat/client/internal'
+import type {
+  ClientDrainOptions,
+  ClientStall,
+  RaftClientOptions,
+  RaftSession,
+  SessionRecovery,
+  SessionState,
+} from '@copycat/client'
 import { ClientCore, type ResolvedRaftClientOptions, resolveRaftClientOptions } from '@copycat/client/internal'
 import { type Health, type HealthProblem, SessionExpiredError } from '@copycat/protocol'
 import {

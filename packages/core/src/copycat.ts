@@ -1,5 +1,4 @@
-import type { RaftSession } from '@copycat/client'
-import type { ClientDrainOptions } from '@copycat/client/internal'
+import type { ClientDrainOptions, RaftSession } from '@copycat/client'
 import type { Health } from '@copycat/protocol'
 import type { Listener } from '@copycat/utils'
 import type { CallOptions, DeleteOptions, ReadOptions } from './operation-client.ts'

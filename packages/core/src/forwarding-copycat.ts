@@ -1,3 +1,4 @@
+import { type InstanceTest, shareClass } from '@copycat/utils'
 import type { Copycat } from './copycat.ts'
 import type { CallOptions, DeleteOptions, ReadOptions } from './operation-client.ts'
 import type { ResourceType } from './resource-type.ts'
@@ -9,6 +10,8 @@ export type ResourceCalls = Pick<Copycat, 'exists' | 'typeOf' | 'get' | 'create'
 
 /** The base of every {@link Copycat} that has its own life cycle and forwards resource calls to another object. */
 export abstract class ForwardingCopycat implements ResourceCalls {
+  static readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'ForwardingCopycat')
+
   async exists(path: string, options?: ReadOptions): Promise<boolean> {
     return this.forward(options, (target) => target.exists(path, options))
   }

@@ -10,7 +10,8 @@ import {
   type Snapshottable,
 } from '@copycat/state-machine'
 import { type InstanceTest, type LogIndex, type SessionId, shareClass } from '@copycat/utils'
-import { type PublishedEvent, skipped, Subscribe, subscribed, Unsubscribe } from '@copycat/core/internal'
+import type { PublishedEvent } from '@copycat/core'
+import { skipped, Subscribe, subscribed, Unsubscribe } from '@copycat/core/internal'
 import { notifyDeletion } from './notify-deletion.ts'
 import type { ScheduledCommandType } from '@copycat/protocol/codecs'
 import { RequestTable, type SessionRequest } from './request-table.ts'

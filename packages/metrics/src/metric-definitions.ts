@@ -1,4 +1,5 @@
-import type { ClientUsage, DurationMetrics, MemoryMetrics, StatusMetrics } from '@copycat/utils/internal'
+import type { ClientUsage } from '@copycat/utils'
+import type { DurationMetrics, MemoryMetrics, StatusMetrics } from '@copycat/utils/internal'
 
 /** The definition of a metric, with the names and units of OpenTelemetry. */
 export interface Instrument {

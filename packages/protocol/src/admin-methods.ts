@@ -1,6 +1,5 @@
 import type { ClusterLimits } from '@copycat/raft-types'
-import type { LogIndex, MemberId, SessionId, Term } from '@copycat/utils'
-import type { ClientUsage } from '@copycat/utils/internal'
+import type { ClientUsage, LogIndex, MemberId, SessionId, Term } from '@copycat/utils'
 import type { SessionOrigin } from './client-origin.ts'
 import { ProtocolError } from './errors.ts'
 import type { Health } from './health.ts'

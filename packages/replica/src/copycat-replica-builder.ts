@@ -3,7 +3,6 @@ import type { Member } from '@copycat/protocol'
 import type { Storage } from '@copycat/storage'
 import type { Transport } from '@copycat/transport'
 import { type Context, type InstanceTest, type LoggerTarget, type MemberId, shareClass } from '@copycat/utils'
-import type { Builder } from '@copycat/utils/internal'
 import type { AnyReplicaOptions, CopycatReplicaOptions, WorkerReplicaOptions } from './options.ts'
 import type { ModuleReference } from './thread/module-reference.ts'
 
@@ -13,7 +12,7 @@ type Collected = {
 }
 
 /** Collects the options of a replica. Every method returns a new builder. */
-export class CopycatReplicaBuilder<Replica> implements Builder<Replica> {
+export class CopycatReplicaBuilder<Replica> {
   static readonly [Symbol.hasInstance]: InstanceTest = /* @__PURE__ */ shareClass(this, 'CopycatReplicaBuilder')
 
   private readonly make: (options: AnyReplicaOptions) => Replica

@@ -1,7 +1,13 @@
-import type { RaftSession, SessionRecovery, SessionState } from '@copycat/client'
-import type { ClientDrainOptions, ClientStall } from '@copycat/client/internal'
-import { type CallOptions, type Copycat, CopycatClient, type Resource, type ResourceType } from '@copycat/core'
-import { ForwardingCopycat, type ResourceCalls } from '@copycat/core/internal'
+import type { ClientDrainOptions, ClientStall, RaftSession, SessionRecovery, SessionState } from '@copycat/client'
+import {
+  type CallOptions,
+  type Copycat,
+  CopycatClient,
+  ForwardingCopycat,
+  type Resource,
+  type ResourceCalls,
+  type ResourceType,
+} from '@copycat/core'
 import type { Health, HealthProblem } from '@copycat/protocol'
 import { type DrainOptions, RaftServer } from '@copycat/raft'
 import { createDeterminismGuard } from '@copycat/raft/internal'

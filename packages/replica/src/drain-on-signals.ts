@@ -1,4 +1,4 @@
-import type { ClientDrainOptions } from '@copycat/client/internal'
+import type { ClientDrainOptions } from '@copycat/client'
 import type { Copycat } from '@copycat/core'
 import {
   bindAsyncContext,

@@ -10,7 +10,6 @@ import {
   type OptionRules,
   shareClass,
 } from '@copycat/utils'
-import type { Builder } from '@copycat/utils/internal'
 import { withTuning } from '@copycat/utils/flow'
 import type { FileSystem } from './file-system.ts'
 import { MemberDirectory } from './member/member-directory.ts'
@@ -168,7 +167,7 @@ export class Storage {
 }
 
 /** Builds a {@link Storage}. */
-export class StorageBuilder implements Builder<Storage> {
+export class StorageBuilder {
   private readonly options: StorageOptions
 
   constructor(options: StorageOptions) {

@@ -35,7 +35,7 @@ export { formatValue } from './format-value.ts'
 export { loggerOf, silentLogger, warningLogger } from './logger.ts'
 export type { Logger, LoggerTarget } from './logger.ts'
 export { metricsChannel } from './metric-events.ts'
-export type { MetricEvent } from './metric-events.ts'
+export type { ClientUsage, MetricEvent, ResourceTypeMetrics } from './metric-events.ts'
 export {
   checkBoolean,
   checkCallback,

@@ -2,16 +2,7 @@
 
 // The parts of a `MetricEvent`, for the packages that fill or display them.
 export type { SliceMeasurement } from './flow/time-slice.ts'
-export type {
-  ClientUsage,
-  ConsensusMetrics,
-  DurationMetrics,
-  MemoryMetrics,
-  QuotaUsage,
-  ResourceTypeMetrics,
-  Stats,
-  StatusMetrics,
-} from './metric-events.ts'
+export type { ConsensusMetrics, DurationMetrics, MemoryMetrics, QuotaUsage, Stats, StatusMetrics } from './metric-events.ts'
 export { raftChannel } from './raft-channel.ts'
 
 // Text for messages and tables.
@@ -19,9 +10,8 @@ export { bytesText } from './bytes-text.ts'
 export { truncateValue } from './format-value.ts'
 export { escapeControls } from './logger.ts'
 
-// How clients and servers open, build their options and notify listeners.
+// How clients and servers open and notify listeners.
 export { AbortListeners } from './abort-listeners.ts'
-export type { Builder } from './builder.ts'
 export { listenerLogger } from './listeners.ts'
 export { Opening } from './opening.ts'
 

@@ -21,6 +21,7 @@ const exactVersion = 'workspace:*'
 export function checkInternalImports({ files, map, packages }: Workspace): Finding[] {
   return [
     ...files.flatMap((file) => forbidden(file, map)),
+    ...files.flatMap((file) => exposed(file, map)),
     ...packages.filter(({ folder }) => !extensions.test(`packages/${folder}/`)).flatMap((one) => unpinned(one, map)),
   ]
 }
@@ -34,6 +35,16 @@ function forbidden(file: TextFile, map: PackageMap): Finding[] {
     .map((name) =>
       fault(file.path, `imports ${name}, but resources, transports, adapters and documentation use only public APIs`),
     )
+}
+
+/** A stable signature must not depend on a name that can change in any release. */
+function exposed(file: TextFile, map: PackageMap): Finding[] {
+  const folder = /^packages\/([^/]+)\/api\//.exec(file.path)?.[1]
+  if (folder === undefined || map[folder]?.status !== undefined) return []
+
+  return importsOf(file)
+    .filter(isInternal)
+    .map((name) => fault(file.path, `a stable signature uses ${name}: export the type, or keep it out of the signature`))
 }
 
 function unpinned({ folder, manifest, sources }: Package, map: PackageMap): Finding[] {

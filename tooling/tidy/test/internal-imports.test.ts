@@ -38,6 +38,14 @@ describe('checkInternalImports', () => {
     },
   )
 
+  it('rejects it in the API report of a stable package, but not of an experimental one', () => {
+    const report = { path: 'packages/upper/api/index.api.md', text: `\`\`\`ts\n${text}\`\`\`\n` }
+    const map = { upper: { mayImport: [], browser: true, status: 'experimental' } } as const
+
+    expect(places(plantedPackage('upper'), report)).toEqual([report.path])
+    expect(checkInternalImports({ ...plantedWorkspace([], [report]), map })).toEqual([])
+  })
+
   it('treats a building block like an internal entry point in published code', () => {
     const map = { lower: { mayImport: [], browser: true, status: 'building block' } } as const
     const sources = { 'a.ts': "import { a } from '@copycat/lower'\n" }

@@ -1,5 +1,6 @@
 import type { MemberReport } from '@copycat/protocol'
-import type { ClientUsage, QuotaUsage } from '@copycat/utils/internal'
+import type { ClientUsage } from '@copycat/utils'
+import type { QuotaUsage } from '@copycat/utils/internal'
 import type { Command } from 'commander'
 import type { Cli } from '../cli.ts'
 import { bytesText } from '../quantities.ts'

@@ -1,5 +1,5 @@
 import type { SessionRegistry } from '@copycat/replicated-state'
-import type { ClientUsage } from '@copycat/utils/internal'
+import type { ClientUsage } from '@copycat/utils'
 import type { ClientTraffic, Traffic } from './client-traffic.ts'
 
 /** The most clients in a usage report. The list is limited because each client becomes several metric series. */

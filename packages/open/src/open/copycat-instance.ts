@@ -1,5 +1,4 @@
-import type { RaftClientOptions } from '@copycat/client'
-import type { ClientDrainOptions } from '@copycat/client/internal'
+import type { ClientDrainOptions, RaftClientOptions } from '@copycat/client'
 import type { Copycat, CopycatClient } from '@copycat/core'
 import type { ReplicaServer } from '@copycat/replica'
 

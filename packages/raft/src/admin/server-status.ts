@@ -1,6 +1,5 @@
 import type { Health, MemberReport, MemoryStatus, SlowCommand } from '@copycat/protocol'
-import type { ClientUsage } from '@copycat/utils/internal'
-import type { LogIndex, MemberId, Term } from '@copycat/utils'
+import type { ClientUsage, LogIndex, MemberId, Term } from '@copycat/utils'
 import type { Role } from '@copycat/consensus'
 import type { Cluster } from './cluster.ts'
 

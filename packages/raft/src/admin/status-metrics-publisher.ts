@@ -1,7 +1,15 @@
 import type { Health } from '@copycat/protocol'
 import type { StateMachineRuntime } from '@copycat/state-machine/runtime'
-import { type Channel, type Context, CopycatError, type MetricEvent, metricsChannel, type MemberId } from '@copycat/utils'
-import type { ClientUsage, ConsensusMetrics } from '@copycat/utils/internal'
+import {
+  type Channel,
+  type ClientUsage,
+  type Context,
+  CopycatError,
+  type MemberId,
+  type MetricEvent,
+  metricsChannel,
+} from '@copycat/utils'
+import type { ConsensusMetrics } from '@copycat/utils/internal'
 import { copycatVersion } from '../base/version.ts'
 import type { ServerState } from './server-status.ts'
 

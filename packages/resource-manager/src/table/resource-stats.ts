@@ -1,6 +1,7 @@
 import type { ResourceType } from '@copycat/core'
 import type { StateSummary } from '@copycat/protocol'
-import type { ResourceTypeMetrics, Stats } from '@copycat/utils/internal'
+import type { ResourceTypeMetrics } from '@copycat/utils'
+import type { Stats } from '@copycat/utils/internal'
 import type { ManagedResource } from './managed-resource.ts'
 import type { SmallState } from './small-state.ts'
 
