@@ -1111,9 +1111,6 @@ importers:
 
   packages/metrics:
     dependencies:
-      '@copycat/resources-jobs':
-        specifier: workspace:*
-        version: link:../resources-jobs
       '@copycat/utils':
         specifier: workspace:*
         version: link:../utils
@@ -1133,6 +1130,9 @@ importers:
       '@copycat/resources-collections':
         specifier: workspace:^
         version: link:../resources-collections
+      '@copycat/resources-jobs':
+        specifier: workspace:^
+        version: link:../resources-jobs
       '@copycat/storage':
         specifier: workspace:^
         version: link:../storage

@@ -1,5 +1,4 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
-import { type JobProcessEvent, type JobsAddEvent, jobsChannel, type JobsEvent } from '@copycat/resources-jobs/internal'
 import { checkOptions, type Listener, type OptionRules } from '@copycat/utils'
 import {
   type Attributes,
@@ -13,6 +12,7 @@ import {
   trace,
   type Tracer,
 } from '@opentelemetry/api'
+import { type JobProcessEvent, type JobsAddEvent, jobsChannel, type JobsEvent } from './job-events.ts'
 
 /**
  * Options of {@link collectTraces}.

@@ -6,4 +6,4 @@ export type { JobError, JobPage } from './job-types.ts'
 
 // `@copycat/metrics` counts and traces jobs through this channel.
 export { jobsChannel } from './jobs-channel.ts'
-export type { JobProcessEvent, JobsAddEvent, JobsEvent } from './jobs-channel.ts'
+export type { JobsEvent } from './jobs-channel.ts'
