@@ -103,7 +103,7 @@ export function reportText(directory: string, report: DatedReport, columns?: num
   const rows = snapshots.map(({ index, term, size, isWhole }) => [index, term, bytesText(size), isWhole ? 'intact' : 'corrupt'])
   return [
     paragraph(
-      `${directory} ${state}. ${identity === undefined ? 'Its member is unknown' : `Member ${identity.memberId}`} ${use}.`,
+      `${directory} ${state}. ${identity === undefined ? 'Its member is unknown, and' : `Member ${identity.memberId}`} ${use}.`,
       '',
       columns,
     ),
