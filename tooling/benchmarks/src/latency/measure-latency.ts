@@ -77,8 +77,8 @@ async function measure(
     await Promise.all(instances.map((instance, seed) => instance.prepareTraffic(seed)))
 
     // Let Java and Node.js compile their code, and then let the compilers finish under the normal load.
-    await offer({ rate: 500, isBusy: false })
-    await offer({ rate: 100, isBusy: false })
+    // The load rises in steps, because cold code can't keep up with the highest rate on a small machine.
+    for (const rate of [100, 300, 100]) await offer({ rate, isBusy: false })
 
     const result: SystemLatency = { name, writes: [], reads: [] }
     for (const { title, syncMillis, isBusy } of scenarios) {
