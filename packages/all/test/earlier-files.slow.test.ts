@@ -1,141 +1,177 @@
-import { cpSync, readdirSync, rmSync, statSync } from 'node:fs'
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { copycatVersion } from '@copycat/raft/internal'
-import { silentLogger } from '@copycat/utils'
+import { silentLogger, SystemContext } from '@copycat/utils'
 import { updatesGolden } from '@copycat-tooling/vitest-config/golden'
 import { temporaryFiles } from '@copycat-tooling/vitest-config/temporary-files'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import * as all from '../src/index.ts'
+import { listReleases, readFiles, saveRecording, unpackRecording } from './releases/recordings.ts'
+import { builtInSamples, checkSamples, customSamples, writeSamples } from './releases/samples.ts'
 
-// Each folder of `golden` has the data directory and a backup of one release. Every later release must open both.
+// Each folder of `golden` has what one release wrote: the data directories of two members, a join token and a backup.
+// Every later release must be able to use them all.
 
-const golden = path.join(import.meta.dirname, 'golden')
 const newPath = temporaryFiles()
-const century = 100 * 365 * 86_400_000
+const writingDay = '2026-06-01'
+const readingDay = '2026-06-08'
+const samples = { ...builtInSamples, ...customSamples }
 
-const Seats = all.defineResource({
-  name: 'seats',
-  state: { taken: 0, holders: all.table<string>() },
-  timers: { free: (c, seat) => void c.state.holders.delete(seat) },
-  commands: {
-    take(c, { seat, name }: { seat: string; name: string }) {
-      c.state.holders.set(seat, name)
-      c.timers.free.set(seat, { after: century })
-      return ++c.state.taken
-    },
-  },
-  queries: { holder: (c, seat: string) => c.state.holders.get(seat) },
-})
+/** Machines on a network inside this process. Each has its data in a folder with its name. */
+class Site {
+  readonly directory = newPath()
+  readonly backupFile = path.join(this.directory, 'backup.snap')
+  readonly tokenFile = path.join(this.directory, 'token')
+  private readonly network = new all.LocalNetwork()
 
-function open(directory: string, restore?: string): Promise<all.CopycatReplica> {
-  return all.CopycatReplica.open({
-    memberId: 1,
-    members: [{ id: 1, host: 'golden', port: 5001 }],
-    transport: new all.LocalTransport({ network: new all.LocalNetwork(), logger: silentLogger }),
-    storage: new all.Storage({ directory, maxSegmentSize: 32_768 }),
-    resources: [...all.allResources, Seats],
-    name: 'golden',
-    logger: silentLogger,
-    ...(restore === undefined ? {} : { restore }),
-  })
-}
+  createTransport(): all.LocalTransport {
+    return new all.LocalTransport({ network: this.network, logger: silentLogger })
+  }
 
-async function resourcesOf(copycat: all.Copycat, prefix: string) {
-  return {
-    map: await copycat.create(`${prefix}/map`, all.DistributedMap<string, unknown>),
-    sorted: await copycat.create(`${prefix}/sorted`, all.DistributedSortedMap<number>),
-    queue: await copycat.create(`${prefix}/queue`, all.DistributedQueue<string>),
-    long: await copycat.create(`${prefix}/long`, all.DistributedAtomicLong),
-    lock: await copycat.create(`${prefix}/lock`, all.DistributedLock),
-    jobs: await copycat.create(`${prefix}/jobs`, all.DistributedJobQueue<string>),
-    seats: await copycat.create(`${prefix}/seats`, Seats),
+  async open(name: string, options: all.OpenCopycatOptions = {}): Promise<all.CopycatInstance> {
+    const copycat = await all.openCopycat({
+      address: `${name}:5001`,
+      listen: { host: name },
+      dataDir: path.join(this.directory, name),
+      transport: () => this.createTransport(),
+      resources: Object.values(customSamples).map(({ type }) => type),
+      logger: silentLogger,
+      handleSignals: false,
+      openTimeout: 30_000,
+      ...options,
+    })
+
+    onTestFinished(() => copycat.close())
+    return copycat
   }
 }
 
-/** Leaves values, timers, a subscription and a held lock. */
-async function fill(copycat: all.Copycat, prefix: string): Promise<void> {
-  const { map, sorted, queue, long, lock, jobs, seats } = await resourcesOf(copycat, prefix)
-  await map.onChange(() => {})
-  await map.set('cleared', 1)
-  await map.clear()
-  await map.set('date', new Date(0), { ttl: 365 * 86_400_000 })
-  await queue.add('item')
-  await long.increment(7)
-  await lock.lock()
-  await jobs.add('later', { key: 'later', runAt: 3 * century })
-  await jobs.schedule('yearly', { cron: '0 0 1 1 *', timeZone: 'Europe/Lisbon' }, 'new year')
-  await seats.take({ seat: 'a', name: 'Ada' })
-  await copycat.transaction(async (t) => {
-    t.on(sorted).set('key', ((await t.on(sorted).get('key')) ?? 0) + 1)
-    t.on(jobs).add('now', { key: 'now' })
+/** Delays and schedules follow the calendar, so files are always written on one day and read on another, whatever today is. */
+function setClock(date: string): void {
+  const offset = Date.parse(date) - performance.now()
+  const wall = vi.spyOn(SystemContext.prototype, 'wall').mockImplementation(() => Math.floor(offset + performance.now()))
+  onTestFinished(() => wall.mockRestore())
+}
+
+async function record(site: Site): Promise<void> {
+  setClock(writingDay)
+
+  const founder = await site.open('founder', { bootstrap: 'single', secret: 'only for these recorded files' })
+  const token = await founder.joinToken()
+  const joiner = await site.open('joiner', { join: token })
+  writeFileSync(site.tokenFile, token)
+
+  // The writer outlives the members, so its session stays in their files, with its locks and its running job.
+  const writer = await all.CopycatClient.open({
+    members: ['founder:5001'],
+    transport: site.createTransport(),
+    name: 'writer',
+    sessionTimeout: 3_600_000,
+    drainTimeout: 1,
+    logger: silentLogger,
   })
+  onTestFinished(() => writer.close())
+
+  // A backup makes its member take a snapshot.
+  await writeSamples(writer, '/snapshot', samples)
+  await founder.server!.cluster.backup(site.backupFile)
+  await joiner.server!.cluster.backup(newPath())
+  await writeSamples(writer, '/log', samples)
+
+  await joiner.close()
+  await founder.close()
 }
 
-async function expectFilled(copycat: all.Copycat, prefix: string): Promise<void> {
-  const { map, sorted, queue, long, lock, jobs, seats } = await resourcesOf(copycat, prefix)
-  expect([await map.size(), await map.get('date')]).toEqual([1, new Date(0)])
-  expect([await sorted.get('key'), await queue.poll(), await long.increment()]).toEqual([1, 'item', 8n])
-  expect(await jobs.get({ key: 'later' })).toMatchObject({ state: 'delayed', data: 'later', dueAt: 3 * century })
-  expect(await jobs.get({ key: 'now' })).toMatchObject({ state: 'waiting', data: 'now' })
-  expect(await jobs.schedules()).toMatchObject([{ name: 'yearly', data: 'new year' }])
-  expect([await seats.holder('a'), await seats.take({ seat: 'b', name: 'Bob' })]).toEqual(['Ada', 2])
-  await (await lock.lock()).release()
+async function checkDirectories(release: string): Promise<void> {
+  setClock(readingDay)
+  const site = new Site()
+  unpackRecording(release, site.directory)
+
+  const [founder, joiner] = await Promise.all([site.open('founder'), site.open('joiner')])
+  await checkSamples(joiner, '/snapshot', samples, { hasSession: true })
+  await checkSamples(joiner, '/log', samples, { hasSession: true })
+
+  // A member that could not read its files would have moved them aside, and copied the data from the other.
+  for (const name of ['founder', 'joiner']) expect(existsSync(path.join(site.directory, name, 'quarantine'))).toBe(false)
+
+  await site.open('third', { join: readFileSync(site.tokenFile, 'utf8') })
+  await expect.poll(() => founder.server!.cluster.members.map(({ type }) => type)).toEqual(['voter', 'voter', 'voter'])
 }
 
-async function expectData(release: string): Promise<void> {
-  const directory = newPath()
-  cpSync(path.join(golden, release, 'data'), directory, { recursive: true })
-  await using replica = await open(directory)
-  await expectFilled(replica, '/snapshot')
-  await expectFilled(replica, '/log')
-}
+async function checkBackup(release: string): Promise<void> {
+  setClock(readingDay)
+  const site = new Site()
+  unpackRecording(release, site.directory)
 
-async function expectBackup(release: string): Promise<void> {
-  await using replica = await open(newPath(), path.join(golden, release, 'backup.snap'))
-  await expectFilled(replica, '/snapshot')
-  expect(await replica.exists('/log/map')).toBe(false)
+  const restored = await site.open('restored', { bootstrap: 'single', restore: site.backupFile })
+  await checkSamples(restored, '/snapshot', samples, { hasSession: false })
+  expect(await restored.keys('/log')).toEqual([])
 }
 
 function advise(cause: unknown): never {
   throw new Error(
-    'This code cannot use the files of a release. If that release is published, undo the change or put it behind a new revision. '
-      + `Otherwise run \`pnpm update-golden\` at the root, which writes the files of ${copycatVersion} again.`,
+    'This code cannot use the files of a release, which we have promised to keep readable. Undo the change, or keep reading '
+      + 'the old format and introduce the new one with a revision. Never record those files again.',
     { cause },
   )
 }
 
-it.runIf(updatesGolden)('writes the golden files of this version unless working ones exist', { timeout: 60_000 }, async () => {
-  const [check] = await Promise.allSettled([expectData(copycatVersion).then(() => expectBackup(copycatVersion))])
-  if (check.status === 'fulfilled') return
-  const [directory, release] = [newPath(), path.join(golden, copycatVersion)]
-  const replica = await open(directory)
-  await fill(replica, '/snapshot')
-  const backup = newPath()
-  await replica.server.cluster.backup(backup)
-  await fill(replica, '/log')
-  await replica.close()
-  const filter = (file: string): boolean =>
-    statSync(file).isDirectory() || /(identity|meta|acknowledged|\.seg|\.snap)$/.test(file)
-  rmSync(release, { recursive: true, force: true })
-  cpSync(directory, path.join(release, 'data'), { recursive: true, filter })
-  cpSync(backup, path.join(release, 'backup.snap'))
+it.runIf(updatesGolden && !listReleases().includes(copycatVersion))('records this release', { timeout: 120_000 }, async () => {
+  // The errors of jobs are stored with their stacks, which would name the files of the machine that records them.
+  const { stackTraceLimit } = Error
+  Error.stackTraceLimit = 0
+  onTestFinished(() => void (Error.stackTraceLimit = stackTraceLimit))
+
+  const site = new Site()
+  await record(site)
+  saveRecording(site.directory, copycatVersion)
 })
 
-it('there are files of at least one release', () => {
-  expect(readdirSync(golden)).not.toEqual([])
+it('this release is recorded', () => {
+  expect(listReleases(), 'run `pnpm update-golden` at the root').toContain(copycatVersion)
 })
 
-describe.each(readdirSync(golden))('of release %s', { timeout: 60_000 }, (release) => {
-  it('a member opens the data directory, and has all that its snapshot and its log hold', () => expectData(release).catch(advise))
-  it('a new cluster begins with the backup', () => expectBackup(release).catch(advise))
+it('every built-in resource type has a sample', () => {
+  const types = Object.values(builtInSamples).map(({ type }) => type)
+  expect(new Set(types)).toEqual(new Set(all.allResources))
 })
 
-it('the data directory and a backup in the format of 0.4.0 are refused, and left as they are', async () => {
-  const [refused, directory] = [path.join(import.meta.dirname, 'format-2'), newPath()]
-  const refusal = /was written by Copycat 0\.4\.0 or earlier \(format 2\)/
-  cpSync(path.join(refused, 'data'), directory, { recursive: true })
-  await expect(open(directory)).rejects.toThrow(refusal)
-  for (const folder of ['log', 'snapshots'])
-    expect(readdirSync(path.join(directory, folder))).toEqual(readdirSync(path.join(refused, 'data', folder)))
-  await expect(open(newPath(), path.join(refused, 'backup.snap'))).rejects.toThrow(refusal)
+describe.each([...new Set([...listReleases(), copycatVersion])])('with the files of %s', { timeout: 120_000 }, (release) => {
+  it('members have all that their snapshots and logs hold, and admit a third', () => checkDirectories(release).catch(advise))
+
+  it('a new cluster begins with the backup', () => checkBackup(release).catch(advise))
+})
+
+describe('with the files of 0.5.0', { timeout: 60_000 }, () => {
+  const refusal = /was written by Copycat 0\.5\.0 or earlier \(format 3\)/
+
+  function copyFiles(site: Site): Map<string, Buffer> {
+    cpSync(path.join(import.meta.dirname, 'format-3'), site.directory, { recursive: true })
+    return readFiles(site.directory)
+  }
+
+  it('a member refuses the data directory, and leaves every byte as it is', async () => {
+    const site = new Site()
+    const before = copyFiles(site)
+
+    const opening = all.CopycatReplica.open({
+      memberId: 1,
+      members: [{ id: 1, host: 'golden', port: 5001 }],
+      transport: site.createTransport(),
+      storage: new all.Storage({ directory: path.join(site.directory, 'data') }),
+      resources: all.allResources,
+      logger: silentLogger,
+    })
+
+    await expect(opening).rejects.toThrow(refusal)
+    expect(readFiles(site.directory)).toEqual(before)
+  })
+
+  it('a new cluster refuses the backup', async () => {
+    const site = new Site()
+    const before = copyFiles(site)
+
+    await expect(site.open('restored', { bootstrap: 'single', restore: site.backupFile })).rejects.toThrow(refusal)
+    expect(readFileSync(site.backupFile)).toEqual(before.get('backup.snap'))
+  })
 })

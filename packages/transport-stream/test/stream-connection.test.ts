@@ -15,8 +15,8 @@ import type { StreamLimits } from '../src/stream-options.ts'
 import { joined, PipeEnd } from './pipe.ts'
 
 const preface: Preface = {
-  minVersion: 1,
-  maxVersion: 1,
+  minVersion: 2,
+  maxVersion: 2,
   flags: 0,
   heartbeatInterval: 1000,
   maxFrameBytes: 16 * 1024 * 1024,
@@ -58,7 +58,8 @@ describe('StreamConnection handshake', () => {
 
   it.each([
     ['another transport', { transportName: 'ws/1' }, '"pipe/1", but the peer uses "ws/1"'],
-    ['no common version', { minVersion: 4, maxVersion: 9 }, '1 to 1, but the peer supports 4 to 9'],
+    ['no common version', { minVersion: 4, maxVersion: 9 }, '2 to 2, but the peer supports 4 to 9'],
+    ['the version of 0.5.0', { minVersion: 1, maxVersion: 1 }, 'releases of Copycat that cannot work together'],
   ])('refuses a peer with %s, naming both', (_, difference, text) => {
     const { context, wire, connection, opened, lines } = single()
     wire.deliver(encodePreface({ ...preface, ...difference }, checksumTable))

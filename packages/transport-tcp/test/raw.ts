@@ -10,8 +10,8 @@ import { tcpTransportName } from '../src/transport-name.ts'
 /** The preface of a correct peer. */
 export const goodPreface: Uint8Array = encodePreface(
   {
-    minVersion: 1,
-    maxVersion: 1,
+    minVersion: 2,
+    maxVersion: 2,
     flags: 0,
     heartbeatInterval: 1000,
     maxFrameBytes: 16 * 1024 * 1024,

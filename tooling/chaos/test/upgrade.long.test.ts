@@ -12,8 +12,8 @@ afterEach(() => cluster?.stop())
 /** The program of a replica as a later version may be: its files have a newer format, and it speaks one more version. */
 async function laterProgram(): Promise<URL> {
   const edits = [
-    { file: 'storage/src/format-version.ts', replace: 'formatVersion = 3', by: 'formatVersion = 4' },
-    { file: 'raft/src/wire/hello.ts', replace: 'max: 2 }', by: 'max: 3 }' },
+    { file: 'storage/src/format-version.ts', replace: 'formatVersion = 4', by: 'formatVersion = 5' },
+    { file: 'raft/src/wire/hello.ts', replace: 'max: 3 }', by: 'max: 4 }' },
   ]
   return pathToFileURL(await bundle(path.resolve(import.meta.dirname, '../src/replica-process.ts'), { edits }))
 }
@@ -43,5 +43,5 @@ it('a cluster is upgraded under load, one member after the other, to a version w
   // The way back is a backup, or an empty directory while the others have the earlier version.
   await members.kill(1)
   members.program = earlier
-  await expect(members.startMember(1)).rejects.toThrow('was written by a newer version (format 4)')
+  await expect(members.startMember(1)).rejects.toThrow('was written by a newer version (format 5)')
 })

@@ -8,7 +8,7 @@ import { readBootstrap, writeBootstrap } from '@copycat/storage/internal'
 import type { MemberId } from '@copycat/utils'
 
 /** The range of versions of the server-to-server protocol that this release supports. */
-export const serverVersions: { readonly min: number; readonly max: number } = Object.freeze({ min: 2, max: 2 })
+export const serverVersions: { readonly min: number; readonly max: number } = Object.freeze({ min: 3, max: 3 })
 
 /**
  * The handshake message between two servers. On the wire: u16 version min, u16 version max, u32 features, u32 member, u32 to,

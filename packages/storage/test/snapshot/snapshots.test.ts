@@ -241,12 +241,12 @@ describe('receive', () => {
   it('refuses a snapshot of a newer version, from another member and on the own disk, and does not change it (S13)', async () => {
     const file = (await snapshotOfAnother(position)).slice()
     const header = new DataView(file.buffer, file.byteOffset)
-    header.setUint32(4, 4, true)
+    header.setUint32(4, 5, true)
     header.setUint32(68, new SystemContext().checksum(file.subarray(0, 68)), true)
     const disk = new MemoryFileSystem()
     const { member } = await openMember(disk)
     const receiver = await member.snapshots.receive(position, file.length)
-    const refusal = { code: 'COPYCAT_STORAGE_MISMATCH', message: expect.stringContaining('newer version (format 4)') as unknown }
+    const refusal = { code: 'COPYCAT_STORAGE_MISMATCH', message: expect.stringContaining('newer version (format 5)') as unknown }
     expect(() => receiver.append(0, file)).toThrow(expect.objectContaining(refusal))
     expect([receiver.received, member.snapshots.stored]).toEqual([0, []])
     const { path } = await (await member.snapshots.create(position)).publish()

@@ -21,7 +21,7 @@ export const prefaceBytes = 40
 export const lowestMaxFrameBytes = 1_024
 
 /** The framing versions that this code supports. */
-export const framingVersions: { readonly min: number; readonly max: number } = Object.freeze({ min: 1, max: 1 })
+export const framingVersions: { readonly min: number; readonly max: number } = Object.freeze({ min: 2, max: 2 })
 
 const magic = new Uint8Array([0x43, 0x4f, 0x50, 0x59, 0x43, 0x41, 0x54, 0x1a])
 const nameOffset = 20
@@ -141,7 +141,7 @@ export function negotiateVersion(own: Preface, peer: Preface): number {
     throw new TransportError(
       'COPYCAT_TRANSPORT_HANDSHAKE',
       `this side supports framing ${own.minVersion} to ${own.maxVersion}, but the peer supports ${peer.minVersion} to `
-        + `${peer.maxVersion}`,
+        + `${peer.maxVersion}, so they run releases of Copycat that cannot work together`,
     )
   }
 

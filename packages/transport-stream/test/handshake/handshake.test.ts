@@ -43,7 +43,7 @@ describe('Handshake', () => {
     )
     const next = (): string =>
       Buffer.from(dialing.tags!.outgoing.next([Buffer.from('0d00000001000000040001000000000007', 'hex')])).toString('hex')
-    expect([next(), next()]).toEqual(['d67444f3c1d26b66a8fe8dfb6217b86f', 'e3f5bc9b70307684d085bdf9ba60f843'])
+    expect([next(), next()]).toEqual(['64344db7a639bbc10e491cd0ce2c7596', 'c9f3d1ffb6e3a3a0a2aa3fa2be0dfa0b'])
   })
 
   it('speaks of another secret only if the peer has said so', () => {

@@ -16,8 +16,8 @@ const codes = [
   'COPYCAT_TRANSPORT_CONNECTION_CLOSED',
 ]
 const preface: Preface = {
-  minVersion: 1,
-  maxVersion: 1,
+  minVersion: 2,
+  maxVersion: 2,
   flags: 0,
   heartbeatInterval: 0,
   maxFrameBytes: 1 << 20,

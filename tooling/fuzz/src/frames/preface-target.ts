@@ -12,8 +12,8 @@ import type { Tally } from '../tally.ts'
 
 const codes = ['COPYCAT_TRANSPORT_HANDSHAKE']
 const own: Preface = {
-  minVersion: 1,
-  maxVersion: 1,
+  minVersion: 2,
+  maxVersion: 2,
   flags: 0,
   heartbeatInterval: 1000,
   maxFrameBytes: 1 << 24,
