@@ -7,7 +7,8 @@ export const golden: string = path.resolve(import.meta.dirname, '../golden')
 
 /** The versions that have a folder in {@link golden}, oldest first. */
 export function listReleases(): string[] {
-  const versions = existsSync(golden) ? readdirSync(golden) : []
+  const names = existsSync(golden) ? readdirSync(golden) : []
+  const versions = names.filter((name) => /^\d/.test(name))
   return versions.sort(new Intl.Collator('en', { numeric: true }).compare)
 }
 

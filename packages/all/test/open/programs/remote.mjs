@@ -18,6 +18,8 @@ const commands = {
   clusterId: () => copycat.server.status.clusterId,
   voters: () => copycat.server.cluster.members.flatMap(({ id, type }) => (type === 'voter' ? [id] : [])).sort((a, b) => a - b),
   leader: () => copycat.server.leader,
+  transferLeadership: (id) => copycat.server.cluster.transferLeadership(id),
+  backup: (file) => copycat.server.cluster.backup(file),
   token: () => copycat.joinToken(),
   promote: (id) => copycat.server.cluster.promote(id),
   remove: (id, options) => copycat.server.cluster.remove(id, options),
