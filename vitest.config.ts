@@ -20,10 +20,10 @@ function projectOf(folder: string, { mode }: ConfigEnv): TestProjectConfiguratio
 
 /**
  * Each project of vitest transforms and loads all the sources that its tests import, which is most of the repository. So for
- * `npm test`, the packages that use the default settings form a single project.
+ * `npm test`, the packages that use the default settings form a single project. The tests of our tooling are left to CI.
  */
 async function fastProjects(env: ConfigEnv): Promise<TestProjectConfiguration[]> {
-  const fast = folders.filter((folder) => folder !== 'tooling/chaos')
+  const fast = folders.filter((folder) => folder.startsWith('packages/'))
   const loaded = await Promise.all(fast.map((folder) => loadConfigFromFile(env, configOf(folder))))
   const plain = fast.filter((_, at) => isDeepStrictEqual(loaded[at]?.config.test, vitestConfig().test))
   return [
@@ -47,6 +47,9 @@ const totals = {
   },
 } satisfies Reporter
 
+/** Dots show progress in a terminal, but would only fill a log. */
+const fastReporter = process.stdout.isTTY ? 'dot' : 'minimal'
+
 const config: ViteUserConfigFnPromise = async (env) => {
   const isFast = env.mode === 'fast'
   return {
@@ -54,7 +57,7 @@ const config: ViteUserConfigFnPromise = async (env) => {
       projects: isFast ? await fastProjects(env) : folders.map((folder) => projectOf(folder, env)),
       tags: tagsOf(env.mode),
       maxWorkers: availableParallelism(),
-      reporters: [isFast ? 'dot' : 'default', totals],
+      reporters: [isFast ? fastReporter : 'default', totals],
       silent: isFast ? 'passed-only' : false,
     },
   }
