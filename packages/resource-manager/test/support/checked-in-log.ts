@@ -22,9 +22,9 @@ export interface StoredLog {
 export const loggedType = 'logged'
 
 const advice =
-  'Members stop if they cannot reproduce a logged hash. If a published release wrote such logs, undo the change, put it '
-  + 'behind a new revision (for new behaviour), or raise `hashFormat` (if the same state only hashes differently). Then, or if '
-  + 'nothing was published, record the log again with `pnpm update-golden` at the root.'
+  'Members stop if they cannot reproduce a logged hash. If a release wrote such logs, undo the change, introduce it '
+  + 'with a new revision (for new behaviour), or raise `hashFormat` (if the same state only hashes differently). Then, or if '
+  + 'no release has this resource, record the log again with `pnpm update-golden` at the root.'
 
 /** The file with the log of a state machine, in the `golden` folder next to the running test. */
 export function logFileOf(create: () => StateMachine): string {
