@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { ResourceClient } from '@copycat/core'
 import { StateMachineClient } from '@copycat/resource-manager/testing'

@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { DistributedMap } from '@copycat/resources-collections'
 import { DistributedRateLimiter } from '@copycat/resources-coordination'
 import { DistributedJobQueue } from '@copycat/resources-jobs'

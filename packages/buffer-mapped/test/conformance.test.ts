@@ -1,3 +1,4 @@
+// @module-tag heavy
 // @module-tag linux
 import { unlinkSync } from 'node:fs'
 import { runCount } from '@copycat-tooling/vitest-config/runs'

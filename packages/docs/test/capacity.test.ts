@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { readFileSync } from 'node:fs'
 import { type Copycat, DistributedJobQueue, DistributedMap } from '@copycat/all'
 import { TestCluster } from '@copycat/testing'

@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { inspect } from 'node:util'
 import { Command, ScheduledCommand } from '@copycat/protocol'
 import { type Executor, SnapshotList, StateMachine, VersionedMap } from '@copycat/state-machine'

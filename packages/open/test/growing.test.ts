@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseAddress } from '@copycat/protocol'

@@ -1,3 +1,4 @@
+// @module-tag heavy
 import type { Member } from '@copycat/protocol'
 import type { RaftServer } from '@copycat/raft'
 import { MemoryFileSystem, Storage } from '@copycat/storage'

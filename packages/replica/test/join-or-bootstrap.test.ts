@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { DistributedMap } from '@copycat/resources-collections'
 import { Storage } from '@copycat/storage'
 import { describe, expect, it } from 'vitest'

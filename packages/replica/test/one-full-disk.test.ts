@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { VirtualTime } from '@copycat-tooling/virtual-time'
 import { CopycatClient } from '@copycat/core'
 import { DistributedJobQueue } from '@copycat/resources-jobs'

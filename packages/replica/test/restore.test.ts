@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { DistributedIdGenerator } from '@copycat/resources-atomic'
 import { DistributedMap, type WatchOptions } from '@copycat/resources-collections'
 import { DistributedLeaderElection, DistributedLock } from '@copycat/resources-coordination'

@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { Resource } from '@copycat/core'
 import { Command, ScheduledCommand } from '@copycat/protocol'
 import { DistributedMap } from '@copycat/resources-collections'

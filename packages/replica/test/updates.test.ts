@@ -1,3 +1,4 @@
+// @module-tag heavy
 import type { ResourceType } from '@copycat/core'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import type { CopycatReplicaOptions } from '../src/index.ts'

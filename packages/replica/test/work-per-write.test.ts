@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { CopycatClient } from '@copycat/core'
 import { DistributedMap } from '@copycat/resources-collections'
 import { type File, MemoryFileSystem, Storage } from '@copycat/storage'

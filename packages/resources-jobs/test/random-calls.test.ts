@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { StateMachineTester } from '@copycat/executor/testing'
 import { SeededRandom } from '@copycat/utils/testing'
 import { expect, it } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { type CopycatClient, DistributedJobQueue } from '@copycat/all'
 import { TestCluster } from '@copycat/testing'
 import { afterEach, beforeEach, expect, it } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { Command, type OperationCodec, Query } from '@copycat/protocol'
 import { Serializer } from '@copycat/serializer'
 import { type Executor, StateMachine } from '@copycat/state-machine'

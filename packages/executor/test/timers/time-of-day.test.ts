@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { runCount } from '@copycat-tooling/vitest-config/runs'
 import { Command, Query, ScheduledCommand } from '@copycat/protocol'
 import { type CompactionMode, type DatedPosition, type Executor, StateMachine } from '@copycat/state-machine'
