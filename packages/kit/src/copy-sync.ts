@@ -101,7 +101,7 @@ interface Feed<K, V> {
  * request was sent. A session that ends drops its events, so an answer counts only while the session lease lasts.
  *
  * A copy goes through these steps:
- * 1. `load` subscribes and reads the whole state into a {@link Feed}.
+ * 1. `load` subscribes and reads the whole state into a `Feed`.
  * 2. The client's `CopyGroup` passes events to `receive`, and calls `prepare` to apply them to all its copies together.
  * 3. `keepFresh` regularly confirms that the copy is up to date.
  * 4. When events are lost, `dropFeed` discards the feed, and the next `refresh` loads again. The old content stays readable.
