@@ -38,6 +38,8 @@ export class ReadOnlyFileSystem implements FileSystem {
   private readonly locks = new Set<string>()
 
   async open(path: string, { create = false }: { readonly create?: boolean } = {}): Promise<File> {
+    if (!create && !this.contents.has(path)) return this.openRealFile(path)
+
     const content = create ? new Content(undefined, 0) : await this.loadContent(path)
     this.contents.set(path, content)
 
@@ -118,6 +120,20 @@ export class ReadOnlyFileSystem implements FileSystem {
       this.contents.set(path, content)
     } finally {
       await file.close()
+    }
+  }
+
+  /** The size must come from the handle, because a running member may replace the file at this path at any time. */
+  private async openRealFile(path: string): Promise<File> {
+    const base = await open(path, 'r')
+    try {
+      const { size } = await base.stat()
+      const content = new Content(path, size)
+      this.contents.set(path, content)
+      return new ReadOnlyFile(content, base)
+    } catch (error) {
+      await base.close()
+      throw error
     }
   }
 
