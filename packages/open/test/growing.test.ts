@@ -5,6 +5,8 @@ import { parseAddress } from '@copycat/protocol'
 import { DistributedMap } from '@copycat/resources-collections'
 import { describe, expect, it } from 'vitest'
 import { encodeJoinToken } from '../src/environment/join-token.ts'
+import { readSettings } from '../src/environment/settings.ts'
+import { memberSettings } from '../src/environment/stored-settings.ts'
 import type { CopycatInstance } from '../src/index.ts'
 import { Box, boxes, membersOf } from './boxes.ts'
 
@@ -96,6 +98,20 @@ describe('a member with an address', () => {
     const [box] = await boxes(1)
     const [first, second] = await Promise.all([box!.open({ bootstrap: 'single' }), box!.open({ bootstrap: 'single' })])
     expect([second === first, (await box!.open()) === first]).toEqual([true, true])
+  })
+
+  it('does not write its file again for a second process, because the first may be completing it', async () => {
+    const [box] = await boxes(1)
+    const given = readSettings({ address: box!.address, dataDir: box!.dataDir, bootstrap: 'single' }, {})
+    const ports = { secrets: undefined, createTransport: () => expect.unreachable() }
+    const fileId = (): bigint => statSync(join(box!.dataDir, 'member.json'), { bigint: true }).ino
+
+    const first = await memberSettings(given, ports)
+    const idBefore = fileId()
+    const second = await memberSettings(given, ports)
+
+    expect(second).toEqual(first)
+    expect(fileId()).toBe(idBefore)
   })
 
   it('may change its address while it is the only member', async () => {

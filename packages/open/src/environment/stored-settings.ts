@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { isDeepStrictEqual } from 'node:util'
 import { formatAddress, type Member } from '@copycat/protocol'
 import { IdentityError } from '@copycat/raft/internal'
 import { NodeFileSystem } from '@copycat/storage'
@@ -201,6 +202,7 @@ async function setUp(given: WithAddress, directory: string, ports: SetUpPorts): 
 
   const lock = await lockForSetUp(directory)
   try {
+    const existing = readMemberFile(directory)
     const done = await readCompleteFile(directory)
     if (done !== undefined) return done
 
@@ -209,11 +211,13 @@ async function setUp(given: WithAddress, directory: string, ports: SetUpPorts): 
     // A token wins over `bootstrap`, which may be left over from the time when this machine was the first member.
     const file =
       token === undefined
-        ? createFirstMember(given.address, secrets ?? readMemberFile(directory)?.secrets)
+        ? createFirstMember(given.address, secrets ?? existing?.secrets)
         : await requestMembership(given, { ...token, secrets: secrets ?? token.secrets }, ports)
 
     await checkIdentity(directory, file.memberId)
-    await writeMemberFile(directory, file)
+
+    // The process that wrote the same file may be running the member by now, and it updates the file without this lock.
+    if (!isDeepStrictEqual(file, existing)) await writeMemberFile(directory, file)
     return file
   } finally {
     await lock.release()
