@@ -406,7 +406,8 @@ export class StreamConnection extends BaseConnection {
   #onEndedInHandshake(reason: CloseReason): void {
     const error = this.#handshake.ended(reason.error)
     // A peer that sends nothing before it ends or resets the connection is a health check or a port scan. That is no reason for a
-    // warning. Neither is a peer that cancels a valid attempt, as members do when they dial each other at the same time.
+    // warning. Neither is a peer that cancels a valid attempt, as members do when they dial each other at the same time, or
+    // when they shut down.
     const isSilent = reason.error === undefined || (reason.error as { readonly code?: unknown }).code === 'ECONNRESET'
     if ((this.#handshake.hasHeard && !this.#handshake.hasAcceptedPreface) || !isSilent) return this.fail(error)
 

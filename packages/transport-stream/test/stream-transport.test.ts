@@ -93,6 +93,29 @@ describe('StreamTransport', () => {
     expect(warn).not.toHaveBeenCalled()
   })
 
+  it('does not warn of a server that closes before it has proved its secret', async () => {
+    const hub = new PipeHub()
+    const warn = vi.fn<(line: string) => void>()
+    const secrets = { members: ['s'.repeat(32)] }
+    const server = new Pipes(hub, { secrets })
+    const client = new Pipes(hub, { secrets, logger: { trace() {}, info() {}, debug() {}, warn, error: warn } })
+    for (const transport of [client, server]) onTestFinished(() => transport.close())
+    const listener = await server.listen({ host: 'here', port: 0 }, () => {})
+
+    const connecting = client.connect(listener.address)
+    const stream = client.dialed[0]!
+    const write = stream.write.bind(stream)
+    vi.spyOn(stream, 'write')
+      .mockImplementationOnce(write)
+      .mockImplementationOnce(() => {
+        queueMicrotask(() => void listener.close())
+        return true
+      })
+
+    await expect(connecting).rejects.toThrow('the peer ended the connection during the handshake')
+    expect(warn).not.toHaveBeenCalled()
+  })
+
   it('destroys a stream that opens after the timeout', async () => {
     const hub = new PipeHub()
     const [transport, open] = gated(hub)

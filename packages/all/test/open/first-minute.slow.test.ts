@@ -134,7 +134,7 @@ describe('SIGTERM', { timeout }, () => {
     for (const { child } of [member, client]) child.kill('SIGTERM')
     await resumeAfterSignal(client)
     expect(await Promise.all([member.ended, client.ended])).toEqual(['SIGTERM', 'SIGTERM'])
-    expect([client.stdout, client.stderr.includes('Warning')]).toEqual(['ready\njob began\njob ended\n', false])
+    expect([client.stdout, client.stderr]).toEqual(['ready\njob began\njob ended\n', expect.not.stringContaining('Warning')])
     expect(await (await project.open()).ask('counts')).toMatchObject({ waiting: 0, active: 0 })
   })
 })

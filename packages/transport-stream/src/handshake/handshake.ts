@@ -93,9 +93,9 @@ export class Handshake {
     return this.reader.receivedBytes > 0
   }
 
-  /** Whether this is the accepting side, and the peer has sent a compatible preface. */
+  /** Whether the peer has sent a compatible preface. */
   get hasAcceptedPreface(): boolean {
-    return this.#options.role === 'accepting' && this.peer !== undefined
+    return this.peer !== undefined
   }
 
   /**
