@@ -29,7 +29,9 @@ describe('Keys that a writer has chosen to collide', () => {
     await map.delete(numberKeys[0])
     expect(count()).toBe(0)
     expect(keys.map((key) => copy.get(key))).toEqual(keys.map((key) => (key === numberKeys[0] ? undefined : 'new')))
-    expect([copy.size, [...copy.keys()].length, copy.get(String(numberKeys[1]))]).toEqual([39, 39, undefined])
+    expect(copy.size).toBe(39)
+    expect([...copy.keys()]).toHaveLength(39)
+    expect(copy.get(String(numberKeys[1]))).toBeUndefined()
   })
 
   it('never become Map keys in a watch', async () => {
@@ -39,7 +41,8 @@ describe('Keys that a writer has chosen to collide', () => {
     const count = countRiskyKeys()
     let seen = 0
     for await (const { type } of map.watch({ initial: true })) if (type === 'gap' || ++seen === keys.length) break
-    expect([count(), seen]).toEqual([0, keys.length])
+    expect(count()).toBe(0)
+    expect(seen).toBe(keys.length)
   })
 
   it('never become Set members in a multimap, on the server or on the client', async () => {
@@ -50,7 +53,9 @@ describe('Keys that a writer has chosen to collide', () => {
     for (const key of keys) await multiMap.add(key, 1)
     let seen = 0
     for await (const key of multiMap.keys()) if (key !== undefined) seen++
-    expect([count(), seen, await multiMap.size()]).toEqual([0, 41, 60])
+    expect(count()).toBe(0)
+    expect(seen).toBe(41)
+    expect(await multiMap.size()).toBe(60)
   })
 })
 

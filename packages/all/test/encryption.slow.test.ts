@@ -5,7 +5,9 @@ import { expect, it, onTestFinished } from 'vitest'
 import { CopycatClient, CopycatReplica, DistributedMap, Storage, TcpTransport } from '../src/index.ts'
 
 const host = '127.0.0.1'
-const [path, key, value] = ['/balances', 'the account of Ada', 'eighteen hundred and fifteen']
+const path = '/balances'
+const key = 'the account of Ada'
+const value = 'eighteen hundred and fifteen'
 
 /** Records each direction of each connection separately, so that no text is torn apart. */
 function recordingProxy(port: number, target: number, recordings: Buffer[][]): void {

@@ -69,5 +69,6 @@ it('the handlers of built-in resources run without the determinism guard, but no
     await (await copycat.create('/long', type)).increment()
     return enter.mock.calls.length > 0
   }
-  expect([await isGuarded(DistributedAtomicLong), await isGuarded(OwnLong)]).toEqual([false, true])
+  expect(await isGuarded(DistributedAtomicLong)).toBe(false)
+  expect(await isGuarded(OwnLong)).toBe(true)
 }, 60_000)

@@ -46,7 +46,8 @@ it('a lock pauses while it restores the timers of its requests and finds them ag
       for (let count = 0; count < 2_560; count++) void request(lock).catch(() => undefined)
       await nextTurn()
     })
-  const [patient, timed] = [await waiting((lock) => lock.lock()), await waiting((lock) => lock.tryLock({ timeout: 60_000 }))]
+  const patient = await waiting((lock) => lock.lock())
+  const timed = await waiting((lock) => lock.tryLock({ timeout: 60_000 }))
   expect(pausesOf(timed) - pausesOf(patient)).toBeGreaterThan(20)
 })
 

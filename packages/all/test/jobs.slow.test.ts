@@ -8,7 +8,9 @@ import { jobsChannel, type JobsEvent } from '@copycat/resources-jobs/internal'
 import { TestCluster } from '@copycat/testing'
 import { describe, expect, it, onTestFinished } from 'vitest'
 
-const [second, minute, hour] = [1_000, 60_000, 3_600_000]
+const second = 1_000
+const minute = 60_000
+const hour = 3_600_000
 
 /** A cluster on virtual time, with its log, and a way for handlers to wait in that time. */
 async function open(size: number = 1) {
@@ -36,7 +38,8 @@ async function open(size: number = 1) {
 describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
   it('a rolling update restarts long jobs, and neither fails them nor holds up short ones', async () => {
     const { cluster, queue, queueOf, sleep } = await open()
-    let [longestWait, videos] = [0, 0]
+    let longestWait = 0
+    let videos = 0
     const handler = async ({ data, signal, addedAt }: Job<string>): Promise<void> => {
       if (data === 'short') longestWait = Math.max(longestWait, cluster.now() - addedAt)
       else await sleep(3 * minute, signal).then(() => videos++)
@@ -59,7 +62,8 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
     }
     // A job that all three drains have interrupted waits up to a minute before it starts again.
     await live(4 * minute + 10 * second)
-    expect([videos, (await queue.counts()).failed]).toEqual([12, 0])
+    expect(videos).toBe(12)
+    expect((await queue.counts()).failed).toBe(0)
     expect(longestWait).toBeLessThan(second)
   })
 
@@ -68,7 +72,8 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
     async (how) => {
       const { cluster, queue, queueOf, sleep } = await open()
       const client = await cluster.client()
-      const [own, receipts] = [await queueOf(client), await client.create('/receipts', DistributedMap<number, number>)]
+      const own = await queueOf(client)
+      const receipts = await client.create('/receipts', DistributedMap<number, number>)
       let mails = 0
       await own.work(async (job) => {
         mails += 1
@@ -88,7 +93,8 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
       await cluster.advance(10 * second + 100)
       cluster.resume(client)
       await cluster.advance(minute)
-      expect([mails, await queue.get(id)]).toMatchObject([1, { state: 'completed', interruptions: 0 }])
+      expect(mails).toBe(1)
+      expect(await queue.get(id)).toMatchObject({ state: 'completed', interruptions: 0 })
       if (!how.includes('drains')) expect(client.session.id).not.toBe(session)
       if (how.includes('transaction')) expect(await receipts.get(id)).toBe(1)
     },
@@ -120,7 +126,8 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
     await queue.addBulk(Array.from({ length: 20 }, () => ({ data: 'good' })))
     await cluster.advance(second)
     expect(await queue.counts()).toMatchObject({ completed: 20, failed: 1, abandoned: 4 })
-    expect([await problems(), lines.join()]).toEqual([['COPYCAT_JOBS_ABANDONED'], expect.stringContaining('was abandoned')])
+    expect(await problems()).toEqual(['COPYCAT_JOBS_ABANDONED'])
+    expect(lines.join()).toMatch('was abandoned')
   })
 
   it('a typing mistake in a handler is logged at once, and the job keeps the stack', async () => {
@@ -164,12 +171,14 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
     await cluster.advance(2 * second)
     await queue.addBulk([jobOf('small')])
     await cluster.advance(4 * minute)
-    expect([await queue.counts(), waited < second]).toMatchObject([{ completed: 41, failed: 0 }, true])
+    expect(await queue.counts()).toMatchObject({ completed: 41, failed: 0 })
+    expect(waited).toBeLessThan(second)
   })
 
   it('a change of a document that comes while its job runs is indexed too', async () => {
     const { cluster, queue, sleep } = await open()
-    let [version, indexed] = [0, 0]
+    let version = 0
+    let indexed = 0
     await queue.work(
       async () => {
         const read = version

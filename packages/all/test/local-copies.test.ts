@@ -17,7 +17,10 @@ describe('A local copy', () => {
     await using copy = await stock.local()
     const told: unknown[] = []
     copy.onChange(({ type, key, value, previous }) => void told.push([type, key, value, previous]))
-    expect([copy.get('a'), copy.has('c'), copy.size, [...copy.values()]]).toEqual([1, false, 2, [1, 2]])
+    expect(copy.get('a')).toBe(1)
+    expect(copy.has('c')).toBe(false)
+    expect(copy.size).toBe(2)
+    expect([...copy.values()]).toEqual([1, 2])
     await Promise.all([other.stock.set('a', 3, { ttl: 5 }), other.stock.delete('b'), other.stock.set('c', 4)])
     cluster.advance(5)
     await copy.refresh()
@@ -93,12 +96,10 @@ describe('A local copy', () => {
       ofGroup.members()[0]!.metadata,
     ]
     for (const list of lists) (list as unknown[]).length = 0
-    expect([[...ofMap], [...ofSet], ofValue.get(), ofGroup.members()[0]!.metadata]).toEqual([
-      [[[1], [new Date(1)]]],
-      [[1]],
-      [1],
-      [1],
-    ])
+    expect([...ofMap]).toEqual([[[1], [new Date(1)]]])
+    expect([...ofSet]).toEqual([[1]])
+    expect(ofValue.get()).toEqual([1])
+    expect(ofGroup.members()[0]!.metadata).toEqual([1])
   })
 
   it('has the changes that happen between the pages of its state', async () => {
@@ -117,18 +118,22 @@ describe('A local copy', () => {
   it('keeps serving while its session is lost, and reports the differences afterwards', async () => {
     const [{ cluster, client, stock }, other] = await openShops()
     await stock.setAll(Object.entries({ same: 1, changed: 1, removed: 1 }))
-    const [copy, strict] = [await stock.local(), await stock.local({ maxAge: 100 })]
+    const copy = await stock.local()
+    const strict = await stock.local({ maxAge: 100 })
     const told: string[] = []
     copy.onChange(({ type, key }) => void told.push(`${type} ${key}`))
     client.end('expired')
     await Promise.all([other.stock.setAll(Object.entries({ changed: 2, added: 2 })), other.stock.delete('removed')])
     cluster.advance(5_000)
     await settled()
-    expect([copy.get('changed'), copy.age]).toEqual([1, 5_000])
+    expect(copy.get('changed')).toBe(1)
+    expect(copy.age).toBe(5_000)
     expect(() => strict.get('same')).toThrow(StaleCopyError)
     client.recover()
     await settled()
-    expect([told, copy.age, strict.get('changed')]).toEqual([['update changed', 'set added', 'delete removed'], 0, 2])
+    expect(copy.age).toBe(0)
+    expect(strict.get('changed')).toBe(2)
+    expect(told).toEqual(['update changed', 'set added', 'delete removed'])
   })
 
   it('stays younger than maxAge while nothing changes, without log entries', async () => {
@@ -179,11 +184,13 @@ describe('A local copy', () => {
   it('causes no events and no queries after it is closed', async () => {
     const [{ cluster, client, stock }] = await openShops()
     await (await stock.local()).close()
-    const [events, queries] = [vi.fn(), vi.spyOn(cluster, 'query')]
+    const events = vi.fn()
+    const queries = vi.spyOn(cluster, 'query')
     client.onEvent(events)
     cluster.advance(5_000)
     await stock.set('a', 1)
     await settled()
-    expect([events.mock.calls, queries.mock.calls]).toEqual([[], []])
+    expect(events.mock.calls).toEqual([])
+    expect(queries.mock.calls).toEqual([])
   })
 })

@@ -105,7 +105,8 @@ describe('a new type in a rolling update', () => {
 
   it('lets a watch and a take wait for the resource', async () => {
     const { cluster, client, finishUpdate } = await open()
-    const [settings, queue] = [await client.create('/settings', Settings), await client.create('/q', DistributedQueue<string>)]
+    const settings = await client.create('/settings', Settings)
+    const queue = await client.create('/q', DistributedQueue<string>)
     const results = Promise.all([settings.watch().next(), queue.take()])
     await finishUpdate()
     await cluster.until(Promise.all([settings.set('color', 'blue'), queue.add('item')]))
@@ -114,7 +115,8 @@ describe('a new type in a rolling update', () => {
 
   it('refuses calls and whole transactions with the remedy, and writes nothing while it waits', async () => {
     const { cluster, client, finishUpdate } = await open()
-    const [settings, lock] = [await client.create('/settings', Settings), await client.create('/lock', DistributedLock)]
+    const settings = await client.create('/settings', Settings)
+    const lock = await client.create('/lock', DistributedLock)
     const counter = await client.create('/counter', DistributedAtomicLong)
     const both = () =>
       client.transaction((tx) => {
@@ -135,10 +137,13 @@ describe('a new type in a rolling update', () => {
     const { lastIndex } = cluster.replica(1).server.status
     await cluster.advance(35_000)
     expect(cluster.replica(1).server.status.lastIndex).toBeLessThan(lastIndex + 5)
-    expect([await counter.get(), await client.exists('/settings')]).toEqual([0n, false])
+    expect(await counter.get()).toBe(0n)
+    expect(await client.exists('/settings')).toBe(false)
     await finishUpdate()
     await cluster.until(both())
-    expect([await counter.get(), await settings.get('a'), await settings.get('color')]).toEqual([1n, undefined, 'blue'])
+    expect(await counter.get()).toBe(1n)
+    expect(await settings.get('a')).toBeUndefined()
+    expect(await settings.get('color')).toBe('blue')
   })
 
   it('repeatedly reports a type that no member has, and stays ready', async () => {
@@ -177,13 +182,15 @@ describe('a new type in a rolling update', () => {
     await cluster.until(client[end](), 200)
     expect(await waits).toMatchObject([{ reason: { code: 'COPYCAT_CLOSED' } }, { value: { done: true } }])
     await finishUpdate()
-    expect([await cluster.replica(1).keys(), seen]).toEqual([[], []])
+    expect(await cluster.replica(1).keys()).toEqual([])
+    expect(seen).toEqual([])
   })
 
   it('does not start a worker or a listener that was closed meanwhile', async () => {
     const { cluster, client, finishUpdate } = await open()
     const seen: unknown[] = []
-    const [jobs, news] = [await client.create('/jobs', DistributedJobQueue), await client.create('/news', DistributedTopic)]
+    const jobs = await client.create('/jobs', DistributedJobQueue)
+    const news = await client.create('/news', DistributedTopic)
     await (await jobs.work((job) => void seen.push(job))).close()
     ;(await news.onMessage((message) => void seen.push(message))).close()
     await finishUpdate()
@@ -201,7 +208,8 @@ describe('a new type in a rolling update', () => {
     await client.delete('/settings')
     await finishUpdate()
     await expect(settings.get('a')).rejects.toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
-    expect([await client.exists('/settings'), told.sort()]).toEqual([false, ['copy', 'listener']])
+    expect(await client.exists('/settings')).toBe(false)
+    expect(told.sort()).toEqual(['copy', 'listener'])
   })
 
   it('fails permanently, and says so, if another type takes the path', async () => {

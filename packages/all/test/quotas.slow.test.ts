@@ -37,7 +37,8 @@ describe('a map that is flooded', { timeout: 120_000 }, () => {
   it('is refused alone and by name, also by a new leader and after a restart, until it is cleared (P3)', async () => {
     await using cluster = await open(3)
     const client = await cluster.client()
-    const [quiet, flooded] = [await client.create('/quiet', DistributedMap), await client.create('/flooded', DistributedMap)]
+    const quiet = await client.create('/quiet', DistributedMap)
+    const flooded = await client.create('/flooded', DistributedMap)
     const value = 'x'.repeat(20_000)
     await untilRefused(130, (n) => quiet.set(n, value))
     const named = { ...refused, message: expect.stringMatching(/^'\/flooded' is over quota: .* MiB.*delete/) as unknown }
@@ -167,7 +168,8 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
     await orders.retry(id)
     const result = orders.result(id)
     await orders.work(() => 'sent', { concurrency: 10 })
-    expect([await result, await orders.retryAll()]).toEqual(['sent', failed - 1])
+    expect(await result).toBe('sent')
+    expect(await orders.retryAll()).toBe(failed - 1)
     expect(await drained(cluster, orders)).toMatchObject({ failed: 0 })
   })
 

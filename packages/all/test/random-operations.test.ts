@@ -52,10 +52,15 @@ describe('Operations with random fields', () => {
       const position = { index: 0, time: 1_000_000 }
       const sessions: SessionId[] = []
       const both = (run: (server: Server) => unknown): void => {
-        const [one, two] = [run(first), run(other)]
-        const [told, toldToo] = [first.events.splice(0), other.events.splice(0)]
+        const one = run(first)
+        const two = run(other)
+        const told = first.events.splice(0)
+        const toldToo = other.events.splice(0)
         // A call of `expect` for each operation would take most of the time.
-        if (one !== two || told.join() !== toldToo.join()) expect([two, toldToo]).toEqual([one, told])
+        if (one !== two || told.join() !== toldToo.join()) {
+          expect(two).toEqual(one)
+          expect(toldToo).toEqual(told)
+        }
       }
       for (let step = 0; step < steps; step++) {
         position.index += 1

@@ -70,7 +70,8 @@ it.each(seeds)(
 
 it('an instance gives its unused tokens back when it drains', async () => {
   await using cluster = await TestCluster.open({ size: 1, resources: [DistributedRateLimiter] })
-  const [leaving, staying] = [await cluster.client(), await cluster.client()]
+  const leaving = await cluster.client()
+  const staying = await cluster.client()
   const limitOf = async (client: CopycatClient) => (await client.create('/limits', DistributedRateLimiter)).of('api', rule)
   const limit = await limitOf(leaving)
   for (let call = 0; call < 16; call++) await limit.take('ada')

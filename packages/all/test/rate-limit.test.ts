@@ -89,7 +89,8 @@ it.each([
 
   // Messages take no time here. So the member holds back its responses until the client has paused.
   cluster.pause(1)
-  const [honest, greedy] = [times(50, (call) => logins.take(`user ${call}`)), times(500, () => sms.take('one number'))]
+  const honest = times(50, (call) => logins.take(`user ${call}`))
+  const greedy = times(500, () => sms.take('one number'))
   await cluster.advance(0)
   cluster.pause(client)
   cluster.resume(1)

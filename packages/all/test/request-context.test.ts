@@ -42,7 +42,8 @@ it.each([
   if (copycat !== replica) onTestFinished(() => copycat.close())
   const queue = await copycat.create(`/invoices of ${name}`, DistributedJobQueue<string>)
   const map = await copycat.create(`/map of ${name}`, DistributedMap<string, string>)
-  const [handlers, listeners]: [unknown[], unknown[]] = [[], []]
+  const handlers: unknown[] = []
+  const listeners: unknown[] = []
   const worker = await queue.work(({ data }) => {
     handlers.push(tenant())
     request.enterWith({ tenant: data })
@@ -58,7 +59,8 @@ it.each([
         t.on(map).set(own, own)
         return tenant()
       })
-      expect([inTransaction, tenant()]).toEqual([own, own])
+      expect(inTransaction).toEqual(own)
+      expect(tenant()).toEqual(own)
     })
   }
   await worker.close()

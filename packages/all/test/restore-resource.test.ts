@@ -80,7 +80,8 @@ describe('restoreResource', () => {
         },
       },
     })
-    const [before, after] = [await open([OldLog]), await open([Log])]
+    const before = await open([OldLog])
+    const after = await open([Log])
     await (await before.replica.create('/log', OldLog)).fill()
     await before.backup()
     await after.restore('/log', { file: before.file })

@@ -32,7 +32,8 @@ export async function openShops(...types: ResourceType[]): Promise<[Shop, Shop]>
 }
 
 async function openShop(cluster: StateMachineCluster): Promise<Shop> {
-  const [client, serializer] = [new StateMachineClient(cluster), new Serializer()]
+  const client = new StateMachineClient(cluster)
+  const serializer = new Serializer()
   const logged: string[] = []
   const log = (message: string): void => void logged.push(message)
   const logger: Logger = { ...silentLogger, warn: log, error: log }

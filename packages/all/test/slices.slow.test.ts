@@ -58,10 +58,8 @@ class Bench {
 describe('values that expire together', () => {
   it('are removed in slices and in order, without delaying the timers of another resource', async () => {
     const bench = new Bench()
-    const [large, small] = [
-      await bench.greedy.create('/large', DistributedMap),
-      await bench.other.create('/small', DistributedMap),
-    ]
+    const large = await bench.greedy.create('/large', DistributedMap)
+    const small = await bench.other.create('/small', DistributedMap)
     await large.setAll(pairs(many), { ttl: 10 })
     await small.set('k', 1, { ttl: 11 })
     const expired: unknown[] = []
@@ -175,13 +173,18 @@ describe('the end of a session', () => {
     await map.onChange(({ type, key }) => type === 'expire' && expired.push(key), { onGap: () => gaps++ })
     bench.greedySession.end('expired')
     const last = many - 1
-    expect([await map.size(), await map.get(last), await map.has(last)]).toEqual([0, undefined, false])
+    expect(await map.size()).toBe(0)
+    expect(await map.get(last)).toBeUndefined()
+    expect(await map.has(last)).toBe(false)
     expect(await map.keys().next()).toMatchObject({ done: true })
     expect(expired.length).toBeLessThanOrEqual(1_000)
     expect(gaps).toBe(1)
     expect(await map.setIfAbsent(last, 'new')).toBe(true)
     await bench.finish()
-    expect([expired.length, new Set(expired).size, await map.size(), await map.get(last)]).toEqual([many, many, 1, 'new'])
+    expect(expired).toHaveLength(many)
+    expect(new Set(expired).size).toEqual(many)
+    expect(await map.size()).toBe(1)
+    expect(await map.get(last)).toBe('new')
   })
 
   it('leaves values that a sorted map skips in steps when it reads or clears a range', async () => {
@@ -202,14 +205,16 @@ describe('the end of a session', () => {
     expect(await keys({ reverse: true, limit: 2, pageSize: 1 })).toEqual(['c', 'b5x'])
     const { index } = bench.cluster
     await map.clear({ from: 'b' })
-    expect([bench.cluster.index - index, await map.size()]).toEqual([6, 1])
+    expect(bench.cluster.index - index).toBe(6)
+    expect(await map.size()).toBe(1)
     await bench.finish()
   })
 
   it('removes its members, waiting requests and items in slices, and leaves nothing', async () => {
     const bench = new Bench()
     const { greedy, other } = bench
-    const [group, lock] = [await greedy.create('/group', DistributedGroup), await greedy.create('/lock', DistributedLock)]
+    const group = await greedy.create('/group', DistributedGroup)
+    const lock = await greedy.create('/lock', DistributedLock)
     const queue = await greedy.create('/queue', DistributedQueue)
     void Promise.allSettled(numbers(many).flatMap((at) => [group.join(at), lock.lock(), queue.take()]))
     await turn()
@@ -282,7 +287,9 @@ describe('a large map', () => {
     await map.clear()
     await map.set('k', 1)
     expect((await watched).value).toEqual({ type: 'gap' })
-    expect([heard, await map.size(), cluster.runtime.nextDue]).toEqual([['gap', 'set'], 1, Infinity])
+    expect(await map.size()).toBe(1)
+    expect(cluster.runtime.nextDue).toBe(Infinity)
+    expect(heard).toEqual(['gap', 'set'])
   })
 
   it('publishes only so many bytes for one command, and then a gap', async () => {

@@ -179,7 +179,8 @@ describe('Inconsistent reads', () => {
   it.each(['returns', 'throws'])('end with the second run beside a busy writer, if the function %s what it saw', async (how) => {
     const [{ copycat, stock }, other] = await openShops()
     const keys = 'abcdefghijkl'.split('')
-    let [runs, round] = [0, 0]
+    let runs = 0
+    let round = 0
     const different = await copycat.transaction(async (t) => {
       runs += 1
       const seen = new Set<number | undefined>()
@@ -191,7 +192,8 @@ describe('Inconsistent reads', () => {
       if (how === 'throws' && seen.size > 1) throw new Error('this state never existed')
       return seen.size
     })
-    expect([different, runs]).toEqual([1, 2])
+    expect(different).toBe(1)
+    expect(runs).toBe(2)
   })
 
   it('are noticed when the second run reads a key that the first one has not read', async () => {
@@ -247,7 +249,8 @@ describe('Transactions with a guard', () => {
       shop.client.recover()
     })
     expect(await refusal(shop, body)).toBeInstanceOf(LockLostError)
-    expect([body.mock.calls.length, await shop.revenue.get()]).toEqual([1, 2n])
+    expect(body.mock.calls).toHaveLength(1)
+    expect(await shop.revenue.get()).toBe(2n)
     await expect(shop.copycat.transaction((t) => t.require(held))).rejects.toThrow(LockLostError)
   })
 
@@ -324,7 +327,9 @@ describe('A key that many change', () => {
     await twenty(async (t) => t.on(stock).set('a', ((await t.on(stock).get('a')) ?? 0) + 1))
     const { index } = cluster
     await twenty((t) => t.on(revenue).increment(1))
-    expect([await stock.get('a'), await revenue.get(), cluster.index - index]).toEqual([20, 20n, 20])
+    expect(await stock.get('a')).toBe(20)
+    expect(await revenue.get()).toBe(20n)
+    expect(cluster.index - index).toBe(20)
   })
 
   it('lets the transactions of one client take turns after their first conflict, also if some stop retrying', async () => {
@@ -339,7 +344,9 @@ describe('A key that many change', () => {
       copycat.transaction(count, at >= 50 && at < 60 ? { signal: impatient.signal } : {}),
     )
     const ends = await Promise.allSettled(calls)
-    expect([ends.filter(({ status }) => status === 'rejected').length, await stock.get('a'), runs]).toEqual([10, 90, 189])
+    expect(ends.filter(({ status }) => status === 'rejected')).toHaveLength(10)
+    expect(await stock.get('a')).toBe(90)
+    expect(runs).toBe(189)
   })
 
   it('makes repetitions wait longer and longer, until the call fails as not applied', async () => {
@@ -357,7 +364,8 @@ describe('A key that many change', () => {
       code: 'COPYCAT_TIMEOUT',
       outcome: 'not-applied',
     })
-    expect([waits, await revenue.get()]).toEqual([[2, 4, 8, 16, 32, 64, 128, 256, 256], 9n])
+    expect(await revenue.get()).toBe(9n)
+    expect(waits).toEqual([2, 4, 8, 16, 32, 64, 128, 256, 256])
   })
 })
 

@@ -16,7 +16,8 @@ describe('A transaction', () => {
       t.on(mails).add('thanks')
       return t.on(stock).get('apples')
     })
-    expect([left, cluster.index]).toEqual([1, index + 1])
+    expect(left).toBe(1)
+    expect(cluster.index).toBe(index + 1)
     expect(await Promise.all([stock.get('apples'), orders.get(1), revenue.get(), mails.peek()])).toEqual([
       1,
       'apples',
@@ -62,7 +63,8 @@ describe('A transaction', () => {
       if (++runs === 1) await other.stock.set(key, 1)
       t.on(revenue).increment(1)
     })
-    expect([runs, await revenue.get()]).toEqual([expected, 1n])
+    expect(await revenue.get()).toBe(1n)
+    expect(runs).toEqual(expected)
   })
 
   it('sees its own writes in a map, through all instances, and keeps their options', async () => {
@@ -76,7 +78,9 @@ describe('A transaction', () => {
       t.on(stock.withOptions({ ttl: 10 })).set('d', 4)
       view.set('e', 5)
       expect(Object.fromEntries(await view.getAll([...'abcd']))).toEqual({ b: 20, c: 3, d: 4 })
-      expect([await view.size(), await view.has('a'), await view.has('d')]).toEqual([4, false, true])
+      expect(await view.size()).toBe(4)
+      expect(await view.has('a')).toBe(false)
+      expect(await view.has('d')).toBe(true)
     })
     cluster.advance(10)
     expect(Object.fromEntries(await stock.getAll([...'abcde']))).toEqual({ c: 3, e: 5 })
@@ -90,7 +94,8 @@ describe('A transaction', () => {
     await Promise.all([set.add('renewed', { ttl: 10 }), set.add('kept', { ttl: 10 }), tags.add('a', 1), revenue.set(5)])
     await copycat.transaction(async (t) => {
       t.on(set).delete('renewed')
-      expect([await t.on(set).has('renewed'), await t.on(set).size()]).toEqual([false, 1])
+      expect(await t.on(set).has('renewed')).toBe(false)
+      expect(await t.on(set).size()).toBe(1)
       for (const value of ['renewed', 'kept']) t.on(set).add(value)
       t.on(tags).delete('a', 1)
       t.on(tags).add('a', 2)
@@ -103,7 +108,8 @@ describe('A transaction', () => {
       expect(await Promise.all(seen)).toEqual([true, 'not undefined', 62n, 2])
     })
     cluster.advance(10)
-    expect([await set.has('renewed'), await set.has('kept')]).toEqual([true, false])
+    expect(await set.has('renewed')).toBe(true)
+    expect(await set.has('kept')).toBe(false)
     expect(await Promise.all([tags.get('a'), motto.get(), revenue.get(), mails.size()])).toEqual([[2], 'not undefined', 62n, 2])
   })
 
@@ -119,7 +125,9 @@ describe('A transaction', () => {
       t.on(mails).add('hello')
       t.on(topic).publish('sent')
     })
-    expect([heard, await taken, (await orders.getVersioned(1))?.version]).toEqual([['sent'], 'hello', index + 1])
+    expect(await taken).toBe('hello')
+    expect((await orders.getVersioned(1))?.version).toBe(index + 1)
+    expect(heard).toEqual(['sent'])
   })
 
   it('keeps its place among the calls of its client if its function does not wait', async () => {

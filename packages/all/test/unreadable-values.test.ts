@@ -46,7 +46,8 @@ describe('An unreadable value', () => {
   }
 
   function expectReports(...keys: unknown[]): void {
-    const [bytes, error] = [new Uint8Array(newer.serializer.encode(new Invoice())), { code: 'COPYCAT_SERIALIZATION' }]
+    const bytes = new Uint8Array(newer.serializer.encode(new Invoice()))
+    const error = { code: 'COPYCAT_SERIALIZATION' }
     expect(reports).toMatchObject(keys.map((key) => ({ key, bytes, error })))
     expect(older.logged).toEqual([])
   }
@@ -55,7 +56,8 @@ describe('An unreadable value', () => {
     const [map, writer] = await open(type as ResourceType<DistributedMap<string, unknown>>)
     await map.onChange(({ value }) => hear(value), options)
     await writer.setAll(Object.entries({ a: new Invoice(), b: 'fine' }))
-    expect([await listed(map.entries(options)), heard]).toEqual([[['b', 'fine']], ['fine']])
+    expect(await listed(map.entries(options))).toEqual([['b', 'fine']])
+    expect(heard).toEqual(['fine'])
     const watch = map.watch({ ...options, initial: true })
     expect((await watch.next()).value).toMatchObject({ key: 'b' })
     for (const value of values) await writer.set('c', value)
@@ -66,7 +68,8 @@ describe('An unreadable value', () => {
   it('does not stop readers if it is a key', async () => {
     const [map, writer] = await open(DistributedMap)
     for (const key of values) await writer.set(key, 1)
-    expect([await listed(map.keys(options)), await listed(map.entries(options))]).toEqual([['fine'], [['fine', 1]]])
+    expect(await listed(map.keys(options))).toEqual(['fine'])
+    expect(await listed(map.entries(options))).toEqual([['fine', 1]])
     expectReports(undefined, undefined)
   })
 
@@ -85,7 +88,9 @@ describe('An unreadable value', () => {
     const [set, writer] = await open(DistributedSet)
     await set.onAdd(hear, options)
     for (const value of values) await writer.add(value)
-    expect([await listed(set.values(options)), [...(await set.local(options))], heard]).toEqual([['fine'], ['fine'], ['fine']])
+    expect(await listed(set.values(options))).toEqual(['fine'])
+    expect([...(await set.local(options))]).toEqual(['fine'])
+    expect(heard).toEqual(['fine'])
     expectReports(undefined, undefined, undefined)
   })
 
@@ -93,7 +98,8 @@ describe('An unreadable value', () => {
     const [map, writer] = await open(DistributedMultiMap)
     await map.onChange('a', ({ value }) => hear(value), options)
     await writer.replaceValues('a', values)
-    expect([await listed(map.values(options)), heard]).toEqual([['fine'], ['fine']])
+    expect(await listed(map.values(options))).toEqual(['fine'])
+    expect(heard).toEqual(['fine'])
     expectReports('a', 'a')
   })
 
@@ -136,7 +142,8 @@ describe('An unreadable value', () => {
     await topic.onMessage(hear)
     for (let round = 0; round < 40; round++) for (const value of values) await writer.publish(value)
     await settled()
-    expect([heard.length, older.logged.length]).toEqual([40, 8])
+    expect(heard).toHaveLength(40)
+    expect(older.logged).toHaveLength(8)
     expect(older.logged.at(-1)).toMatch(/^'\/it' has an undecodable \d+-byte value.*8 so far/)
   })
 })

@@ -63,7 +63,8 @@ describe('MappedBuffer', () => {
     const buffer = MappedBuffer.allocate(newFile(), 4096).writeUint8(7)
     const view = buffer.duplicate()
     buffer.writeUint8(8, 100_000)
-    expect([view.readUint8(0), view.readUint8(100_000)]).toEqual([7, 8])
+    expect(view.readUint8(0)).toBe(7)
+    expect(view.readUint8(100_000)).toBe(8)
   })
 
   it('refuses a file above the maximum size, and a path that is no file', () => {

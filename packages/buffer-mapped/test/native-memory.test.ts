@@ -112,7 +112,9 @@ describe('mappedMemory', () => {
     const buffer = new MappedBuffer(memory, store).writeString('kept')
     isFull = true
     expect(() => buffer.writeUint8(1, 5000)).toThrow(CopycatError)
-    expect([buffer.capacity, buffer.readString(0), statSync(path).size]).toEqual([100, 'kept', 100])
+    expect(buffer.capacity).toBe(100)
+    expect(buffer.readString(0)).toBe('kept')
+    expect(statSync(path).size).toBe(100)
     isFull = false
     expect(buffer.writeUint8(1, 5000).readString(0)).toBe('kept')
     buffer.close()

@@ -47,11 +47,14 @@ describe.each(pools)('%s', (_name, create) => {
   it('counts used and unused memory, and keeps no more than allowed (C9)', () => {
     const pool = create()
     const buffers = Array.from({ length: 20 }, () => pool.allocate(mebibyte))
-    expect([pool.leased, pool.idleBytes]).toEqual([20, 0])
+    expect(pool.leased).toBe(20)
+    expect(pool.idleBytes).toBe(0)
     for (const buffer of buffers) buffer.release()
-    expect([pool.leased, pool.idleBytes]).toEqual([0, 16 * mebibyte])
+    expect(pool.leased).toBe(0)
+    expect(pool.idleBytes).toBe(16 * mebibyte)
     pool.allocate(mebibyte)
-    expect([pool.leased, pool.idleBytes]).toEqual([1, 15 * mebibyte])
+    expect(pool.leased).toBe(1)
+    expect(pool.idleBytes).toBe(15 * mebibyte)
   })
 
   it('keeps no memory above the largest size, but still allocates such buffers', () => {
@@ -90,7 +93,10 @@ describe('unpooled allocators', () => {
   it('allocate the same buffers as the classes', () => {
     const heap = new UnpooledHeapAllocator().allocate(10, 20)
     const direct = new UnpooledDirectAllocator().allocate(10, 20)
-    expect([heap.capacity, heap.maxCapacity, direct.capacity, direct.maxCapacity]).toEqual([10, 20, 10, 20])
+    expect(heap.capacity).toBe(10)
+    expect(heap.maxCapacity).toBe(20)
+    expect(direct.capacity).toBe(10)
+    expect(direct.maxCapacity).toBe(20)
     expect(direct.shared.byteLength).toBe(10)
   })
 })

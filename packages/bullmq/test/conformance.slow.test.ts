@@ -14,7 +14,8 @@ const ids = ['a', 'b', 'c', 'd', '1', '2', '3']
 
 function operation(random: SeededRandom, index: number): Operation<unknown> {
   const here = { queue: random.chance(0.9) ? at.queue : 'bull:other', now: at.now + 50 * index }
-  const [id, other] = [random.pick(ids), random.pick(ids)]
+  const id = random.pick(ids)
+  const other = random.pick(ids)
   const flag = (): boolean => random.chance(0.5)
   const job = { queue: here.queue, timestamp: here.now, delay: random.pick([0, 0, 0, 100]), priority: random.integer(2) }
   const next = fetch({ lockDuration: random.pick([1, 100_000, 100_000]), max: random.pick([0, 0, 2]), duration: 500, worker: 1 })

@@ -11,8 +11,10 @@ const namesOf = (jobs: readonly Job[]): string[] => jobs.map(({ name }) => name)
 describe('queues and workers', () => {
   it('a worker of another process runs a job, and the producer gets its result, progress and log', async () => {
     const cluster = await openCluster()
-    const [web, background] = [await Application.open(cluster), await Application.open(cluster)]
-    const [queue, events] = [web.queue(), web.events()]
+    const web = await Application.open(cluster)
+    const background = await Application.open(cluster)
+    const queue = web.queue()
+    const events = web.events()
     const worker = background.worker(async (job: Job<{ to: string }>) => {
       await Promise.all([job.log('connecting'), job.updateProgress({ sent: 1 })])
       return `sent to ${job.data.to}`
@@ -40,20 +42,24 @@ describe('queues and workers', () => {
 
   it('a job fails after its attempts, even with half a surrogate pair in its error, and can be retried', async () => {
     const app = await Application.open()
-    const [queue, events] = [app.queue(), app.events()]
+    const queue = app.queue()
+    const events = app.events()
     const worker = app.worker(() => Promise.reject(new Error('cut \ud83d')))
     const { id } = await queue.add('welcome', {}, { attempts: 2, backoff: 10 })
     await next(events, 'retries-exhausted')
     await worker.close()
     const failed = (await queue.getJob(id!))!
-    expect([failed.failedReason, failed.attemptsMade, failed.stacktrace?.length]).toEqual(['cut \ufffd', 2, 2])
+    expect(failed.failedReason).toBe('cut \ufffd')
+    expect(failed.attemptsMade).toBe(2)
+    expect(failed.stacktrace?.length).toBe(2)
     await queue.retryJobs()
     expect(await failed.getState()).toBe('waiting')
   })
 
   it('a job with attempts: Infinity is tried again, also if a scheduler has added it', async () => {
     const app = await Application.open()
-    const [queue, worker] = [app.queue(), app.worker(null)]
+    const queue = app.queue()
+    const worker = app.worker(null)
     await queue.add('plain', {}, { attempts: Infinity, backoff: 60_000 })
     await queue.upsertJobScheduler('hourly', { every: 3_600_000 }, { opts: { attempts: Infinity, backoff: 60_000 } })
     for (const token of ['first', 'second']) {
@@ -65,7 +71,8 @@ describe('queues and workers', () => {
 
   it('the job of a worker that has died goes to another one when its lock has ended', async () => {
     const cluster = await openCluster()
-    const [dying, other] = [await Application.open(cluster), await Application.open(cluster)]
+    const dying = await Application.open(cluster)
+    const other = await Application.open(cluster)
     await other.queue().add('welcome', {})
     await dying.worker(null, { lockDuration: 50 }).getNextJob('token')
     await cluster.kill(dying.copycat)
@@ -81,12 +88,14 @@ describe('queues and workers', () => {
     expect(namesOf(await queue.getJobs('waiting', 100, 1_199))).toEqual(names.toReversed().slice(100, 1_200))
     expect(await queue.clean(0, 700, 'wait')).toHaveLength(700)
     await queue.obliterate()
-    expect([await queue.count(), await queue.isPaused()]).toEqual([0, false])
+    expect(await queue.count()).toBe(0)
+    expect(await queue.isPaused()).toBe(false)
   })
 
   it('lists the workers of all processes, until they close or their session ends', async () => {
     const cluster = await openCluster()
-    const [web, background] = [await Application.open(cluster), await Application.open(cluster)]
+    const web = await Application.open(cluster)
+    const background = await Application.open(cluster)
     const workers = [web.worker(idle, { name: 'near' }), background.worker(idle, { name: 'far' })]
     await Promise.all(workers.map((worker) => worker.waitUntilReady()))
     const queue = web.queue()
@@ -110,7 +119,8 @@ describe('queues and workers', () => {
 
   it('draining lets the running job end, and starts no other', async () => {
     const cluster = await openCluster()
-    const [web, background] = [await Application.open(cluster), await Application.open(cluster)]
+    const web = await Application.open(cluster)
+    const background = await Application.open(cluster)
     const queue = web.queue()
     await queue.addBulk(['one', 'two'].map((name) => ({ name, data: {} })))
     const worker = background.worker(() => cluster.advance(100))
@@ -122,8 +132,10 @@ describe('queues and workers', () => {
 
   it('draining waits for a job that is on its way to the worker', async () => {
     const cluster = await openCluster()
-    const [web, background] = [await Application.open(cluster), await Application.open(cluster)]
-    const [queue, worker] = [web.queue(), background.worker(null)]
+    const web = await Application.open(cluster)
+    const background = await Application.open(cluster)
+    const queue = web.queue()
+    const worker = background.worker(null)
     await Promise.all([queue.add('welcome', {}), worker.waitUntilReady()])
     cluster.pause(1)
     const working = worker.getNextJob('token').then(async (job) => {
@@ -191,7 +203,9 @@ describe('flows', () => {
 
   it('a job adds a child while it runs, and fails with it', async () => {
     const app = await Application.open()
-    const [queue, parts, events] = [app.queue(), app.queue('parts'), app.events()]
+    const queue = app.queue()
+    const parts = app.queue('parts')
+    const events = app.events()
     app.worker(async (job, token) => {
       await parts.add('part', {}, { parent: { id: job.id!, queue: job.queueQualifiedName }, failParentOnFailure: true })
       await job.moveToWaitingChildren(token!)
@@ -246,7 +260,8 @@ it('a scheduler adds one job after another, and removing it removes its next job
     { key: 'nightly', tz: 'Europe/Lisbon', template: { data: { report: true } } },
     { key: 'often', every: 20, iterationCount: 3 },
   ])
-  expect([await queue.removeJobScheduler('nightly'), await queue.getDelayedCount()]).toEqual([true, 0])
+  expect(await queue.removeJobScheduler('nightly')).toBe(true)
+  expect(await queue.getDelayedCount()).toBe(0)
 })
 
 it('a listener gets all events of a flow whose job names are megabytes long in all', async () => {
@@ -297,10 +312,8 @@ describe('completeInTransaction', () => {
     })
     await next(worker, 'completed')
     expect(await queue.getCompleted()).toMatchObject([{ returnvalue: 'booked' }, { returnvalue: 'booked', attemptsStarted: 1 }])
-    expect([await points(), app.errors.map(({ message }) => message)]).toEqual([
-      20,
-      [expect.stringMatching(/remains completed.*away/)],
-    ])
+    expect(await points()).toBe(20)
+    expect(app.errors.map(({ message }) => message)).toEqual([expect.stringMatching(/remains completed.*away/)])
   })
 
   it('writes nothing for an attempt that has lost its job (Z51)', async () => {

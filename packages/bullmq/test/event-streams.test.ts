@@ -34,7 +34,8 @@ describe('the stored events', () => {
     const queues = new Queues()
     run(queues, 'bull:quiet', 10)
     for (let count = 0; count < 20; count++) run(queues, at.queue, mebibyte)
-    expect([completed(queues, at.queue), completed(queues, 'bull:quiet')]).toEqual([many(7, (n) => 14 + n), [1]])
+    expect(completed(queues, at.queue)).toEqual(many(7, (n) => 14 + n))
+    expect(completed(queues, 'bull:quiet')).toEqual([1])
   })
 
   it('keep only the latest large results of all queues together, also across a snapshot', () => {
@@ -54,14 +55,16 @@ describe('the stored events', () => {
     expect(completed(queues, at.queue)).toEqual([1])
     queues.tester.isOverQuota = true
     queues.tester.advance(2_000)
-    expect([queues.events(), queues.tester.scheduled]).toEqual([[], []])
+    expect(queues.events()).toEqual([])
+    expect(queues.tester.scheduled).toEqual([])
   })
 
   it('need no timer once the queue has been quiet for a while', () => {
     const queues = new Queues()
     run(queues, at.queue, 3 * mebibyte)
     queues.tester.advance(12_000)
-    expect([completed(queues, at.queue), queues.tester.scheduled]).toEqual([[1], []])
+    expect(completed(queues, at.queue)).toEqual([1])
+    expect(queues.tester.scheduled).toEqual([])
   })
 
   it('of one large command are split into batches that fit into a page', () => {

@@ -16,15 +16,14 @@ function withJobs(count: number, idleWorkers: readonly number[] = []): Queues {
 describe('one command', () => {
   it('locks a job for each free slot under the next tokens, and says so if the queue has run empty', () => {
     const queues = withJobs(5)
-    expect([queues.takeSeveral(3), queues.takeSeveral(9)]).toEqual([
-      ['1', '2', '3'],
-      ['4', '5', undefined],
-    ])
+    expect(queues.takeSeveral(3)).toEqual(['1', '2', '3'])
+    expect(queues.takeSeveral(9)).toEqual(['4', '5', undefined])
     expect(['1', '2', '3'].map((id) => queues.job(id)?.token)).toEqual(many(3, loopToken))
   })
 
   it("fetches nothing ahead under the worker's or the queue's rate limit, so that only started jobs count", () => {
-    const [ofWorker, ofQueue] = [withJobs(9), withJobs(9)]
+    const ofWorker = withJobs(9)
+    const ofQueue = withJobs(9)
     const limiter = { max: 2, duration: 1_000 }
     ofQueue.send(commands.SetMeta, { fields: Object.entries(limiter).map(([name, value]) => ({ name, value: String(value) })) })
     expect(many(3, () => ofWorker.takeSeveral(9, 0, limiter))).toEqual([['1'], ['2'], [undefined]])
@@ -55,11 +54,14 @@ describe("a worker's share", () => {
 
   it('does not grow when the worker asks again, until an idle worker has stayed away for too long', () => {
     const queues = withJobs(100, [1, 2])
-    expect([queues.takeSeveral(100).length, queues.takeSeveral(50, 50).length]).toEqual([50, 1])
+    expect(queues.takeSeveral(100)).toHaveLength(50)
+    expect(queues.takeSeveral(50, 50)).toHaveLength(1)
     queues.tester.advance(200)
-    expect([queues.takeSeveral(49, 51).length, queues.takeSeveral(48, 52).length]).toEqual([1, 1])
+    expect(queues.takeSeveral(49, 51)).toHaveLength(1)
+    expect(queues.takeSeveral(48, 52)).toHaveLength(1)
     queues.tester.advance(100)
-    expect([queues.takeSeveral(47, 53).length, queues.takeSeveral(46, 54).length]).toEqual([1, 46])
+    expect(queues.takeSeveral(47, 53)).toHaveLength(1)
+    expect(queues.takeSeveral(46, 54)).toHaveLength(46)
   })
 
   it('leaves nothing for a worker that has disconnected', () => {
@@ -120,7 +122,8 @@ describe("BullMQ's worker", () => {
     ['with a token of its own', true, 'mine:1'],
   ])('fetches a single job for getNextJob %s', async (_, checksStalled, token) => {
     const app = await Application.open()
-    const [queue, events] = [app.queue(), app.events()]
+    const queue = app.queue()
+    const events = app.events()
     const active: string[] = []
     events.on('active', ({ jobId }) => void active.push(jobId))
     await events.waitUntilReady()

@@ -5,7 +5,9 @@ import { Application, openCluster } from './application.ts'
 it('a full queue refuses jobs while others go on, and its workers can empty it', { timeout: 120_000 }, async () => {
   const cluster = await openCluster({ maxMemoryBytes: 8 * 1024 * 1024 })
   const app = await Application.open(cluster, { path: (name) => `/queues/${name}` })
-  const [queue, other, map] = [app.queue(), app.queue('other'), await app.copycat.create('/map', DistributedMap)]
+  const queue = app.queue()
+  const other = app.queue('other')
+  const map = await app.copycat.create('/map', DistributedMap)
   await other.add('first', {})
   const jobs = Array.from({ length: 10 }, () => ({ name: 'large', data: 'x'.repeat(10_000) }))
   const fill = async (): Promise<void> => {

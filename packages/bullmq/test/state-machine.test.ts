@@ -89,7 +89,8 @@ describe('a short command', () => {
       return queues.send(queries.GetMetrics, { state: 'completed' })?.points
     }
     expect([0, 0, 90_000, 90_001].map((minutes) => finishAt(minutes, 100_000))).toEqual(['', '', '-89999,2,', '1,-89999,2,'])
-    expect([finishAt(90_003, 10), finishAt(90_004, 4)]).toEqual(['-1,1,1,-7,', '1,-1,1,1,'])
+    expect(finishAt(90_003, 10)).toBe('-1,1,1,-7,')
+    expect(finishAt(90_004, 4)).toBe('1,-1,1,1,')
   })
 })
 
@@ -103,8 +104,10 @@ describe('long work', () => {
     queues.add(parentJob('root'), childOf('root', { id: 'late' }))
     queues.restart()
     queues.tester.advance(100)
-    expect([queues.count(), queues.job('root')?.state]).toEqual([2, 'waiting-children'])
-    expect([queues.tester.machine['state'].attachments.table.size, queues.tester.scheduled.length]).toEqual([1, 0])
+    expect(queues.count()).toBe(2)
+    expect(queues.job('root')?.state).toBe('waiting-children')
+    expect(queues.tester.machine['state'].attachments.table.size).toBe(1)
+    expect(queues.tester.scheduled).toHaveLength(0)
   })
 
   it('removes a chain of thousands of parents when its last child is drained', () => {
@@ -128,7 +131,8 @@ describe('long work', () => {
       cursor = page.cursor
       queues.add(newJob())
     } while (cursor !== undefined)
-    expect([pages, queues.count()]).toEqual([[500, 500, 200], 3])
+    expect(queues.count()).toBe(3)
+    expect(pages).toEqual([500, 500, 200])
   })
 
   it('obliterates a queue in slices, until the state is as small as before', () => {
@@ -170,7 +174,8 @@ describe('flows', () => {
   it('jobs that are parents of each other can be removed', () => {
     const queues = new Queues()
     queues.add(newJob({ id: 'a' }), childOf('a', { id: 'b' }), childOf('b', { id: 'a' }))
-    expect([queues.send(commands.Remove, { id: 'a', withChildren: true }), queues.count()]).toEqual([1, 0])
+    expect(queues.send(commands.Remove, { id: 'a', withChildren: true })).toBe(1)
+    expect(queues.count()).toBe(0)
   })
 })
 
@@ -193,10 +198,8 @@ describe('the job that keepLastIfActive has saved', () => {
     queues.send(commands.RemoveDeduplication, { id: 'd', jobId: 'first' })
     queues.add(...others.map(once))
     queues.send(work.MoveFromActive, report('first'))
-    expect([queues.list('waiting'), queues.send(queries.GetDeduplication, { id: 'd' })]).toEqual([
-      [...others, 'second'],
-      'second',
-    ])
+    expect(queues.list('waiting')).toEqual([...others, 'second'])
+    expect(queues.send(queries.GetDeduplication, { id: 'd' })).toBe('second')
   })
 
   it('is part of a backup', () => {
@@ -210,7 +213,8 @@ describe('the job that keepLastIfActive has saved', () => {
     const queues = withSavedJob()
     queues.tester.advance(2_000)
     queues.send(commands.Remove, { id: 'first', withChildren: false })
-    expect([queues.count(), queues.tester.machine['state'].attachments.successors.size]).toEqual([0, 0])
+    expect(queues.count()).toBe(0)
+    expect(queues.tester.machine['state'].attachments.successors.size).toBe(0)
   })
 })
 
@@ -220,7 +224,8 @@ it('a generated id never collides with a custom id', () => {
 
 describe('a restore from a backup', () => {
   it('writes back flows, logs, schedulers and deduplication ids; a second one changes no job', () => {
-    const [source, target] = [new Queues(), new Queues()]
+    const source = new Queues()
+    const target = new Queues()
     source.add(parentJob('root'), childOf('root', { id: 'a' }), childOf('root', { id: 'b' }))
     source.add(newJob({ deduplicationId: 'd', delay: 9 }, { deduplication: rule() }))
     source.send(work.MoveFromActiveWithOutput, report(source.take()!, { returnValue: '7', fetch: fetch() }))
@@ -228,19 +233,25 @@ describe('a restore from a backup', () => {
     source.send(commands.UpsertScheduler, upsert('s', { startDate: 9_000 }))
     restore(source, target)
     const list = target.list.bind(target)
-    expect([list('log', 'b'), list('processed children', 'root'), list('schedulers', '')]).toEqual([['two'], ['7'], ['s']])
+    expect(list('log', 'b')).toEqual(['two'])
+    expect(list('processed children', 'root')).toEqual(['7'])
+    expect(list('schedulers', '')).toEqual(['s'])
     expect(target.send(queries.GetDeduplication, { id: 'd' })).toBe('4')
     expect(target.take()).toBe('b')
     target.send(work.MoveFromActive, report('b'))
     restore(source, target)
-    expect([target.count(), target.take(), list('unprocessed children', 'root')]).toEqual([5, 'root', []])
+    expect(target.count()).toBe(5)
+    expect(target.take()).toBe('root')
+    expect(list('unprocessed children', 'root')).toEqual([])
   })
 
   it('keeps both jobs if a new queue has given a number again', () => {
-    const [source, target] = [new Queues(), new Queues()]
+    const source = new Queues()
+    const target = new Queues()
     source.add(newJob({ name: 'old', timestamp: 1 }))
     target.add(newJob({ name: 'new', timestamp: 2 }))
     restore(source, target)
-    expect([target.job('1')?.name, target.job('1-1')?.name]).toEqual(['new', 'old'])
+    expect(target.job('1')?.name).toBe('new')
+    expect(target.job('1-1')?.name).toBe('old')
   })
 })

@@ -48,7 +48,8 @@ async function newFolder(): Promise<string> {
 describe('the commands for directories', () => {
   it('print the time of day, also after an outage, and a recovered log begins at it', async () => {
     const folder = await newFolder()
-    const [directory, backup] = [join(folder, 'member'), join(folder, 'backup')]
+    const directory = join(folder, 'member')
+    const backup = join(folder, 'backup')
     const daysOf = async (member: string): Promise<number[]> => {
       const { entries } = JSON.parse((await run(['log', member, '--json', '--after', '0'])).output) as Stopped
       return [...new Set(entries.map(({ timeOfDay }) => Math.round((timeOfDay - Date.now()) / day)))]
@@ -69,7 +70,9 @@ describe('the commands for directories', () => {
 
   it('print operations with their paths and clients, also of resources that only a snapshot names', async () => {
     const folder = await newFolder()
-    const [directory, backup, restored] = [join(folder, 'old'), join(folder, 'backup'), join(folder, 'new')]
+    const directory = join(folder, 'old')
+    const backup = join(folder, 'backup')
+    const restored = join(folder, 'new')
     await using old = await openMember(directory)
     const carts = await old.create('/carts', DistributedMap<string, number>)
     await carts.set('ann', 1)
@@ -109,7 +112,8 @@ describe('the commands for directories', () => {
 
   it('show a member, recover its data, and restore them in a new cluster', async () => {
     const folder = await newFolder()
-    const [directory, backup] = [join(folder, 'old'), join(folder, 'recovered.backup')]
+    const directory = join(folder, 'old')
+    const backup = join(folder, 'recovered.backup')
     const old = await openMember(directory)
     const config = await old.create('/config', DistributedMap<string, string>)
     await config.set('color', 'blue')

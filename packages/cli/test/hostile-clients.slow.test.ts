@@ -49,7 +49,8 @@ it('paths, keys and values are escaped for the terminal, and exact in JSON', asy
 
 it('only its owner can read a backup, even if somebody has prepared a link in its place', async () => {
   const folder = await newFolder()
-  const [backup, trap] = [join(folder, 'backup'), join(folder, 'trap')]
+  const backup = join(folder, 'backup')
+  const trap = join(folder, 'trap')
   await writeFile(trap, '')
   await symlink(trap, `${backup}.tmp`)
   await (await openReplica()).run('backup', backup)

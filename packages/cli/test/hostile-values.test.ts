@@ -19,8 +19,10 @@ it.each([
   await (await writer.create('/jobs', DistributedJobQueue)).add(value)
   await (await writer.create('/map', DistributedMap)).set('k', value)
   for (const command of ['jobs waiting /jobs', 'get /map k', 'get /map']) {
-    const [text, json] = [await run(...command.split(' ')), await run(...command.split(' '), '--json')]
-    expect([text.includes(shown), json.includes(shown)]).toEqual([true, true])
+    const text = await run(...command.split(' '))
+    const json = await run(...command.split(' '), '--json')
+    expect(text).toContain(shown)
+    expect(json).toContain(shown)
     expect(Math.max(text.length, json.length)).toBeLessThan(2_000_000)
     expect(JSON.parse(json)).toBeDefined()
   }

@@ -95,11 +95,13 @@ describe('the commands for jobs', () => {
     expect(await mails.counts()).toMatchObject({ waiting: 0, cancelled: 1, failed: 1 })
     const codeOf = (...args: string[]): Promise<number> => runCli(['jobs', ...args], new FakeTerminal(env))
     expect(await codeOf('cancel', '/mails', ids[2])).toBe(ExitCode.failed)
-    expect([await codeOf('retry', '/mails'), await codeOf('retry', '/mails', ids[2], '--all')]).toEqual([2, 2])
+    expect(await codeOf('retry', '/mails')).toBe(2)
+    expect(await codeOf('retry', '/mails', ids[2], '--all')).toBe(2)
   })
 
   it('retry all failed jobs, and clean only when that is confirmed', async () => {
-    const [one, other] = [await openFailed(), await openFailed()]
+    const one = await openFailed()
+    const other = await openFailed()
     expect(await one.run('jobs', 'retry', '/mails', '--all', '--name', 'to bob')).toBe('Retried 1 job.\n')
     expect(await one.run('jobs', 'retry', '/mails', '--all')).toBe('Retried 2 jobs.\n')
     expect(await one.mails.counts()).toMatchObject({ waiting: 3, failed: 0 })

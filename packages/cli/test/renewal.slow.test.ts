@@ -15,8 +15,10 @@ it(
     const folder = mkdtempSync(join(tmpdir(), 'copycat-cli-'))
     const write = (files: object): void =>
       Object.entries(files).forEach(([name, text]) => writeFileSync(join(folder, name), String(text)))
-    const [former, next] = [new TestAuthority('Former'), new TestAuthority('Next')]
-    const [formerSecret, nextSecret] = ['the secret of last year', 'the secret of this year']
+    const former = new TestAuthority('Former')
+    const next = new TestAuthority('Next')
+    const formerSecret = 'the secret of last year'
+    const nextSecret = 'the secret of this year'
     const config = JSON.stringify({ secrets: { members: [{ file: 'secret' }] }, tls: { key: 'key', cert: 'cert' } })
     write({ ...former.issue('server'), secret: formerSecret, config, former: former.ca, next: next.ca })
     const main = ['--import', 'tsx', '--conditions=@copycat/source', join(import.meta.dirname, '../src/main.ts')]
@@ -39,7 +41,8 @@ it(
 
     write({ ...next.issue('server'), secret: nextSecret })
     await expect.poll(() => answers('next', nextSecret), { interval: 500 }).toBe(true)
-    expect([await answers('former', nextSecret), await answers('next', formerSecret)]).toEqual([false, false])
+    expect(await answers('former', nextSecret)).toBe(false)
+    expect(await answers('next', formerSecret)).toBe(false)
 
     const refusals = /could not reload its secrets.*could not reload its certificates.*expired at/s
     write({ ...next.issue('server', 'localhost', -5_000), secret: '' })

@@ -38,7 +38,8 @@ describe('the commands for resources', () => {
   it('show the memory of resources, and which one is over quota', { timeout: 60_000 }, async () => {
     const { replica, run } = await openReplica()
     await run('limits', 'set', 'maxStateBytes', String(16 * 2 ** 20))
-    const [quiet, flooded] = [await replica.create('/quiet', DistributedMap), await replica.create('/flooded', DistributedMap)]
+    const quiet = await replica.create('/quiet', DistributedMap)
+    const flooded = await replica.create('/flooded', DistributedMap)
     await quiet.set(0, 'x'.repeat(500_000))
     const flood = async (): Promise<never> => {
       for (let key = 0; ; key++) await flooded.set(key, 'x'.repeat(100_000))

@@ -36,7 +36,8 @@ describe('runCli', () => {
   })
 
   it('prints causes only when asked', async () => {
-    const [plain, verbose] = [new FakeTerminal(), new FakeTerminal()]
+    const plain = new FakeTerminal()
+    const verbose = new FakeTerminal()
     await runCli(['status', '--secret-file', 'no-such-file'], plain)
     await runCli(['status', '--secret-file', 'no-such-file', '--verbose'], verbose)
     expect(plain.errors).not.toContain('    at ')
@@ -45,7 +46,9 @@ describe('runCli', () => {
 
   it('asks for confirmation before it forces anything', async () => {
     const force = ['members', 'remove', '2', '--force', '--timeout', '0']
-    const [script, person, sure] = [new FakeTerminal(nobody), new FakeTerminal(nobody, 'no'), new FakeTerminal(nobody, 'yes')]
+    const script = new FakeTerminal(nobody)
+    const person = new FakeTerminal(nobody, 'no')
+    const sure = new FakeTerminal(nobody, 'yes')
     for (const terminal of [script, person]) expect(await runCli(force, terminal)).toBe(ExitCode.failed)
     expect(script.errors).toContain('Add --yes if this is what you want.')
     expect(person.errors).toContain('Nothing was changed.')

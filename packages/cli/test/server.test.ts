@@ -119,7 +119,8 @@ describe('copycat server', () => {
     const ending = new AbortController()
     const terminalOf = (id: number) =>
       Object.assign(new FakeTerminal({ COPYCAT_MEMBERS: `${id}=127.0.0.1:0` }), { signal: ending.signal })
-    const [first, second] = [terminalOf(1), terminalOf(2)]
+    const first = terminalOf(1)
+    const second = terminalOf(2)
     const serving = runCli(['server', '--id', '1', '--data-dir', dataDir], first)
     onTestFinished(async () => void (ending.abort(), await serving))
     await expect.poll(() => first.errors).toMatch(/is open at/)
@@ -130,8 +131,10 @@ describe('copycat server', () => {
 
 describe('copycat server with an address', () => {
   it('starts a cluster that a second server joins by token, and other commands need only a data directory', async () => {
-    const [folder, ports] = [await newFolder(), await freePorts(2)]
-    const [config, secretFile] = [join(folder, 'copycat.json'), join(folder, 'secret')]
+    const folder = await newFolder()
+    const ports = await freePorts(2)
+    const config = join(folder, 'copycat.json')
+    const secretFile = join(folder, 'secret')
     const serve = async (at: number, ...args: string[]): Promise<FakeTerminal> => {
       const ending = new AbortController()
       const terminal = Object.assign(new FakeTerminal({ COPYCAT_ADDRESS: `127.0.0.1:${ports[at]}` }), { signal: ending.signal })

@@ -11,7 +11,9 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { ExitCode, runCli } from '../src/index.ts'
 import { FakeTerminal } from './fake-terminal.ts'
 
-const [ofMembers, ofWeb, wrong] = ['the secret of the members', 'the secret of the web client', 'a secret that nobody knows']
+const ofMembers = 'the secret of the members'
+const ofWeb = 'the secret of the web client'
+const wrong = 'a secret that nobody knows'
 const authority = new TestAuthority()
 const { ca } = authority
 const own = { ...authority.issue('server', 'member.example'), ca }

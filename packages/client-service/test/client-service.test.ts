@@ -21,10 +21,12 @@ describe('a command', () => {
     const { leader, client, soon } = await withClient()
     leader.commits = false
     const calls = Promise.all([1, 2, 3].map(() => client.submit(new Increment())))
-    expect([await soon(calls), leader.requests.waiting.commands]).toEqual(['waiting', 3])
+    expect(await soon(calls)).toBe('waiting')
+    expect(leader.requests.waiting.commands).toBe(3)
     leader.commits = true
     leader.proceed()
-    expect([await soon(calls), leader.requests.waiting.commands]).toEqual([[1, 2, 3], 0])
+    expect(await soon(calls)).toEqual([1, 2, 3])
+    expect(leader.requests.waiting.commands).toBe(0)
   })
 
   it.each(['its connection is lost', 'leadership changes'])('is logged once although %s before the answer', async (fault) => {
@@ -37,16 +39,20 @@ describe('a command', () => {
     leader.commits = true
     leader.proceed()
     if (fault === 'leadership changes') leader.requests.leadershipStarted()
-    expect([await soon(call), await client.submit(new Increment()), leader.state.lastApplied]).toEqual([1, 2, 3])
+    expect(await soon(call)).toBe(1)
+    expect(await client.submit(new Increment())).toBe(2)
+    expect(leader.state.lastApplied).toBe(3)
   })
 
   it('delivers its events to every session, and to its own before the result', async () => {
     const { leader, client } = await withClient()
     const other = await leader.client()
-    const [own, others] = [[] as unknown[], new Promise((resolve) => other.session.onReceive(resolve))]
+    const own: unknown[] = []
+    const others = new Promise((resolve) => other.session.onReceive(resolve))
     client.session.onReceive((event) => void own.push(event))
     await client.submit(new Announce())
-    expect([[...own], await others]).toEqual([[0], 0])
+    expect([...own]).toEqual([0])
+    expect(await others).toBe(0)
     await leader.time.sleep(1_500)
     expect(leader.state.sessions.live(other.session.id).events?.count).toBe(0)
   })
@@ -70,7 +76,8 @@ describe('a query', () => {
   it('waits until the leader is confirmed, unless it accepts a stale answer', async () => {
     const { leader, client, soon } = await withClient()
     leader.confirmsReads = false
-    const [call, index] = [client.submit(new Get()), leader.ask('readIndex', new Uint8Array()).then(decodeReadIndex)]
+    const call = client.submit(new Get())
+    const index = leader.ask('readIndex', new Uint8Array()).then(decodeReadIndex)
     const stale = client.submit(new Get(), { consistency: 'SERIALIZABLE' })
     expect(await Promise.all([call, index, stale].map(soon))).toEqual(['waiting', 'waiting', 0])
     leader.confirmsReads = true
@@ -110,7 +117,8 @@ describe('a session', () => {
   it('lives on keep-alives that are not logged, until its client closes it', async () => {
     const { leader, client } = await withClient()
     await leader.time.sleep(20_000)
-    expect([client.session.state, leader.state.lastApplied]).toEqual(['CONNECTED', 1])
+    expect(client.session.state).toBe('CONNECTED')
+    expect(leader.state.lastApplied).toBe(1)
     await client.close()
     expect(leader.state.sessions.size).toBe(0)
   })
@@ -134,7 +142,8 @@ describe('a session', () => {
 
   it('cannot be closed or taken over from another connection', async () => {
     const { leader, client } = await withClient()
-    const [stranger, session] = [await leader.transport.connect(address), client.session.id]
+    const stranger = await leader.transport.connect(address)
+    const session = client.session.id
     const key = new Uint8Array(sessionKeyBytes)
     for (const [type, bytes] of [
       [MessageType.keepAlive, encodeKeepAliveRequest({ session, key, binding: 2, eventIndex: 0, acknowledgedSequence: 0 })],

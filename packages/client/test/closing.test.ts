@@ -128,18 +128,21 @@ describe('RaftClient.close', () => {
     cluster.mood = 'serving'
     await cluster.context.advance(500)
     expect(calls.map(({ text }) => text)).toEqual(['ok', 'ok', 'ok', 'CLOSED not-applied'])
-    expect([cluster.received.at(-1), cluster.context.timerCount]).toEqual([MessageType.unregister, 0])
+    expect(cluster.received.at(-1)).toEqual(MessageType.unregister)
+    expect(cluster.context.timerCount).toBe(0)
   })
 
   it('rejects an unanswered command after drainTimeout', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client({ drainTimeout: 400 })
     cluster.unanswered.add(MessageType.commands)
-    const [call, closed] = [command(client), fate(client.close())]
+    const call = command(client)
+    const closed = fate(client.close())
     await cluster.context.advance(390)
     expect(call.text).toBe('open')
     await cluster.context.advance(20)
-    expect([call.text, closed.text]).toEqual(['CLOSED unknown', 'ok'])
+    expect(call.text).toBe('CLOSED unknown')
+    expect(closed.text).toBe('ok')
   })
 
   it('ends the session at the next server when its own is gone', async () => {
@@ -150,7 +153,8 @@ describe('RaftClient.close', () => {
     const closed = fate(client.close())
     cluster.mood = 'serving'
     await cluster.context.advance(500)
-    expect([closed.text, cluster.received.at(-1)]).toEqual(['ok', MessageType.unregister])
+    expect(closed.text).toBe('ok')
+    expect(cluster.received.at(-1)).toEqual(MessageType.unregister)
   })
 
   it.each([0, 1, 2, 3, 4, 5, 6, 7, 8])(
@@ -166,7 +170,8 @@ describe('RaftClient.close', () => {
       client.onRecover(() => void closeLater())
       cluster.mood = 'expired'
       await cluster.context.advance(700)
-      expect([closed?.text, cluster.received.at(-1)]).toEqual(['ok', MessageType.unregister])
+      expect(closed?.text).toBe('ok')
+      expect(cluster.received.at(-1)).toEqual(MessageType.unregister)
     },
   )
 
@@ -180,7 +185,8 @@ describe('RaftClient.close', () => {
     cluster.kill()
     cluster.mood = 'serving'
     await cluster.context.advance(100)
-    expect([closed?.text, cluster.received.at(-1)]).toEqual(['ok', MessageType.unregister])
+    expect(closed?.text).toBe('ok')
+    expect(cluster.received.at(-1)).toEqual(MessageType.unregister)
   })
 
   it('ends the lease before the cluster can give what the session held to others (Z4)', async () => {
@@ -192,7 +198,8 @@ describe('RaftClient.close', () => {
       if (type === MessageType.unregister) isTold = signal.aborted
     }
     await end(cluster, client)
-    expect([isTold, client.session.state]).toEqual([true, 'CLOSED'])
+    expect(isTold).toBe(true)
+    expect(client.session.state).toBe('CLOSED')
   })
 })
 
@@ -206,10 +213,13 @@ describe('RaftClient.drain', () => {
     const drained = fate(client.drain())
     const refused = command(client)
     await cluster.context.advance(50)
-    expect([inFlight.text, drained.text, refused.text]).toEqual(['open', 'open', 'CLOSED not-applied'])
+    expect(inFlight.text).toBe('open')
+    expect(drained.text).toBe('open')
+    expect(refused.text).toBe('CLOSED not-applied')
     cluster.unanswered.clear()
     await cluster.context.advance(500)
-    expect([inFlight.text, drained.text]).toEqual(['ok', 'ok'])
+    expect(inFlight.text).toBe('ok')
+    expect(drained.text).toBe('ok')
     expect(cluster.context.timerCount).toBe(0)
   })
 
@@ -233,15 +243,18 @@ describe('RaftClient.drain', () => {
   it('accepts calls while the application has work in progress, and waits for the work', async () => {
     const cluster = new ScriptedCluster()
     const client = await cluster.client()
-    const [one, other] = [client.beginWork(), client.beginWork()]
+    const one = client.beginWork()
+    const other = client.beginWork()
     const drained = fate(client.drain())
-    expect([client.closing.aborted, client.isOpen]).toEqual([true, false])
+    expect(client.closing.aborted).toBe(true)
+    expect(client.isOpen).toBe(false)
     one()
     one()
     await cluster.context.advance(6_000)
     const needed = command(client)
     await cluster.context.advance(50)
-    expect([needed.text, drained.text]).toEqual(['ok', 'open'])
+    expect(needed.text).toBe('ok')
+    expect(drained.text).toBe('open')
     other()
     await cluster.context.advance(50)
     expect(drained.text).toBe('ok')
@@ -279,15 +292,18 @@ describe('RaftClient.drain', () => {
     cluster.mood = 'leaderless'
     const call = command(client)
     await cluster.context.advance(2_000)
-    expect([drained.text, call.text]).toEqual(['open', 'open'])
+    expect(drained.text).toBe('open')
+    expect(call.text).toBe('open')
     await cluster.context.advance(2_500)
-    expect([drained.text, call.text]).toEqual(['ok', 'CLOSED unknown'])
+    expect(drained.text).toBe('ok')
+    expect(call.text).toBe('CLOSED unknown')
     done()
   })
 
   it('says by `ending` that the application closes the client, but not that the client is lost', async () => {
     const cluster = new ScriptedCluster()
-    const [closed, lost] = [await cluster.client(), await cluster.client()]
+    const closed = await cluster.client()
+    const lost = await cluster.client()
     cluster.unanswered.add(MessageType.commands)
     const failure = new Error('on purpose')
     const call = expect(
@@ -301,7 +317,8 @@ describe('RaftClient.drain', () => {
     void lost.close(failure)
     await cluster.context.advance(1_100)
     await call
-    expect([closed.closing.aborted, lost.closing.aborted]).toEqual([true, false])
+    expect(closed.closing.aborted).toBe(true)
+    expect(lost.closing.aborted).toBe(false)
   })
 
   it('tells later calls which failure has closed the client', async () => {
@@ -340,6 +357,7 @@ describe('RaftClient.drain', () => {
     await cluster.context.settle()
     const drained = fate(client.drain({ timeout: 200 }))
     await cluster.context.advance(1_300)
-    expect([inFlight.text, drained.text]).toEqual(['CLOSED unknown', 'ok'])
+    expect(inFlight.text).toBe('CLOSED unknown')
+    expect(drained.text).toBe('ok')
   })
 })

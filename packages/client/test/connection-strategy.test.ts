@@ -37,8 +37,10 @@ describe('with a leader', () => {
   it('leaderFirst begins with the leader, followersFirst ends with it, and anyServer ignores it', () => {
     const [any, first, last] = [anyServer, leaderFirst, followersFirst].map((strategy) => rounds(strategy, { leader }))
     expect(distinct(any!)).toBe(24)
-    expect([first!.every((order) => order.startsWith('c')), distinct(first!)]).toEqual([true, 6])
-    expect([last!.every((order) => order.endsWith('c')), distinct(last!)]).toEqual([true, 6])
+    expect(first!.every((order) => order.startsWith('c'))).toBe(true)
+    expect(distinct(first!)).toBe(6)
+    expect(last!.every((order) => order.endsWith('c'))).toBe(true)
+    expect(distinct(last!)).toBe(6)
   })
 
   it('a leader that is not among the known addresses is tried too', () => {

@@ -248,7 +248,8 @@ describe('EventReceiver', () => {
     expect(acknowledgements()).toBe(1)
     many()
     await bench.settle()
-    expect([acknowledgements(), bench.receiver.hasUnacknowledged]).toEqual([1, true])
+    expect(acknowledgements()).toBe(1)
+    expect(bench.receiver.hasUnacknowledged).toBe(true)
     bench.now += 50
     bench.receive([previous, ++previous, 1])
     await bench.settle()

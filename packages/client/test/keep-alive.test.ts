@@ -19,7 +19,8 @@ describe('KeepAlive', () => {
     await context.advance(299)
     expect(answers).toHaveLength(0)
     await context.advance(1)
-    expect([answers.length, context.timerCount]).toEqual([1, 0])
+    expect(answers).toHaveLength(1)
+    expect(context.timerCount).toBe(0)
     // The answer did not renew the session, so the next keep-alive comes soon.
     answers[0]!()
     await context.advance(30)

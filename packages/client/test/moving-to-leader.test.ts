@@ -60,7 +60,8 @@ describe('A client at a follower', () => {
       expect(call.text).toBe('ok')
       await cluster.context.advance(step % 10 === 0 ? 500 : 100)
     }
-    expect([client.connectedTo, cluster.dials.length]).toEqual(['b:1', 3])
+    expect(client.connectedTo).toBe('b:1')
+    expect(cluster.dials).toHaveLength(3)
     cluster.hidden.clear()
     await cluster.context.advance(10_000)
     expect(client.connectedTo).toBe('a:1')

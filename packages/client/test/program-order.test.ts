@@ -48,11 +48,13 @@ describe('Program order', () => {
     cluster.appliedIndex = 110
     const quick = command(client)
     await cluster.context.advance(10)
-    expect([slow.text, quick.text]).toEqual(['open', 'ok'])
+    expect(slow.text).toBe('open')
+    expect(quick.text).toBe('ok')
     cluster.delay = 50
     await cluster.context.advance(100)
     // The older answer has come.
-    expect([slow.text, cluster.queries.map(({ index }) => index)]).toEqual(['open', [0, 110]])
+    expect(slow.text).toBe('open')
+    expect(cluster.queries.map(({ index }) => index)).toEqual([0, 110])
     await cluster.context.advance(50)
     expect(slow.text).toBe('ok')
     await end(cluster, client)
@@ -112,7 +114,8 @@ describe('Program order', () => {
     await cluster.context.advance(100)
     expect(given.text).toBe('TIMEOUT not-applied')
     await cluster.context.advance(100)
-    expect([strong.text, cluster.queries.map(({ sequence }) => sequence)]).toEqual(['ok', [1]])
+    expect(strong.text).toBe('ok')
+    expect(cluster.queries.map(({ sequence }) => sequence)).toEqual([1])
     await end(cluster, client)
   })
 })

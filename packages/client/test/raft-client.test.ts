@@ -40,14 +40,16 @@ describe('RaftClient calls', () => {
     giveUp.abort()
     const kept = command(client)
     await cluster.context.settle()
-    expect([early.text, kept.text]).toEqual(['ABORTED not-applied', 'ok'])
+    expect(early.text).toBe('ABORTED not-applied')
+    expect(kept.text).toBe('ok')
     cluster.unanswered.add(MessageType.commands)
     const late = command(client, { timeout: 50 })
     await cluster.context.advance(60)
     cluster.unanswered.clear()
     const next = command(client)
     await cluster.context.advance(5_000)
-    expect([late.text, next.text]).toEqual(['TIMEOUT unknown', 'ok'])
+    expect(late.text).toBe('TIMEOUT unknown')
+    expect(next.text).toBe('ok')
     expect([...new Set(cluster.commands.map(({ firstSequence, count }) => `${firstSequence}+${count}`))]).toEqual([
       '1+1',
       '2+1',

@@ -25,16 +25,15 @@ describe('RaftSession', () => {
     const states: string[] = []
     it.onStateChange((state) => states.push(state))
     await context.advance(749)
-    expect([lease.isValid(), signal.aborted]).toEqual([true, false])
+    expect(lease.isValid()).toBe(true)
+    expect(signal.aborted).toBe(false)
     await context.advance(1)
     expect(signal.reason).toMatchObject({ code: 'COPYCAT_SESSION_SUSPENDED' })
     it.renew({ monotonic: context.monotonic() - 10, wall: context.wall() - 10 })
-    expect([states, lease.isValid(), it.lease.isValid(), it.lease.signal.aborted]).toEqual([
-      ['SUSPENDED', 'CONNECTED'],
-      false,
-      true,
-      false,
-    ])
+    expect(lease.isValid()).toBe(false)
+    expect(it.lease.isValid()).toBe(true)
+    expect(it.lease.signal.aborted).toBe(false)
+    expect(states).toEqual(['SUSPENDED', 'CONNECTED'])
     it.end('CLOSED')
     expect(context.timerCount).toBe(0)
   })

@@ -14,12 +14,10 @@ describe('RaftClient without its session', () => {
     await cluster.context.advance(2_000)
     const later = command(client)
     await cluster.context.settle()
-    expect([inFlight.text, later.text, client.session.state, client.isOpen]).toEqual([
-      'SESSION_EXPIRED unknown',
-      'SESSION_EXPIRED not-applied',
-      'EXPIRED',
-      false,
-    ])
+    expect(inFlight.text).toBe('SESSION_EXPIRED unknown')
+    expect(later.text).toBe('SESSION_EXPIRED not-applied')
+    expect(client.session.state).toBe('EXPIRED')
+    expect(client.isOpen).toBe(false)
     expect(cluster.registrations).toHaveLength(1)
     expect(cluster.context.timerCount).toBe(0)
     await end(cluster, client)
@@ -131,7 +129,8 @@ describe('RaftClient without its session', () => {
       await cluster.context.advance(1_000)
       expect(client.session.id).toBe(id)
     }
-    expect([asked, client.session.state]).toEqual([2, 'EXPIRED'])
+    expect(asked).toBe(2)
+    expect(client.session.state).toBe('EXPIRED')
     await end(cluster, client)
   })
 
@@ -149,7 +148,9 @@ describe('RaftClient without its session', () => {
       await cluster.context.advance(1_000)
       const later = command(client)
       await cluster.context.advance(10_000)
-      expect([lost.text, later.text, client.isOpen]).toEqual(['SESSION_EXPIRED unknown', 'SESSION_EXPIRED not-applied', false])
+      expect(lost.text).toBe('SESSION_EXPIRED unknown')
+      expect(later.text).toBe('SESSION_EXPIRED not-applied')
+      expect(client.isOpen).toBe(false)
       await end(cluster, client)
     }
   })

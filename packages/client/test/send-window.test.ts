@@ -83,12 +83,14 @@ describe('SendWindow', () => {
     for (let time = 0; time < 100; time++) window.close()
     expect(window.admits(10_000, 1e9)).toBe(true)
     window.occupy(1, 1)
-    expect([window.admits(3, 3), window.admits(4, 4)]).toEqual([true, false])
+    expect(window.admits(3, 3)).toBe(true)
+    expect(window.admits(4, 4)).toBe(false)
   })
 
   it('counts bytes too', () => {
     const { window } = open()
     window.occupy(1, 25_000)
-    expect([window.admits(1, 600), window.admits(1, 601)]).toEqual([true, false])
+    expect(window.admits(1, 600)).toBe(true)
+    expect(window.admits(1, 601)).toBe(false)
   })
 })

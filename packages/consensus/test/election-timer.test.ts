@@ -9,7 +9,8 @@ describe('ElectionTimer', () => {
     expect([1, 2, 3, 4, 5].map(() => waitAfterVote(timer))).toEqual([150, 250, 450, 850, 850])
     timer.resetBackoff()
     timer.restart(0)
-    expect([timer.due, waitAfterVote(timer)]).toEqual([150, 150])
+    expect(timer.due).toBe(150)
+    expect(waitAfterVote(timer)).toBe(150)
   })
 
   it.each([

@@ -98,7 +98,8 @@ it('escapes control characters, also those that reverse the direction of a text'
   await mails.schedule(text, { every: 86_400_000 }, text)
   for (const address of ['jobs?path=/mails&state=waiting', `job?path=/mails&id=${id}`, 'schedules?path=/mails']) {
     const answer = JSON.stringify(await get(address))
-    expect([answer.includes(String.raw`a\\u202eb`), answer.includes('\u202E')], address).toEqual([true, false])
+    expect(answer, address).toContain(String.raw`a\\u202eb`)
+    expect(answer, address).not.toContain('\u202E')
   }
 })
 
@@ -130,11 +131,13 @@ it('changes nothing for unauthenticated users, for forms of other pages, and for
 
 it('neither shows nor changes jobs without the option', async () => {
   const { ids, list, change } = await open({ manageJobs: false })
-  expect([(await list()).status, (await change('remove', ids[0])).status]).toEqual([403, 405])
+  expect((await list()).status).toBe(403)
+  expect((await change('remove', ids[0])).status).toBe(405)
 })
 
 it('only shows jobs if its client may not write', async () => {
   const { mails, ids, list, change } = await open({ mayWrite: false })
-  expect([(await list()).status, (await change('remove', ids[0])).status]).toEqual([200, 403])
+  expect((await list()).status).toBe(200)
+  expect((await change('remove', ids[0])).status).toBe(403)
   expect(await mails.counts()).toMatchObject({ failed: 2 })
 })

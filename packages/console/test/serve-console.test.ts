@@ -63,9 +63,12 @@ describe('a console whose cluster is not there', () => {
   it('gives a cookie for the token, and for nothing else', async () => {
     const url = await serve()
     const wrong = await logIn(url, `${token}!`)
-    expect([wrong.status, wrong.headers.get('location'), wrong.headers.get('set-cookie')]).toEqual([303, './#refused', null])
+    expect(wrong.status).toBe(303)
+    expect(wrong.headers.get('location')).toBe('./#refused')
+    expect(wrong.headers.get('set-cookie')).toBeNull()
     const right = await logIn(url)
-    expect([right.status, right.headers.get('location')]).toEqual([303, './'])
+    expect(right.status).toBe(303)
+    expect(right.headers.get('location')).toBe('./')
     const cookie = right.headers.get('set-cookie')!
     expect(cookie).toMatch(/^copycat-[0-9a-f]{8}=[0-9a-f]{64}; HttpOnly; SameSite=Strict$/)
     const page = await fetch(url, { headers: { cookie: `other=1; ${cookie.split(';')[0]}` } })

@@ -49,7 +49,8 @@ describe('CopycatClient', () => {
     await run(client.open())
     cluster.mood = 'expired'
     await cluster.context.advance(2_000)
-    expect([failures.length, (await run(client.health())).isLive]).toEqual([count, count === 0])
+    expect(failures).toHaveLength(count)
+    expect((await run(client.health())).isLive).toBe(count === 0)
   })
 
   it('stops opening when it is closed', async () => {

@@ -3,7 +3,8 @@ import { deletion, redacted } from '../src/internal.ts'
 import { type ScriptedClient, serializer, watch } from './scripted-client.ts'
 import { delivered, id, openShelf, refusal, type Shelf } from './shelf.ts'
 
-const [yes, no] = [serializer.encode(true), serializer.encode(false)]
+const yes = serializer.encode(true)
+const no = serializer.encode(false)
 
 /** Starts a `take` that the cluster has put in line. */
 async function inLine(...args: Parameters<Shelf['take']>) {
@@ -28,7 +29,8 @@ describe('a call that waits for an event', () => {
     await client.advance(0)
     client.loseEvents()
     client.endLease()
-    expect([await client.waiting(), take]).toEqual([[], { value: 'jam' }])
+    expect(await client.waiting()).toEqual([])
+    expect(take).toEqual({ value: 'jam' })
   })
 
   it.each<[string, (client: ScriptedClient, controller: AbortController) => unknown]>([
@@ -48,7 +50,8 @@ describe('a call that waits for an event', () => {
   it('goes on while the client drains, unless it waits for work', async () => {
     const { client, take } = await inLine()
     client.beginClosing()
-    expect([await client.waiting(), take]).toEqual([[], {}])
+    expect(await client.waiting()).toEqual([])
+    expect(take).toEqual({})
   })
 
   it('has nothing to withdraw if the request was refused or never sent', async () => {

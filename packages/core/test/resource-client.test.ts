@@ -17,7 +17,8 @@ describe('ResourceClient', () => {
   ])('takes %s as a path: %s', async (_, isValid, path) => {
     const client = new ScriptedClient()
     watch(client.resources.exists(path))
-    expect([isResourcePath(path), await client.waiting()]).toEqual([isValid, isValid ? ['exists'] : []])
+    expect(isResourcePath(path)).toEqual(isValid)
+    expect(await client.waiting()).toEqual(isValid ? ['exists'] : [])
   })
 
   it.each([
@@ -72,7 +73,9 @@ describe('ResourceClient', () => {
     const client = new ScriptedClient()
     const deleted = client.resources.delete('/a', { force })
     const sent = HeapBuffer.wrap((await client.answer('delete', Uint8Array.of(0))).bytes.subarray(1))
-    expect([sent.readString(), readForce(sent), await deleted]).toEqual(['/a', force, false])
+    expect(sent.readString()).toBe('/a')
+    expect(readForce(sent)).toEqual(force)
+    expect(await deleted).toBe(false)
   })
 
   it('names the resource that cannot be deleted because it is held', async () => {
@@ -130,7 +133,8 @@ describe('a resource whose type some members lack', () => {
     await finishUpdate(client)
     await client.answer('create', creation)
     expect(operationResource((await client.next('subscribe')).bytes, 0)).toBe(id)
-    expect([await client.waiting(), client.resources.waits]).toEqual([['take'], []])
+    expect(await client.waiting()).toEqual(['take'])
+    expect(client.resources.waits).toEqual([])
   })
 
   it('fails for good if another type has taken the path', async () => {

@@ -36,7 +36,8 @@ describe('a subscription', () => {
     listener.close()
     client.publish(id, added.of('jam'))
     client.loseEvents()
-    expect([heard, await client.waiting()]).toEqual([[], ['unsubscribe']])
+    expect(await client.waiting()).toEqual(['unsubscribe'])
+    expect(heard).toEqual([])
   })
 
   it.each([
@@ -65,7 +66,8 @@ describe('a subscription', () => {
     const { client, heard } = await listening()
     client.loseEvents()
     for (let attempt = 0; attempt < 3; attempt++) await client.fail('subscribe', refusal('COPYCAT_QUOTA'))
-    expect([heard, await client.waiting()]).toEqual([['gap'], []])
+    expect(await client.waiting()).toEqual([])
+    expect(heard).toEqual(['gap'])
     await client.advance(500)
     await client.answer('subscribe')
     expect(heard).toEqual(['gap', 'gap'])

@@ -36,7 +36,8 @@ describe('a transaction', () => {
     expect(partsOf(await client.answer('transaction', unmet(0)))).toEqual({ expects: ['absent'], puts: [1] })
     await client.answer('readAll', encodeAnswers([encoded(5)]))
     expect(partsOf(await client.answer('transaction'))).toEqual({ expects: [encoded(5)], puts: [6] })
-    expect([await result, onCommit.mock.calls]).toEqual([6, [[6]]])
+    expect(await result).toBe(6)
+    expect(onCommit.mock.calls).toEqual([[6]])
   })
 
   it('takes turns with the other transactions of its client that lost on the same read', async () => {
@@ -66,7 +67,8 @@ describe('a transaction', () => {
     const { client, shelf } = await openShelf()
     const result = client.resources.transaction((t) => Promise.all([1, 2].map(() => t.on(shelf).read(new Count('jam')))))
     await client.answer('count', encoded(3))
-    expect([await client.waiting(), await result]).toEqual([[], [3, 3]])
+    expect(await client.waiting()).toEqual([])
+    expect(await result).toEqual([3, 3])
   })
 
   it('passes on an error of its function only if the reads were consistent, and writes nothing', async () => {
@@ -80,7 +82,8 @@ describe('a transaction', () => {
     for (const count of [1, 2]) await client.answer('count', encoded(count))
     await client.answer('verify', unmet(0))
     await client.answer('readAll', encodeAnswers([encoded(3), undefined]))
-    expect([await client.waiting(), result.error]).toEqual([[], new Error('3 and undefined')])
+    expect(await client.waiting()).toEqual([])
+    expect(result.error).toEqual(new Error('3 and undefined'))
   })
 
   it('checks its guards first, and does not run again when one is lost', async () => {
@@ -132,7 +135,8 @@ describe('a transaction', () => {
     ['must be a lock handle', (t) => t.require({} as Guard)],
     ['at most 1024', (t, shelf) => Array.from({ length: 1025 }).forEach(() => t.on(shelf).write(new Put(1)))],
   ])('rejects a mistake in its function (%s)', async (message, body) => {
-    const [{ client, shelf }, foreign] = [await openShelf(), await openShelf()]
+    const { client, shelf } = await openShelf()
+    const foreign = await openShelf()
     await expect(client.resources.transaction((t) => body(t, shelf, foreign.shelf))).rejects.toThrow(message)
   })
 

@@ -80,7 +80,8 @@ describe.each([
     const admit = manager.admit.bind(manager)
     manager.admit = (bytes, start, end) => (admitted.push(bytes.slice(start, end)), admit(bytes, start, end))
     await (await new ResourceClient(new StateMachineClient(manager)).create('/ids', Ids)).make({})
-    const [behind, command] = [new ResourceManager([Ids]), admitted.at(-1)!]
+    const behind = new ResourceManager([Ids])
+    const command = admitted.at(-1)!
     // That leader logs the call as it is. By the time it is applied, the resource exists.
     expect(behind.admit(command, 0, command.length)).toBeUndefined()
     expect(() => manager.command(command, 0, command.length, { index: 9, time: 2_000_000 }, 1)).toThrow(VoidEntryError)

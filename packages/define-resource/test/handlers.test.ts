@@ -48,10 +48,10 @@ it('awkward values and keys are the same after a restart from a snapshot', () =>
   machine.command('fill', rows)
   const hash = machine.manager.stateHash()
   machine.restart()
-  expect([JSON.stringify(machine.query('rows')), machine.manager.stateHash()]).toEqual([
+  expect(JSON.stringify(machine.query('rows'))).toEqual(
     JSON.stringify(Object.fromEntries(Object.entries(rows as object).sort(([a], [b]) => (a < b ? -1 : 1)))),
-    hash,
-  ])
+  )
+  expect(machine.manager.stateHash()).toEqual(hash)
   machine.command('run')
   expect(machine.manager.stateHash()).toBe(hash)
 })
@@ -65,7 +65,8 @@ it('a command and a query can return the whole state, if it has no table', () =>
       queries: { read: (c) => ({ state: c.state }) },
     }),
   )
-  expect([machine.command('add'), machine.query('read')]).toEqual([{ n: 1 }, { state: { n: 1 } }])
+  expect(machine.command('add')).toEqual({ n: 1 })
+  expect(machine.query('read')).toEqual({ state: { n: 1 } })
 })
 
 it('a table can be converted to a string, as some versions of Node.js do to log it', () => {
@@ -196,10 +197,8 @@ it('a member without the definition reads a snapshot, and has the same hash and 
   // The hash in the snapshot would be taken on trust, so change the resource on both.
   for (const manager of [machine.manager, other]) manager.advance(2_000_000, 9)
   const list = { prefix: '', after: '', limit: 9 }
-  expect([other.stateHash(), other.listResources(list)]).toEqual([
-    machine.manager.stateHash(),
-    machine.manager.listResources(list),
-  ])
+  expect(other.stateHash()).toEqual(machine.manager.stateHash())
+  expect(other.listResources(list)).toEqual(machine.manager.listResources(list))
   expect(machine.counts).toEqual({ n: 0, rows: 2, timers: 1 })
 })
 
@@ -257,7 +256,8 @@ describe('stored values', () => {
     machine.command('fill', rows)
     const hash = machine.manager.stateHash()
     machine.restart()
-    expect([machine.query('rows'), machine.manager.stateHash()]).toEqual([rows, hash])
+    expect(machine.query('rows')).toEqual(rows)
+    expect(machine.manager.stateHash()).toEqual(hash)
   })
 
   it('are copied when the handler returns, even from another realm', () => {
@@ -341,11 +341,13 @@ describe('a timer that throws', () => {
     machine.command('ringSoon')
     machine.advance(3_600_000)
     machine.restart()
-    expect([machine.errors.length, machine.problems]).toEqual([1, ['COPYCAT_TIMER_FAILED']])
+    expect(machine.errors).toHaveLength(1)
+    expect(machine.problems).toEqual(['COPYCAT_TIMER_FAILED'])
     expect(machine.manager.problems(Infinity)[0]!.message).toMatch(/the timer ring with key .soon. keeps failing/)
     machine.command('fill', { needed: 1 })
     machine.advance(300_000)
-    expect([machine.problems, machine.counts]).toEqual([[], { n: 1, rows: 0 }])
+    expect(machine.problems).toEqual([])
+    expect(machine.counts).toEqual({ n: 1, rows: 0 })
   })
 
   it('is no problem any more when a command has set it anew', () => {
@@ -353,7 +355,8 @@ describe('a timer that throws', () => {
     machine.command('ringSoon')
     machine.advance(10)
     machine.command('ringSoon')
-    expect([machine.problems, machine.counts]).toMatchObject([[], { timers: 1 }])
+    expect(machine.problems).toEqual([])
+    expect(machine.counts).toMatchObject({ timers: 1 })
   })
 
   it('is retried on time although the clock is set back', () => {
@@ -373,7 +376,8 @@ describe('a timer that throws', () => {
     const machine = machineOf(run)
     machine.command('ringSoon')
     machine.advance(10)
-    expect([machine.problems, String(machine.errors)]).toEqual([['COPYCAT_TIMER_FAILED'], expect.stringMatching(message)])
+    expect(machine.problems).toEqual(['COPYCAT_TIMER_FAILED'])
+    expect(String(machine.errors)).toEqual(expect.stringMatching(message))
   })
 })
 
@@ -381,7 +385,8 @@ describe('over quota', () => {
   const grow = (c: Context): void => c.state.rows.set('large', 'x'.repeat(1_000))
 
   it('a command that is allowed may delete, but not grow the state', () => {
-    const [shrinking, growing] = [machineOf((c) => c.state.rows.delete('a')), machineOf(grow)]
+    const shrinking = machineOf((c) => c.state.rows.delete('a'))
+    const growing = machineOf(grow)
     shrinking.command('fill', { a: 1 })
     shrinking.cluster.isOverQuota = growing.cluster.isOverQuota = true
     expect(shrinking.command('free')).toBe(true)
@@ -394,7 +399,9 @@ describe('over quota', () => {
     machine.command('ringSoon')
     machine.cluster.isOverQuota = true
     machine.advance(10_000)
-    expect([machine.query('rows'), machine.errors, machine.problems]).toEqual([{}, [], []])
+    expect(machine.query('rows')).toEqual({})
+    expect(machine.errors).toEqual([])
+    expect(machine.problems).toEqual([])
     machine.cluster.isOverQuota = false
     machine.advance(20_000)
     expect(machine.query('rows')).toHaveProperty('large')

@@ -32,7 +32,9 @@ function shop(version: number, migrations: Record<number, Migration> = {}) {
 
 const toCents: Migration = { table: 'prices', row: (euros: number) => 100 * euros }
 const addUp: Migration = (c) => void (c.state.sum = sumOf(c.state.prices))
-const [First, Second, Third] = [shop(1), shop(2, { 2: toCents }), shop(3, { 2: toCents, 3: addUp })]
+const First = shop(1)
+const Second = shop(2, { 2: toCents })
+const Third = shop(3, { 2: toCents, 3: addUp })
 const migrating = { code: 'COPYCAT_MIGRATING', retryable: true }
 
 function updatedTo(type: typeof First): Machine {
@@ -65,7 +67,8 @@ describe('a missing migration', () => {
 
     machine.restart(First)
     machine.advance(1_000)
-    expect([totalOf(machine), machine.problems]).toEqual([{ returned: rows }, []])
+    expect(totalOf(machine)).toEqual({ returned: rows })
+    expect(machine.problems).toEqual([])
   })
 
   it('is not skipped if it was removed halfway through', () => {
@@ -98,7 +101,8 @@ describe('a migration in slices', () => {
       expect(machine.manager.preparer.storedVersions().get('shop')).toEqual({ oldest: 1, newest: 2 })
       machine.advance(1)
     }
-    expect([machine.counts, machine.errors]).toEqual([{ prices: rows, sum: 100 * rows }, []])
+    expect(machine.counts).toEqual({ prices: rows, sum: 100 * rows })
+    expect(machine.errors).toEqual([])
   })
 
   it('is rejected by older code from its first slice on', () => {
@@ -117,7 +121,8 @@ describe('a migration in slices', () => {
     machine.command('countSoon')
     machine.restart(Second)
     runSlices(machine)
-    expect([machine.counts, machine.errors]).toEqual([{ prices: rows, sum: 100 * rows }, []])
+    expect(machine.counts).toEqual({ prices: rows, sum: 100 * rows })
+    expect(machine.errors).toEqual([])
   })
 
   it.each(['query', 'transaction'])('can be started by a %s, and outlives its leader', async (kind) => {
@@ -130,7 +135,8 @@ describe('a migration in slices', () => {
     await expect(cluster.until<unknown>(call)).rejects.toMatchObject(migrating)
     await cluster.kill(await cluster.leader())
     await cluster.advance(3_000)
-    expect([await cluster.until(resource.sum()), errors]).toEqual([100 * rows, []])
+    expect(await cluster.until(resource.sum())).toBe(100 * rows)
+    expect(errors).toEqual([])
   })
 
   it.each<[string, () => unknown, string]>([
@@ -145,13 +151,15 @@ describe('a migration in slices', () => {
     totalOf(machine)
     for (let retry = 0; retry < 3; retry++) machine.advance(10_000)
 
-    expect([machine.problems, machine.errors.length]).toEqual([['COPYCAT_MIGRATION_FAILED'], 1])
+    expect(machine.problems).toEqual(['COPYCAT_MIGRATION_FAILED'])
+    expect(machine.errors).toHaveLength(1)
     expect(String(totalOf(machine))).toMatch(new RegExp(`"2500" of prices.*${message}`))
 
     machine.restart(Second)
     expect(totalOf(machine)).toMatchObject(migrating)
     runSlices(machine)
-    expect([totalOf(machine), machine.problems]).toEqual([{ returned: 100 * rows }, []])
+    expect(totalOf(machine)).toEqual({ returned: 100 * rows })
+    expect(machine.problems).toEqual([])
   })
 
   it('deletes the rows that it does not keep', () => {
@@ -159,7 +167,8 @@ describe('a migration in slices', () => {
     totalOf(machine)
     runSlices(machine)
 
-    expect([totalOf(machine), machine.counts]).toMatchObject([{ returned: 30 }, { prices: 30 }])
+    expect(totalOf(machine)).toMatchObject({ returned: 30 })
+    expect(machine.counts).toMatchObject({ prices: 30 })
   })
 
   it('deletes nothing if keep returns no boolean, and can then be rolled back', () => {
@@ -207,7 +216,8 @@ describe('a migration in slices', () => {
     machine.cluster.isOverQuota = false
     machine.advance(1_000)
     runSlices(machine)
-    expect([totalOf(machine), machine.problems]).toEqual([{ returned: 1_000 * rows }, []])
+    expect(totalOf(machine)).toEqual({ returned: 1_000 * rows })
+    expect(machine.problems).toEqual([])
   })
 })
 
@@ -259,7 +269,8 @@ describe('a migration that takes too long', () => {
   it('is retried after a delay, and not by every call', () => {
     const machine = overrun()
     machine.advance(30_000)
-    expect([machine.query('sum'), machine.problems]).toEqual([1, []])
+    expect(machine.query('sum')).toBe(1)
+    expect(machine.problems).toEqual([])
   })
 
   it('can be rolled back', () => {
@@ -267,6 +278,7 @@ describe('a migration that takes too long', () => {
     machine.restart(First)
     expect(totalOf(machine)).toEqual({ returned: rows })
     machine.advance(30_000)
-    expect([machine.counts, machine.problems]).toEqual([{ prices: rows, sum: 0 }, []])
+    expect(machine.counts).toEqual({ prices: rows, sum: 0 })
+    expect(machine.problems).toEqual([])
   })
 })

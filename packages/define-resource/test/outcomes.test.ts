@@ -47,7 +47,8 @@ class Leader extends Machine {
   }
 
   private inFlight(prepared: PreparedCommand) {
-    const [bytes, lose] = [prepared.bytes.slice(), prepared.keep()]
+    const bytes = prepared.bytes.slice()
+    const lose = prepared.keep()
     const apply = (): unknown => {
       const position = { index: ++this.cluster.index, time: this.cluster.time }
       const outcome = thrownBy(() => this.manager.command(bytes, 0, bytes.length, position, this.session))
@@ -64,13 +65,13 @@ describe('after an outcome that was not applied', () => {
   it('outcomes and refusals are void, and no handler runs until all of them have been applied (Z64)', () => {
     const leader = new Leader(Counter)
     leader.command('add', 5)
-    const [lost, refusal, outcome] = [leader.log(add(-5)), leader.log(add(-1)), leader.log(add(1))]
+    const lost = leader.log(add(-5))
+    const refusal = leader.log(add(-1))
+    const outcome = leader.log(add(1))
     lost.lose()
-    expect([refusal.apply(), leader.prepare(add(1)), outcome.apply()]).toEqual([
-      expect.any(VoidEntryError),
-      'wait',
-      expect.any(VoidEntryError),
-    ])
+    expect(refusal.apply()).toBeInstanceOf(VoidEntryError)
+    expect(leader.prepare(add(1))).toBe('wait')
+    expect(outcome.apply()).toBeInstanceOf(VoidEntryError)
     expect(leader.command('add', -1)).toBe(4)
   })
 
@@ -91,7 +92,8 @@ describe('after an outcome that was not applied', () => {
     )
     const before = leader.manager.stateHash()
     lost.lose()
-    expect([transaction.apply(), leader.manager.stateHash()]).toEqual([expect.any(VoidEntryError), before])
+    expect(transaction.apply()).toBeInstanceOf(VoidEntryError)
+    expect(leader.manager.stateHash()).toEqual(before)
   })
 })
 
@@ -111,7 +113,8 @@ describe('a timer that comes due', () => {
     expect(leader.logTimers()).toHaveLength(1)
     leader.restart()
     for (const outcome of leader.logTimers()) outcome.apply()
-    expect([leader.logTimers(), leader.counts]).toEqual([[], { n: 0, rings: 1 }])
+    expect(leader.logTimers()).toEqual([])
+    expect(leader.counts).toEqual({ n: 0, rings: 1 })
   })
 
   it('does not run if a command in flight cancels it', () => {
@@ -176,7 +179,9 @@ describe('a client', () => {
     }
     await expect(send(counter, new Restore(changes.writes))).rejects.toMatchObject({ code: 'COPYCAT_FORBIDDEN' })
     await sendRaw(counter, honest, false)
-    expect([await counter.n(), await cluster.replica(1).keys(), errors]).toEqual([1, ['/counter'], []])
+    expect(await counter.n()).toBe(1)
+    expect(await cluster.replica(1).keys()).toEqual(['/counter'])
+    expect(errors).toEqual([])
   })
 
   it('needs the permission admin to restore', () => {

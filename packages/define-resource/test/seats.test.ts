@@ -5,8 +5,10 @@ import { Seats } from './seats.ts'
 
 async function twoClients() {
   const { cluster } = await openCluster(Seats)
-  const [one, two] = [await cluster.client(), await cluster.client()]
-  const [ada, bob] = [await one.create('/seats', Seats), await two.create('/seats', Seats)]
+  const one = await cluster.client()
+  const two = await cluster.client()
+  const ada = await one.create('/seats', Seats)
+  const bob = await two.create('/seats', Seats)
   const freed: string[] = []
   await bob.on('freed', ({ seat }) => freed.push(seat))
   return { cluster, one, two, ada, bob, freed }
@@ -19,7 +21,8 @@ describe('the seats in a cluster', () => {
     const error: unknown = await bob.hold({ seats: ['7A', '7B'], ms: 500 }).catch((thrown: unknown) => thrown)
     expect(error).toBeInstanceOf(ApplicationError)
     expect(error).toMatchObject({ code: 'TAKEN', outcome: 'not-applied', data: { seat: '7B' } })
-    expect([Seats.failed(error, 'TAKEN'), Seats.failed(error, 'NOT_YOURS')]).toEqual([true, false])
+    expect(Seats.failed(error, 'TAKEN')).toBe(true)
+    expect(Seats.failed(error, 'NOT_YOURS')).toBe(false)
     expect(await ada.held()).toEqual(['7B'])
     await cluster.advance(1_500)
     expect(freed).toEqual(['7B'])
@@ -31,7 +34,10 @@ describe('the seats in a cluster', () => {
     await ada.book({ seat: '7', name: 'Ada' })
     await cluster.until(one.close())
     await cluster.advance(1_000)
-    expect([new Set(freed).size, freed.includes('7'), await bob.held(), await bob.owner('7')]).toEqual([1_099, false, [], 'Ada'])
+    expect(new Set(freed).size).toBe(1_099)
+    expect(freed).not.toContain('7')
+    expect(await bob.held()).toEqual([])
+    expect(await bob.owner('7')).toBe('Ada')
   })
 
   it('refuses invalid input at the caller, and on the leader if the caller has not checked it', async () => {
@@ -67,7 +73,8 @@ describe('the seats in a transaction', () => {
         t.on(bob).book({ seat: String(seat), name: 'Bob' })
       }
     })
-    expect([await bob.owner('499'), await bob.held()]).toEqual(['Bob', []])
+    expect(await bob.owner('499')).toBe('Bob')
+    expect(await bob.held()).toEqual([])
   })
 
   it('changes no resource if one command fails, and returns its code and data', async () => {
@@ -77,7 +84,8 @@ describe('the seats in a transaction', () => {
       for (const seats of [other, bob, bob]) t.on(seats).hold({ seats: ['2A'], ms: 9 })
     })
     await expect(twice).rejects.toMatchObject({ code: 'TAKEN', outcome: 'not-applied', data: { seat: '2A' } })
-    expect([await other.held(), await bob.held()]).toEqual([[], []])
+    expect(await other.held()).toEqual([])
+    expect(await bob.held()).toEqual([])
     await cluster.advance(100)
     expect(freed).toEqual([])
   })

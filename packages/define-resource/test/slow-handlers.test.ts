@@ -47,7 +47,8 @@ describe('a handler that exceeds its time limit', () => {
   it('is interrupted when it touches the state, and has no effect', () => {
     const { machine, runs } = slowMachine()
     expect(thrownBy(() => machine.command('loop'))).toMatchObject(timeout)
-    expect([runs.length, machine.query('done')]).toEqual([6, 0])
+    expect(runs).toHaveLength(6)
+    expect(machine.query('done')).toBe(0)
   })
 
   it('succeeds if it returned in time, and only encoding its work took longer', () => {
@@ -78,7 +79,9 @@ describe('a handler that exceeds its time limit', () => {
     const { machine, runs } = slowMachine()
     machine.command('later', 1_000)
     const counts = [1, 29_000, 1_000, 59_000, 1_000].map((millis) => (machine.advance(millis), runs.length))
-    expect([counts, machine.problems, machine.query('done')]).toEqual([[1, 1, 2, 2, 3], ['COPYCAT_TIMER_FAILED'], 0])
+    expect(machine.problems).toEqual(['COPYCAT_TIMER_FAILED'])
+    expect(machine.query('done')).toBe(0)
+    expect(counts).toEqual([1, 1, 2, 2, 3])
   })
 
   it('does not run for each of many slow timers in a row, and drops or starves none', () => {
@@ -93,7 +96,8 @@ describe('a handler that exceeds its time limit', () => {
 
 describe('in a cluster', () => {
   async function slowCluster() {
-    const [ranOn, paused]: [number[], number[]] = [[], []]
+    const ranOn: number[] = []
+    const paused: number[] = []
     const Slow = slowType((millis) => {
       // All members share one virtual clock, which a handler can only move from the inside.
       ;(cluster as unknown as { time: { now: number } }).time.now += millis

@@ -54,7 +54,8 @@ describe('a stored value', () => {
       }),
     )
     for (const user of ['__proto__', 'ada', '__proto__']) machine.command('promote', user)
-    expect(['isAdmin' in {}, machine.query('users')]).toEqual([false, ['__proto__', 'ada']])
+    expect('isAdmin' in {}).toBe(false)
+    expect(machine.query('users')).toEqual(['__proto__', 'ada'])
   })
 
   const { value: values } = fc.letrec<{ value: unknown }>((tie) => {

@@ -48,7 +48,8 @@ async function lead(cluster: TestCluster, id: number): Promise<void> {
 }
 
 describe('a handler that is edited in place', () => {
-  const [Before, After] = [bookings(10), bookings(4)]
+  const Before = bookings(10)
+  const After = bookings(4)
 
   it('does not change past results when all members restart with it at once', async () => {
     const { cluster, errors } = await openCluster(Before)
@@ -57,7 +58,8 @@ describe('a handler that is edited in place', () => {
     for (const id of cluster.members) await cluster.kill(id)
     await Promise.all(cluster.members.map((id) => cluster.update(id, [After])))
     await expect(cluster.until(resource.book(5))).rejects.toMatchObject({ code: 'TOO_MANY' })
-    expect([await resource.count(), errors]).toEqual([100, []])
+    expect(await resource.count()).toBe(100)
+    expect(errors).toEqual([])
   })
 
   it('keeps what the old leader acknowledges during a rolling deploy', async () => {
@@ -79,7 +81,8 @@ describe('a new version', () => {
   it('sees the initial values with which each resource was created', async () => {
     const { cluster } = await openCluster(OldWallet)
     const client = await cluster.client()
-    const [paid, untouched] = [await client.create('/paid', Wallet), await client.create('/untouched', Wallet)]
+    const paid = await client.create('/paid', Wallet)
+    const untouched = await client.create('/untouched', Wallet)
     await paid.pay(1)
     await updateAll(cluster, Wallet)
     const later = await cluster.until(client.create('/later', Wallet))
@@ -140,7 +143,8 @@ describe('a new version', () => {
     const machine = new Machine(OldWallet)
     machine.restart(wallet((state) => (state.cents = ++runs)))
     expect(thrownBy(() => machine.command('pay', 1))).toMatchObject({ code: 'POOR' })
-    expect([machine.query('read'), runs]).toMatchObject([{ cents: 1 }, 1])
+    expect(machine.query('read')).toMatchObject({ cents: 1 })
+    expect(runs).toBe(1)
   })
 
   it('runs all missing migrations in order', () => {

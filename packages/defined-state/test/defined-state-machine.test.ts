@@ -38,14 +38,16 @@ class Machine extends DefinedStateMachine {
 function start() {
   const machine = new Machine()
   const tester = new StateMachineTester(machine)
-  const [writer, session] = [tester.register(), tester.register()]
+  const writer = tester.register()
+  const session = tester.register()
   const apply = (writes: Writes, events: EncodedEvent[] = []): void =>
     writer.submit(Object.assign(new Apply(), { writes: Object.entries(writes), events }))
   return { machine, tester, session, apply }
 }
 
 const dueIn = (machine: Machine): string[] => [...machine.dueTimers()].map(({ key }) => key)
-const [remind, release] = [timerKey('remind', 'ada'), timerKey('release', 'seat')]
+const remind = timerKey('remind', 'ada')
+const release = timerKey('release', 'seat')
 
 describe('DefinedStateMachine', () => {
   it('applies writes and deletions, and keeps its keys in order', () => {
@@ -54,7 +56,8 @@ describe('DefinedStateMachine', () => {
     apply({ a: '5', b: null })
     expect(['a', 'b', 'c'].map((key) => machine.get(key))).toEqual(['5', undefined, '3'])
     expect(['a', 'b', 'd'].map((key) => machine.nextKey(key))).toEqual(['a', 'c', undefined])
-    expect([machine.version, machine.stamp]).toEqual([4, tester.index])
+    expect(machine.version).toBe(4)
+    expect(machine.stamp).toEqual(tester.index)
   })
 
   it('sends a session only the events that it has subscribed to', () => {
@@ -82,7 +85,10 @@ describe('DefinedStateMachine', () => {
     const copy = new Machine()
     copy.onDue = vi.fn()
     const restored = new StateMachineTester(copy, { snapshot: tester.snapshot() })
-    expect([copy.get('a'), copy.version, copy.stamp, dueIn(copy)]).toEqual(['\xff', 2, machine.stamp, [remind]])
+    expect(copy.get('a')).toBe('\xff')
+    expect(copy.version).toBe(2)
+    expect(copy.stamp).toEqual(machine.stamp)
+    expect(dueIn(copy)).toEqual([remind])
     expect(copy.onDue).toHaveBeenCalledOnce()
     restored.expire(restored.session(session.id))
     restored.advance(1)
@@ -103,7 +109,9 @@ describe('a timer', () => {
     }
     expect(machine.onDue).toHaveBeenCalledOnce()
     apply({ [remind]: null })
-    expect([machine.hasDueTimers, machine.get(remind), tester.scheduled]).toEqual([false, undefined, []])
+    expect(machine.hasDueTimers).toBe(false)
+    expect(machine.get(remind)).toBeUndefined()
+    expect(tester.scheduled).toEqual([])
   })
 
   it('replaces the timer with the same key, along with its owner', () => {
@@ -111,7 +119,8 @@ describe('a timer', () => {
     apply({ [remind]: encodeTimer({ millis: 100, owner: session.id }) })
     apply({ [remind]: encodeTimer({ millis: 200 }) })
     tester.advance(199)
-    expect([dueIn(machine), machine.awaitsEndOf(session.id)]).toEqual([[], false])
+    expect(dueIn(machine)).toEqual([])
+    expect(machine.awaitsEndOf(session.id)).toBe(false)
   })
 
   it('follows the time of day only if it was set for a date', () => {
@@ -129,7 +138,8 @@ describe('a timer', () => {
       [release]: encodeTimer({ millis: 500, owner: session.id }),
       [remind]: encodeTimer({ millis: 500 }),
     })
-    expect([machine.awaitsEndOf(session.id), new Set(machine.owningSessions())]).toEqual([true, new Set([session.id])])
+    expect(machine.awaitsEndOf(session.id)).toBe(true)
+    expect(new Set(machine.owningSessions())).toEqual(new Set([session.id]))
     tester.expire(session)
     tester.advance(1)
     expect(dueIn(machine)).toEqual([release, timerKey('', String(session.id))])

@@ -88,7 +88,8 @@ describe('a restore', () => {
 describe('a stored row', () => {
   it('keeps a null prototype', () => {
     const row = decodeState(encodeState(Object.assign(Object.create(null), { a: 1 }), () => 'row'))
-    expect([row, Object.getPrototypeOf(row)]).toEqual([{ a: 1 }, null])
+    expect(row).toEqual({ a: 1 })
+    expect(Object.getPrototypeOf(row)).toBeNull()
   })
 
   it('is refused with the path of the part that cannot be stored', () => {

@@ -24,7 +24,8 @@ describe('a layer', () => {
     const applied = new Layer(empty)
     const layer = new Layer(applied)
     for (let round = 0; round < 5_000; round++) {
-      const [key, from] = [random.pick(keys), random.pick(keys)]
+      const key = random.pick(keys)
+      const from = random.pick(keys)
       const action = random.pick(['set', 'delete', 'delete', 'apply'])
       if (action === 'apply') {
         applied.put(key, layer.get(key) ?? null)

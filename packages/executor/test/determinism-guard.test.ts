@@ -76,7 +76,8 @@ describe('DeterminismGuard', () => {
       ['--import', 'tsx', '--conditions=@copycat/source', '--input-type=module', '-e', program],
       { encoding: 'utf8' },
     )
-    expect([stdout, stderr]).toEqual(['here\n', ''])
+    expect(stdout).toBe('here\n')
+    expect(stderr).toBe('')
   })
 
   it('allows dates that are made from numbers, and everything outside of handlers', () => {

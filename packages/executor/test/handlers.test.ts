@@ -8,7 +8,9 @@ describe('handlers', () => {
   it('of a class also take the operations of classes that extend it, once these are registered', () => {
     const { machine, submit } = puppet((executor) => executor.register(DoMore))
     machine.work = ({ operation }) => operation.constructor.name
-    expect([submit(new Do()), submit(new DoMore()), submit(new DoQuick())]).toEqual(['Do', 'DoMore', 'DoQuick'])
+    expect(submit(new Do())).toBe('Do')
+    expect(submit(new DoMore())).toBe('DoMore')
+    expect(submit(new DoQuick())).toBe('DoQuick')
   })
 
   it('of the nearest class take precedence', () => {
@@ -72,7 +74,8 @@ describe('handlers', () => {
 describe('sessions of a state machine', () => {
   it('end with onUnregister or onExpire, then onClose, and are closed in all of these hooks', () => {
     const { open, end, machine } = puppet()
-    const [first, second] = [open(), open()]
+    const first = open()
+    const second = open()
     machine.hook = () => machine.state.calls.push([...machine.executor.context.sessions.keys()].join())
     end(first, 'closed')
     end(second, 'expired')
@@ -92,7 +95,8 @@ describe('sessions of a state machine', () => {
 
   it('get the events of commands, timers and hooks until they end', () => {
     const { open, end, submit, advance, machine, events } = puppet()
-    const [first, second] = [open(), open()]
+    const first = open()
+    const second = open()
     const all = (): void => {
       for (const session of machine.executor.context.sessions.values()) expect(session.publish('all')).toBe(true)
     }

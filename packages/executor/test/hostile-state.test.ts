@@ -20,7 +20,10 @@ describe('state that a client has chosen', () => {
     const keys = Array.from({ length: 4_000 }, (_, at) => String((at * 7) % 4_000).padStart(17_000, 'x'))
     expect(cpuOf(() => keys.forEach((key, at) => table.set(key, at)))).toBeLessThan(1_000)
     table.set(keys[1]!, -1)
-    expect([table.delete(keys[2]!), table.delete(keys[2]!), table.has(keys[2]!), table.size]).toEqual([true, false, false, 3_999])
+    expect(table.delete(keys[2]!)).toBe(true)
+    expect(table.delete(keys[2]!)).toBe(false)
+    expect(table.has(keys[2]!)).toBe(false)
+    expect(table.size).toBe(3_999)
     expect(keys.slice(0, 4).map((key) => table.get(key))).toEqual([0, -1, undefined, 3])
     expect(table.some((value) => value === -1)).toBe(true)
   })
@@ -45,7 +48,8 @@ describe('state that a client has chosen', () => {
     )
     const chunks = [...list.snapshot()]
     list.install(chunks)
-    expect([chunks.length, installed]).toEqual([3, items])
+    expect(chunks).toHaveLength(3)
+    expect(installed).toEqual(items)
   })
 
   it.each([

@@ -123,18 +123,17 @@ describe('a state machine that is compacted by entries', () => {
     const copy = restart(tester)
     for (const each of [tester, copy]) {
       const session = each.session(ada.id)
-      expect([session.submit(new Drop('a')), session.submit(new Drop('a')), session.submit(new Add('c'))]).toEqual([
-        true,
-        false,
-        2,
-      ])
+      expect(session.submit(new Drop('a'))).toBe(true)
+      expect(session.submit(new Drop('a'))).toBe(false)
+      expect(session.submit(new Add('c'))).toBe(2)
     }
     expect(copy.stateHash()).toBe(tester.stateHash())
   })
 
   it('the entries of a session see it as it was, also after it has ended (C8)', () => {
     const tester = new StateMachineTester(new List())
-    const [ada, bob] = [tester.register(), tester.register()]
+    const ada = tester.register()
+    const bob = tester.register()
     ada.submit(new Add('a'))
     bob.submit(new Add('b'))
     tester.expire(ada)

@@ -26,7 +26,8 @@ describe('OperationTable', () => {
 
   it('distinguishes names with the same hash', () => {
     // 31 × 'a' + 'b' = 31 × 'b' + ('b' - 31): the sum comes out the same.
-    const [one, two] = ['ab', `b${String.fromCharCode(98 - 31)}`]
+    const one = 'ab'
+    const two = `b${String.fromCharCode(98 - 31)}`
     const table = new OperationTable<number>()
     table.add(one, 1)
     const bytes = Uint8Array.from(bytesOf(two))

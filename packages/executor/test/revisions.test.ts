@@ -67,7 +67,8 @@ describe('the revision of a state machine', () => {
 
   it('upgrades before the end of a session only if that owns something, because not all replicas hear of the others', () => {
     const tester = new StateMachineTester(new Diary(), { revision: 1 })
-    const [owner, other] = [tester.register(), tester.register()]
+    const owner = tester.register()
+    const other = tester.register()
     owner.submit(new Note())
     tester.upgrade(2)
     tester.expire(other)

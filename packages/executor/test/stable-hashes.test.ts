@@ -41,7 +41,8 @@ function hashesOf(value: unknown): number[] {
   ]
   return places.map((put) => {
     const machine = new Holder()
-    const [executor, copy] = [new StateMachineExecutor(machine), new StateMachineExecutor(new Holder())]
+    const executor = new StateMachineExecutor(machine)
+    const copy = new StateMachineExecutor(new Holder())
     put(machine)
     copy.install(executor.snapshot())
     expect(copy.stateHash()).toBe(executor.stateHash())

@@ -96,7 +96,8 @@ describe('the field `state`', () => {
     const snapshot = tester.snapshot()
     tester.register().submit(new Run())
     const { list, map } = new StateMachineTester(new Holder(create()), { snapshot }).machine.state
-    expect([list, map.get('n')]).toEqual([[1], 1])
+    expect(map.get('n')).toBe(1)
+    expect(list).toEqual([1])
   })
 
   it('a snapshot has the timers that will still fire (S11)', () => {
@@ -123,7 +124,8 @@ describe('the field `state`', () => {
   })
 
   it('is reported if its copy makes the server wait twice in a row', () => {
-    const [warnings, times] = [[] as string[], [0, 900, 0, 100, 0, 101, 0, 101]]
+    const warnings: string[] = []
+    const times = [0, 900, 0, 100, 0, 101, 0, 101]
     const executor = new StateMachineExecutor(new Holder({}), {
       host: { publish: () => {}, cpuTime: () => times.shift()!, warn: (message) => warnings.push(message) },
     })
@@ -137,7 +139,8 @@ describe('the field `state`', () => {
     class BuiltIn extends Holder<object> {
       static override readonly deterministic = true
     }
-    const [warnings, times] = [[] as string[], [0, 1_000, 0, 1_000]]
+    const warnings: string[] = []
+    const times = [0, 1_000, 0, 1_000]
     const host = { publish: () => {}, cpuTime: () => times.shift()!, warn: (message: string) => warnings.push(message) }
     const executor = new StateMachineExecutor(new BuiltIn({}), { host })
     for (let capture = 0; capture < 2; capture++) executor.snapshot()
@@ -160,7 +163,9 @@ describe('two releases of a class', () => {
     const executor = new StateMachineExecutor(new Holder(used))
     used.map.set('a', used.fee++)
     executor.install(afterOneRun(older(), ({ state }) => state.n++).snapshot().chunks)
-    expect([used.n, used.fee, used.map.size]).toEqual([1, 50, 0])
+    expect(used.n).toBe(1)
+    expect(used.fee).toBe(50)
+    expect(used.map.size).toBe(0)
   })
 
   it.each<[string, Step<ReturnType<typeof newer>>]>([

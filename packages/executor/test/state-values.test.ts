@@ -162,7 +162,8 @@ describe.each<[string, (state: Holder['state'], value: unknown) => unknown, (sta
   ["VersionedMap.get('key')", (state, value) => state.map.set('key', value), (state) => state.map.get('key')],
 ])('a value in %s', (path, write, read) => {
   function check(build: Build, mayBeRejected: boolean): void {
-    const [original, value] = [new StateMachineTester(new Holder()), build()]
+    const original = new StateMachineTester(new Holder())
+    const value = build()
     try {
       run(original, (state) => write(state, value))
     } catch (error) {
@@ -252,14 +253,13 @@ it('an initial value that differs between instances keeps its value and its hash
 it.each([Object, Object.seal, Object.freeze])(
   'the state object keeps its order and its protection after a snapshot: %o',
   (protect) => {
-    const [one, other] = [new Holder(), new Holder()]
+    const one = new Holder()
+    const other = new Holder()
     for (const each of [one, other]) Reflect.apply(protect, undefined, [Object.assign(each.state, { plain: [] })])
     const { state } = restored(new StateMachineTester(one), other).machine
-    expect([Object.keys(state), Object.isFrozen(state), Object.isSealed(state)]).toEqual([
-      ['plain', 'map', 'last'],
-      protect === Object.freeze,
-      protect !== Object,
-    ])
+    expect(Object.keys(state)).toEqual(['plain', 'map', 'last'])
+    expect(Object.isFrozen(state)).toBe(protect === Object.freeze)
+    expect(Object.isSealed(state)).toBe(protect !== Object)
   },
 )
 

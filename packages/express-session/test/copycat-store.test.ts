@@ -101,7 +101,9 @@ describe('the methods of a store', () => {
     await store.set('a', sessionOf(900_000))
     const clock = vi.spyOn(SystemContext.prototype, 'wall').mockReturnValue(Date.now() + 1_000_000)
     onTestFinished(() => clock.mockRestore())
-    expect([await store.get('a'), await store.all(), await store.length()]).toEqual([undefined, {}, 0])
+    expect(await store.get('a')).toBeUndefined()
+    expect(await store.all()).toEqual({})
+    expect(await store.length()).toBe(0)
     await store.touch('a', sessionOf(900_000))
     expect(await store.get('a')).toBeUndefined()
   })
@@ -123,7 +125,8 @@ describe('an application on two servers', () => {
     for (let count = 0; count < 2; count++) {
       const sessions = await (await cluster.client()).create('/sessions', DistributedMap)
       const app = express()
-      const [secret, cookie] = ['a secret of the test', { maxAge: 60_000 }]
+      const secret = 'a secret of the test'
+      const cookie = { maxAge: 60_000 }
       app.use(session({ store: new CopycatStore(sessions), secret, cookie, resave: false, saveUninitialized: false }))
       app.post('/visits', ({ session: mine }, response) => void response.json((mine.visits = (mine.visits ?? 0) + 1)))
       app.get('/visits', ({ session: mine }, response) => void response.json([mine.visits, mine.cookie.maxAge! > 50_000]))
@@ -148,11 +151,10 @@ describe('an application on two servers', () => {
     const first = await fetch(urls[0]!, { method: 'POST' })
     const headers = { cookie: first.headers.getSetCookie()[0]!.split(';')[0]! }
     const visits = async (at: number, method = 'GET'): Promise<unknown> => (await fetch(urls[at]!, { method, headers })).json()
-    expect([await visits(1, 'POST'), await visits(0, 'POST')]).toEqual([2, 3])
-    expect([await visits(0), await visits(1)]).toEqual([
-      [3, true],
-      [3, true],
-    ])
+    expect(await visits(1, 'POST')).toBe(2)
+    expect(await visits(0, 'POST')).toBe(3)
+    expect(await visits(0)).toEqual([3, true])
+    expect(await visits(1)).toEqual([3, true])
     await visits(0, 'DELETE')
     expect(await visits(1)).toEqual([null, true])
   })

@@ -51,7 +51,8 @@ describe.each([
     await keyv.set('link', 1, 900_000)
     const clock = vi.spyOn(SystemContext.prototype, 'wall').mockReturnValue(Date.now() + 901_000)
     onTestFinished(() => clock.mockRestore())
-    expect([await keyv.has('link'), await keyv.get('link')]).toEqual([false, undefined])
+    expect(await keyv.has('link')).toBe(false)
+    expect(await keyv.get('link')).toBeUndefined()
   })
 
   it('reads, writes and deletes more keys than one batch has', async () => {
@@ -72,7 +73,8 @@ describe.each([
     await one.set('key', 1)
     await other.set('key', 2)
     await other.set('key 2', 3)
-    expect([await one.get('key'), await other.get('key')]).toEqual([1, 2])
+    expect(await one.get('key')).toBe(1)
+    expect(await other.get('key')).toBe(2)
     const entries = []
     for await (const entry of other.iterator!(undefined)) entries.push(entry)
     expect(entries).toEqual([
@@ -80,7 +82,8 @@ describe.each([
       ['key 2', 3],
     ])
     await other.clear()
-    expect([await one.get('key'), await other.get('key')]).toEqual([1, undefined])
+    expect(await one.get('key')).toBe(1)
+    expect(await other.get('key')).toBeUndefined()
   })
 
   it('does not clear the namespaces of others when its own is missing, unless it is configured to', async () => {
@@ -89,7 +92,8 @@ describe.each([
     const errors: unknown[] = []
     nameless.on('error', (error) => errors.push(error))
     await nameless.clear()
-    expect([errors, await map.size()]).toMatchObject([[{ code: 'COPYCAT_CONFIGURATION', option: 'namespace' }], 1])
+    expect(await map.size()).toBe(1)
+    expect(errors).toMatchObject([{ code: 'COPYCAT_CONFIGURATION', option: 'namespace' }])
     await new Keyv({ store: new KeyvCopycat(map, { noNamespaceAffectsAll: true }), namespace: '' }).clear()
     expect(await map.size()).toBe(0)
     await nameless.set('key', 1)
@@ -118,7 +122,9 @@ it.each([
   const listener = await map.onChange(({ version }) => void versions.add(version))
   await keyv.clear()
   listener.close()
-  expect([await map.size(), await map.has('other:key'), versions.size]).toEqual([1, true, commands])
+  expect(await map.size()).toBe(1)
+  expect(await map.has('other:key')).toBe(true)
+  expect(versions.size).toEqual(commands)
 })
 
 it('serves cache-manager', async () => {

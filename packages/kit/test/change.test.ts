@@ -11,7 +11,8 @@ describe('publishedChange', () => {
   ])('%s', (_, value, previous, expected) => {
     const before = previous === undefined ? undefined : text(previous)
     const [, , , after, published] = publishedChange(writtenChange(7, 'k', text(value), before))
-    expect([after?.length, published === null ? null : published?.length]).toEqual([value * 1024 * 1024, expected])
+    expect(after?.length).toBe(value * 1024 * 1024)
+    expect(published === null ? null : published?.length).toEqual(expected)
   })
 
   it('leaves out a large value that was removed', () => {

@@ -29,7 +29,8 @@ describe('KeySequence', () => {
           for (let at = Math.min(...gone); at < Math.max(...gone); at++) remove(at)
           sequence.append(2_200, 'last')
           model.set(2_200, 'last')
-          expect([sequence.get(after), sequence.get(2_200)]).toEqual([model.get(after), 'last'])
+          expect(sequence.get(after)).toEqual(model.get(after))
+          expect(sequence.get(2_200)).toBe('last')
           for (const through of [after + 300, 2_200]) {
             expect([...sequence.between(after, through)]).toEqual(
               [...model].filter(([at]) => at > after && at <= through).map(([, key]) => key),

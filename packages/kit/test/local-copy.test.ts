@@ -128,7 +128,8 @@ describe('a local copy', () => {
     const { client, copy } = await open([])
     await client.skipEvents()
     await client.load([put(1, 'apple', 1), put(2, 'pear', 2)], put(3, 'apple', 9), ['delete', 3, 'pear'])
-    expect([copy.get('apple'), copy.get('pear')]).toEqual([9, undefined])
+    expect(copy.get('apple')).toBe(9)
+    expect(copy.get('pear')).toBeUndefined()
   })
 
   it('tries again a second after a reload has failed', async () => {
@@ -162,7 +163,8 @@ describe('a local copy', () => {
     await client.advance(1)
     expect(() => copy.get('apple')).toThrow(StaleCopyError)
     await client.answer('exists')
-    expect([copy.age, copy.get('apple')]).toEqual([301, 1])
+    expect(copy.age).toBe(301)
+    expect(copy.get('apple')).toBe(1)
   })
 
   it('stays readable after it is closed, but neither changes nor sends requests', async () => {
@@ -170,7 +172,8 @@ describe('a local copy', () => {
     await copy.close()
     client.change(put(2, 'apple', 2))
     await client.advance(10_000)
-    expect([copy.get('apple'), await client.waiting()]).toEqual([1, [Unsubscribe.operation]])
+    expect(copy.get('apple')).toBe(1)
+    expect(await client.waiting()).toEqual([Unsubscribe.operation])
     await expect(copy.refresh()).rejects.toThrow(ClosedError)
   })
 
@@ -187,7 +190,8 @@ describe('a local copy', () => {
     const second = watch(prices.local())
     await client.answer(Subscribe.operation)
     await client.fail('rows', new ForbiddenError('no'))
-    expect([second.error, await client.waiting()]).toEqual([expect.any(ForbiddenError), [Unsubscribe.operation]])
+    expect(second.error).toBeInstanceOf(ForbiddenError)
+    expect(await client.waiting()).toEqual([Unsubscribe.operation])
   })
 })
 
@@ -199,7 +203,8 @@ describe('an undecodable value', () => {
     await client.skipEvents()
     await client.load([garbled(2, 'apple')])
     expect(onDecodeError.mock.calls).toMatchObject([[{ path: '/prices', key: 'apple', bytes: Uint8Array.of(0xc1) }]])
-    expect([changes, client.logged]).toEqual([[{ type: 'delete', key: 'apple', previous: 1 }], []])
+    expect(changes).toEqual([{ type: 'delete', key: 'apple', previous: 1 }])
+    expect(client.logged).toEqual([])
   })
 
   it('is logged without onDecodeError, eight times at first and then once a minute', async () => {

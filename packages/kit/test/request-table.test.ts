@@ -22,7 +22,8 @@ describe('RequestTable', () => {
   it('counts a replaced request once, and forgets a session with its last request', () => {
     const table = filled()
     table.set({ session: 9, request: 9, rank: 4 })
-    expect([table.size, table.countOf(9)]).toEqual([3, 2])
+    expect(table.size).toBe(3)
+    expect(table.countOf(9)).toBe(2)
     for (const waiter of table.of(9)) table.delete(waiter)
     expect([table.size, ...table.sessions()]).toEqual([1, 10])
   })

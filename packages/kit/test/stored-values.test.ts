@@ -96,7 +96,8 @@ describe('StoredValues', () => {
   it('expire on time and in order with a single timer, with or without snapshots in between', () => {
     fc.assert(
       fc.property(fc.array(anyStep, { maxLength: 60, size: 'max' }), (steps) => {
-        const [model, steady] = [new Model(), new StateMachineTester(new Shelf())]
+        const model = new Model()
+        const steady = new StateMachineTester(new Shelf())
         const { id } = steady.register()
         let restored = restarted(steady)
         const submit = (command: Command<void>): void => [steady, restored].forEach((each) => each.session(id).submit(command))
@@ -114,12 +115,11 @@ describe('StoredValues', () => {
           else restored = restarted(restored)
           const ended = model.advance(steady.time)
           const timers = model.dues.size === 0 ? [] : [Math.min(...model.dues.values())]
-          for (const { machine, scheduled } of [steady, restored])
-            expect([machine.keys, machine.ended.splice(0), scheduled.map(({ due }) => due)]).toEqual([
-              [...model.keys],
-              ended,
-              timers,
-            ])
+          for (const { machine, scheduled } of [steady, restored]) {
+            expect(machine.keys).toEqual([...model.keys])
+            expect(machine.ended.splice(0)).toEqual(ended)
+            expect(scheduled.map(({ due }) => due)).toEqual(timers)
+          }
           expect(restored.stateHash()).toBe(steady.stateHash())
         }
       }),
@@ -152,17 +152,21 @@ describe('StoredValues', () => {
     session.submit(new Store({ keys: ['kept'], retention: { ...permanent, keepsTtl: true } }))
     session.submit(new Store({ keys: ['replaced'], retention: permanent }))
     tester.advance(100)
-    expect([tester.machine.keys, tester.machine.ended]).toEqual([['replaced'], ['left', 'kept']])
+    expect(tester.machine.keys).toEqual(['replaced'])
+    expect(tester.machine.ended).toEqual(['left', 'kept'])
   })
 
   it('of an ended session vanish at once, and are removed in slices, also after a snapshot', () => {
     const before = new StateMachineTester(new Shelf())
-    const [owner, keys] = [before.register(), Array.from({ length: 5_000 }, (_, at) => String(at))]
+    const owner = before.register()
+    const keys = Array.from({ length: 5_000 }, (_, at) => String(at))
     owner.submit(new Store({ keys, retention: { ttl: 0, isEphemeral: true } }))
     before.expire(owner)
     const tester = restarted(before)
     const { values } = tester.machine
-    expect([values.size, values.has(keys.at(-1)!), values.orphanCount > 0]).toEqual([0, false, true])
+    expect(values.size).toBe(0)
+    expect(values.has(keys.at(-1)!)).toBe(false)
+    expect(values.orphanCount).toBeGreaterThan(0)
     for (let slice = 0; slice < 100 && values.orphanCount > 0; slice++) tester.advance(1)
     expect([...before.machine.ended, ...tester.machine.ended]).toEqual(keys)
   })

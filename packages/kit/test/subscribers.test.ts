@@ -35,7 +35,8 @@ describe('Subscribers', () => {
     const ordered = new StateMachineTester(new TalkStateMachine())
     const reversed = new StateMachineTester(new TalkStateMachine())
     const sessions = [ordered, reversed].map((tester) => [tester.register(), tester.register(), tester.register()] as const)
-    const [[a, b], [c, d]] = [sessions[0]!, sessions[1]!]
+    const [a, b] = sessions[0]!
+    const [c, d] = sessions[1]!
     a.submit(new Subscribe({ id: 1, topic: '' }))
     b.submit(new Subscribe({ id: 1, topic: 'news' }))
     b.submit(new Subscribe({ id: 2, topic: 'news' }))

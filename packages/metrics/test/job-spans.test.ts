@@ -54,7 +54,8 @@ it('jobs of addBulk and of a transaction carry the trace, until the listener is 
   listener.close()
   await mails.add('joe')
   const [bulk, single, ...others] = spansOf(exporter)
-  expect([bulk!.attributes['messaging.batch.message_count'], others]).toEqual([2, []])
+  expect(bulk!.attributes['messaging.batch.message_count']).toBe(2)
+  expect(others).toEqual([])
   expect((await mails.list('waiting')).jobs.map(({ traceContext }) => traceContext)).toEqual([
     ...[bulk!, bulk!, single!].map(({ trace, id }) => `00-${trace}-${id}-01`),
     undefined,

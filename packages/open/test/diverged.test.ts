@@ -37,14 +37,16 @@ function counter(step: () => number): ResourceType<Counter> {
 
 /** Opens Copycat, and adds once. @returns the instance, the counter's value, and the warnings about hashes. */
 async function add(dataDir: string, step: () => number): Promise<[CopycatInstance, number, string[]]> {
-  const [type, warnings] = [counter(step), [] as string[]]
+  const type = counter(step)
+  const warnings: string[] = []
   const logger = { ...silentLogger, warn: (line: string) => void (line.includes('hash') && warnings.push(line)) }
   const copycat = await openCopycat({ dataDir, resources: [type], logger, handleSignals: false, sessionTimeout: 60_000 })
   return [copycat, await (await copycat.create('/counter', type)).add(), warnings]
 }
 
 it('a member that led with a corrupted state recovers with the variable that its error names', { timeout: 60_000 }, async () => {
-  const [dataDir, [port]] = [newPath(), await freePorts(1)]
+  const dataDir = newPath()
+  const [port] = await freePorts(1)
   vi.stubEnv('COPYCAT_MEMBERS', `127.0.0.1:${port}`)
   vi.stubEnv('COPYCAT_ID', '1')
   vi.stubEnv('COPYCAT_SECRET', 'the secret of this one member')
@@ -59,7 +61,8 @@ it('a member that led with a corrupted state recovers with the variable that its
   vi.stubEnv(variable!, new Date(second).toISOString().replace('.000', ''))
   const [copycat, value, warnings] = await add(dataDir, () => 1)
   await copycat.close()
-  expect([value, warnings]).toEqual([2, [expect.stringContaining('This server is continuing')]])
+  expect(value).toBe(2)
+  expect(warnings).toEqual([expect.stringContaining('This server is continuing')])
 
   vi.stubEnv(variable!, 'yesterday')
   await expect(add(dataDir, () => 1)).rejects.toThrow(/COPYCAT_IGNORE_HASHES_BEFORE.* must be a date with a time zone/)
@@ -72,5 +75,6 @@ it('a local cluster that was killed warns if edited code has changed its past', 
   for (const file of readdirSync(join(dataDir, 'snapshots'))) rmSync(join(dataDir, 'snapshots', file))
   const [copycat, value, warnings] = await add(dataDir, () => 1)
   await copycat.close()
-  expect([value, warnings]).toEqual([2, [expect.stringMatching(/'\/counter' \(counter\) ran 'add'.*give it a new revision/)]])
+  expect(value).toBe(2)
+  expect(warnings).toEqual([expect.stringMatching(/'\/counter' \(counter\) ran 'add'.*give it a new revision/)])
 })

@@ -170,7 +170,8 @@ describe('a variable with a mistake in its name', () => {
 })
 
 describe('COPYCAT_SECRET', () => {
-  const [fresh, old] = ['the new secret of members', 'the old secret of members']
+  const fresh = 'the new secret of members'
+  const old = 'the old secret of members'
 
   it('can list several secrets, for members and for clients', () => {
     const env = { COPYCAT_SECRET: `${fresh}, ${old}\n` }

@@ -10,7 +10,8 @@ import { memberSettings } from '../src/environment/stored-settings.ts'
 import type { CopycatInstance } from '../src/index.ts'
 import { Box, boxes, membersOf } from './boxes.ts'
 
-const [oldSecret, newSecret] = ['the old secret of the members', 'the new secret of the members']
+const oldSecret = 'the old secret of the members'
+const newSecret = 'the new secret of the members'
 const eventually = { timeout: 20_000 }
 
 async function write(copycat: CopycatInstance, value: string): Promise<void> {
@@ -39,7 +40,9 @@ describe('a member with an address', () => {
     const { all } = await grow([box!])
     await all[0]!.close()
     const again = await box!.open()
-    expect([await read(again), await problemsOf(again), box!.warnings]).toEqual(['stored', [], []])
+    expect(await read(again)).toBe('stored')
+    expect(await problemsOf(again)).toEqual([])
+    expect(box!.warnings).toEqual([])
     expect(box!.file.clusterId).toBe(again.server!.status.clusterId)
   })
 
@@ -97,7 +100,8 @@ describe('a member with an address', () => {
   it('is returned again by a second call, which need not repeat how it was set up', async () => {
     const [box] = await boxes(1)
     const [first, second] = await Promise.all([box!.open({ bootstrap: 'single' }), box!.open({ bootstrap: 'single' })])
-    expect([second === first, (await box!.open()) === first]).toEqual([true, true])
+    expect(second).toBe(first)
+    expect(await box!.open()).toBe(first)
   })
 
   it('does not write its file again for a second process, because the first may be completing it', async () => {
@@ -242,7 +246,8 @@ describe('joining with a token', () => {
     await expect.poll(() => membersOf(all[1]!), eventually).toBe('1 voter, 2 voter, 3 voter')
     await all[0]!.drain()
     const replacement = await new Box(three[0]!.address).open({ join: token, bootstrap: 'single' })
-    expect([replacement.server!.memberId, await read(replacement)]).toEqual([1, 'stored'])
+    expect(replacement.server!.memberId).toBe(1)
+    expect(await read(replacement)).toBe('stored')
     await expect.poll(() => membersOf(replacement), eventually).toBe('1 voter, 2 voter, 3 voter')
   })
 
@@ -265,7 +270,8 @@ describe('joining with a token', () => {
     const again = new Box(second!.address)
     await again.open({ join: token })
     await expect.poll(() => problemsOf(founder), eventually).toEqual([])
-    expect([membersOf(founder), again.warnings]).toEqual(['1 voter, 3 learner', []])
+    expect(membersOf(founder)).toBe('1 voter, 3 learner')
+    expect(again.warnings).toEqual([])
   })
 
   it('fails with a code for each mistake, leaves no trace, and then succeeds', { tags: 'heavy' }, async () => {
@@ -285,7 +291,8 @@ describe('joining with a token', () => {
     ] as const
     for (const [code, options] of mistakes) {
       await expect(second!.open(options)).rejects.toMatchObject({ code })
-      expect([existsSync(join(second!.dataDir, 'member.json')), membersOf(all[0]!)]).toEqual([false, '1 voter'])
+      expect(existsSync(join(second!.dataDir, 'member.json'))).toBe(false)
+      expect(membersOf(all[0]!)).toBe('1 voter')
     }
     expect((await second!.open({ join: token })).server!.memberId).toBe(2)
   })
@@ -304,7 +311,8 @@ describe('joining with a token', () => {
     await (await grow([first!])).all[0]!.close()
     const moved = await first!.open({ address: second!.address })
     const joined = await new Box(first!.address).open({ join: await moved.joinToken(), openTimeout: 20_000 })
-    expect([joined.server!.memberId, await read(joined)]).toEqual([2, 'stored'])
+    expect(joined.server!.memberId).toBe(2)
+    expect(await read(joined)).toBe('stored')
   })
 
   it('refuses a directory in which a bootstrap has failed, and leaves it fit for another one', async () => {
@@ -378,6 +386,7 @@ describe('a member that is still opening', () => {
     for (const copycat of all.toReversed()) await copycat.close()
     const survivor = await first!.open({ waitForCluster: false })
     await survivor.server!.cluster.remove(2, { force: true })
-    expect([await read(survivor), first!.file.members.length]).toEqual(['stored', 1])
+    expect(await read(survivor)).toBe('stored')
+    expect(first!.file.members).toHaveLength(1)
   })
 })

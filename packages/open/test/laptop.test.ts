@@ -31,7 +31,8 @@ describe('under a test runner', () => {
   it.each(['auto', 'client'] as const)('the role %s has a cluster until the last close, and leaves no file', async (role) => {
     const logger = { info: vi.fn(), warn: vi.fn() }
     const options = { role, resources: [DistributedMap], logger, handleSignals: false }
-    const [first, second] = [await openCopycat(options), await openCopycat(options)]
+    const first = await openCopycat(options)
+    const second = await openCopycat(options)
     await first.create('/a', DistributedMap)
     await using admin = new AdminClient(first.connection)
     expect(await admin.reports()).toMatchObject([{ report: { state: 'leader' } }])
@@ -39,7 +40,9 @@ describe('under a test runner', () => {
     expect(await second.keys()).toEqual(['/a'])
     await second.close()
     await using next = await openCopycat(options)
-    expect([await next.keys(), existsSync(findLocalDirectory()), logger.warn.mock.calls]).toEqual([[], false, []])
+    expect(await next.keys()).toEqual([])
+    expect(existsSync(findLocalDirectory())).toBe(false)
+    expect(logger.warn.mock.calls).toEqual([])
     expect(String(logger.info.mock.calls)).toContain('is running a temporary in-memory cluster because VITEST is set')
   })
 })

@@ -55,7 +55,9 @@ describe('openCopycat', () => {
     const { open, lines, dataDir } = newProject()
     const first = await open()
     await (await first.create('/a', DistributedMap)).set('key', 1)
-    expect([first.role, first.server?.memberId, (await first.health()).problems]).toEqual(['member', 1, []])
+    expect(first.role).toBe('member')
+    expect(first.server?.memberId).toBe(1)
+    expect((await first.health()).problems).toEqual([])
     await using admin = new AdminClient(first.connection)
     expect(await admin.reports()).toMatchObject([{ report: { state: 'leader' } }])
     await first.close()
@@ -85,7 +87,10 @@ describe('openCopycat', () => {
     const closing = second.close()
     const third = await open()
     await closing
-    expect([third === first, first.isOpen, third.isOpen, third.role]).toEqual([false, false, true, 'member'])
+    expect(third).not.toBe(first)
+    expect(first.isOpen).toBe(false)
+    expect(third.isOpen).toBe(true)
+    expect(third.role).toBe('member')
     await expect(first.exists('/a')).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
   })
 
@@ -131,7 +136,9 @@ describe('openCopycat', () => {
     await waiting
 
     const local = await newProject().open({ waitForCluster: false })
-    expect([local.isOpen, await local.keys(), local.isOpen]).toEqual([false, [], true])
+    expect(local.isOpen).toBe(false)
+    expect(await local.keys()).toEqual([])
+    expect(local.isOpen).toBe(true)
   })
 
   it('reports an opening that fails after it has returned', async () => {
@@ -143,7 +150,8 @@ describe('openCopycat', () => {
     const copycat = await open({ members: `127.0.0.1:${port}`, memberId: 1, waitForCluster: false })
     const failure = await new Promise<Error>((resolve) => void copycat.onFailure(resolve))
     expect(failure.message).toMatch(/^the port of member 1 is in use.* Cause: .*EADDRINUSE.*\d$/)
-    expect([(await copycat.health()).isLive, lines.at(-1)]).toEqual([false, 'error copycat: failed to open'])
+    expect((await copycat.health()).isLive).toBe(false)
+    expect(lines.at(-1)).toBe('error copycat: failed to open')
     await expect(copycat.keys()).rejects.toBe(failure)
   })
 
@@ -185,7 +193,8 @@ describe('openCopycat', () => {
     })
     const { address } = copycat.server!
     const logger = { warn: vi.fn() }
-    const [friend, stranger] = [new WebSocketTransport({ secrets: { members: [secret] } }), new WebSocketTransport({ logger })]
+    const friend = new WebSocketTransport({ secrets: { members: [secret] } })
+    const stranger = new WebSocketTransport({ logger })
     await friend.connect(address, { timeout: 10_000 })
     await expect(stranger.connect(address, { timeout: 10_000 })).rejects.toThrow('requires a secret')
     await Promise.all([friend.close(), stranger.close(), copycat.close()])
@@ -226,7 +235,8 @@ describe('a local cluster whose definition is edited in place', () => {
 
   /** A project with the files that a process leaves when it is killed after one command. */
   async function killed(): Promise<Project> {
-    const [project, copy] = [newProject(), newProject()]
+    const project = newProject()
+    const copy = newProject()
     const [, copycat] = await add(project, Before, 10)
     cpSync(project.dataDir, copy.dataDir, { recursive: true, filter: (path) => !basename(path).includes('lock') })
     await copycat.close()
@@ -236,11 +246,13 @@ describe('a local cluster whose definition is edited in place', () => {
   it.each(['close', 'drain'] as const)('keeps what was acknowledged before %s()', async (end) => {
     const project = newProject()
     await (await add(project, Before, 10))[1][end]()
-    expect([(await add(project, Edited, 10))[0], warningsOf(project)]).toEqual([15, []])
+    expect((await add(project, Edited, 10))[0]).toBe(15)
+    expect(warningsOf(project)).toEqual([])
   })
 
   it('keeps what was acknowledged before the process was killed', async () => {
     const project = await killed()
-    expect([(await add(project, Edited, 10))[0], warningsOf(project)]).toEqual([15, []])
+    expect((await add(project, Edited, 10))[0]).toBe(15)
+    expect(warningsOf(project)).toEqual([])
   })
 })

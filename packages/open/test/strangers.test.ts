@@ -72,7 +72,8 @@ describe('The local directory', { tags: 'posix' }, () => {
   })
 
   it.each(['removed', 'local.json', 'log', 'snapshots/1'])('is refused if %s is a link', async (name) => {
-    const [dataDir, elsewhere] = [newFolder(), newFolder()]
+    const dataDir = newFolder()
+    const elsewhere = newFolder()
     mkdirSync(dirname(join(dataDir, name)), { recursive: true })
     symlinkSync(elsewhere, join(dataDir, name))
     await expect(open(dataDir)).rejects.toThrow(`${name} is a symbolic link`)
@@ -80,7 +81,8 @@ describe('The local directory', { tags: 'posix' }, () => {
   })
 
   it('does not write through a link that appears later', () => {
-    const [dataDir, victim] = [newFolder(), join(newFolder(), 'victim')]
+    const dataDir = newFolder()
+    const victim = join(newFolder(), 'victim')
     writeFileSync(victim, 'precious')
     symlinkSync(victim, join(dataDir, 'removed'))
     new SharedDirectory(dataDir).recordFailure(new CopycatError('COPYCAT_REMOVED', 'removed', { outcome: 'not-applied' }))

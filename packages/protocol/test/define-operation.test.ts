@@ -41,7 +41,9 @@ describe('a defined operation', () => {
       [Subtract, Command, ScheduledCommand],
       [Total, Query],
     ])
-    expect([Add.name, Add.allowedOverQuota, Subtract.allowedOverQuota]).toEqual(['add', true, undefined])
+    expect(Add.name).toBe('add')
+    expect(Add.allowedOverQuota).toBe(true)
+    expect(Subtract.allowedOverQuota).toBeUndefined()
   })
 
   it('encodes its fields in the order of their declaration', () => {

@@ -26,7 +26,9 @@ describe('an error on the wire', () => {
   )('keeps the class %s, its message and its outcome', (_, type) => {
     for (const outcome of ['not-applied', 'applied', 'unknown'] as const) {
       const error = received(new type('why', { outcome }))
-      expect([error.constructor, error.message, error.outcome]).toEqual([type, 'why', outcome])
+      expect(error.constructor).toEqual(type)
+      expect(error.message).toBe('why')
+      expect(error.outcome).toEqual(outcome)
     }
   })
 
@@ -42,7 +44,9 @@ describe('an error on the wire', () => {
     ['not serializable', () => 1],
   ])('arrives without data that is %s', (_, data) => {
     const error = received(new errors.ApplicationError('why', { code: 'SOLD_OUT', data })) as errors.ApplicationError
-    expect([error.code, error.message, error.data]).toEqual(['SOLD_OUT', 'why', undefined])
+    expect(error.code).toBe('SOLD_OUT')
+    expect(error.message).toBe('why')
+    expect(error.data).toBeUndefined()
   })
 
   it('survives the truncation of its message within a surrogate pair', () => {

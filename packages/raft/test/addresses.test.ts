@@ -6,7 +6,8 @@ import { RaftServer } from '@copycat/raft'
 import { MemoryFileSystem, Storage } from '@copycat/storage'
 import { Counter } from './counter.ts'
 
-const [published, inside] = [5001, 6001]
+const published = 5001
+const inside = 6001
 
 /**
  * Ports are published, as those of containers: others reach a member at the published port only, which leads to the one inside.

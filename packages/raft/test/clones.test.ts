@@ -62,7 +62,8 @@ describe('a clone', () => {
       await cluster.open(id)
     }
     expect(await opening).toMatch(/member 3 is already running at host3:5001/)
-    expect([hosts(), await (await cluster.client()).submit(new Add(1))]).toEqual([['host1', 'host2', 'host3'], 1])
+    expect(hosts()).toEqual(['host1', 'host2', 'host3'])
+    expect(await (await cluster.client()).submit(new Add(1))).toBe(1)
   })
 
   it('takes over once the original is gone', async () => {

@@ -84,7 +84,8 @@ it('after a restart of all servers, a repeated command returns its stored result
       sessionTimeout: 30_000,
       transport: recorded(cluster.transport(), sent),
     })
-  const [sent, failing]: [Sent[], Sent[]] = [[], []]
+  const sent: Sent[] = []
+  const failing: Sent[] = []
   const client = await recordedClient(sent)
   await client.submit(new Add(20))
   // Each frame says which results its client has: that of the first command need not be kept from here on.
@@ -92,7 +93,8 @@ it('after a restart of all servers, a repeated command returns its stored result
   const other = await recordedClient(failing)
   const sessions = [client, other].map((each) => new BorrowedSession(each))
   await expect(other.submit(new Fail())).rejects.toMatchObject({ code: 'COPYCAT_APPLICATION' })
-  const [[first, second], [third]] = [sent, failing]
+  const [first, second] = sent
+  const [third] = failing
   expect(second!.result).toMatch(/^[0-9a-f]+$/)
 
   way.isOpen = false

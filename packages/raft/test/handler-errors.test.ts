@@ -84,7 +84,9 @@ describe('the error of a handler', () => {
     const client = await cluster.client()
     for (const operation of [new Throw(what), new Ask(what)]) {
       const error = (await client.submit(operation).catch((reason: unknown) => reason)) as ApplicationError
-      expect([error instanceof ApplicationError, error.code, error.data]).toEqual([true, code, data])
+      expect(error).toBeInstanceOf(ApplicationError)
+      expect(error.code).toEqual(code)
+      expect(error.data).toEqual(data)
     }
   })
 })

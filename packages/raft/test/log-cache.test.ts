@@ -73,7 +73,8 @@ it('a leader keeps entries in memory until a slow follower has them, even if not
   open()
   expect(whileSlow).toBeGreaterThanOrEqual(50)
   await cluster.time.sleep(1_100)
-  expect([cachedBy(leader), cachedBy(follower)]).toEqual([1, 1])
+  expect(cachedBy(leader)).toBe(1)
+  expect(cachedBy(follower)).toBe(1)
 })
 
 it('a leader keeps nothing in memory for a follower that is away, which later catches up from the disk', async () => {

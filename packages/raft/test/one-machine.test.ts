@@ -22,9 +22,13 @@ describe('the state machine of the README', () => {
 
   it('runs in the test helper', () => {
     const tester = new StateMachineTester(new Auction())
-    const [ada, bob] = [tester.register(), tester.register()]
-    expect([ada.submit(new Bid(5)), bob.submit(new Bid(3)), bob.submit(new Highest())]).toEqual([true, false, 5])
-    expect([ada.events, bob.events]).toEqual([[{ highest: 5 }], [{ highest: 5 }]])
+    const ada = tester.register()
+    const bob = tester.register()
+    expect(ada.submit(new Bid(5))).toBe(true)
+    expect(bob.submit(new Bid(3))).toBe(false)
+    expect(bob.submit(new Highest())).toBe(5)
+    expect(ada.events).toEqual([{ highest: 5 }])
+    expect(bob.events).toEqual([{ highest: 5 }])
   })
 
   it('runs on a cluster', async () => {

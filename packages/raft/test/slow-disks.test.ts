@@ -15,13 +15,15 @@ async function openCluster(size: number) {
 describe.each([300, 1_200])('with syncs of %d ms', (millis) => {
   it('three members keep their leader and their sessions, stay ready, and name the sync time', async () => {
     const { cluster, syncMillis, leader, client } = await openCluster(3)
-    const [{ term }, { signal }] = [leader.status, client.session.lease]
+    const { term } = leader.status
+    const { signal } = client.session.lease
     syncMillis.fill(millis)
     const writes: Promise<unknown>[] = []
     while (writes.push(client.submit(new Add(1))) < 100) await cluster.time.sleep(130)
     expect(leader.health).toMatchObject({ isReady: true, problems: [{ code: 'COPYCAT_DISK_SLOW' }] })
     await Promise.all(writes)
-    expect([leader.status.term, signal.aborted]).toEqual([term, false])
+    expect(leader.status.term).toEqual(term)
+    expect(signal.aborted).toBe(false)
     await cluster.time.sleep(5 * millis)
     await client.submit(new Add(1))
     expect(leader.health.problems[0]!.message).toContain(`about ${millis} ms`)

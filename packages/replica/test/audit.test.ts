@@ -44,7 +44,8 @@ it('a hostile program gets no long or unprintable name, and cannot read a snapsh
   const connection = await transport.connect(members[0]!)
   const ask = async (type: number, bytes: Uint8Array) =>
     decodeResponse(await connection.request(type, [bytes], { timeout: 5_000 }))
-  const [name, kept] = [`\n${'x'.repeat(100_000)}`, `\\u000a${'x'.repeat(94)}`]
+  const name = `\n${'x'.repeat(100_000)}`
+  const kept = `\\u000a${'x'.repeat(94)}`
   const key = new Uint8Array(16)
   await ask(MessageType.register, encodeRegisterRequest({ key, timeout: 0, replaces: 0, replacedKey: key, name }))
   expect((await cluster.sessions()).at(-1)!.name).toBe(kept)

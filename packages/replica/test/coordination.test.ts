@@ -73,7 +73,8 @@ describe('coordination on a real cluster', () => {
       resources: [DistributedLock],
     })
     await using client = await CopycatClient.open({ members, logger: {}, transport: new LocalTransport({ network }) })
-    const [own, other] = [await client.create('/lock', DistributedLock), await replica.create('/lock', DistributedLock)]
+    const own = await client.create('/lock', DistributedLock)
+    const other = await replica.create('/lock', DistributedLock)
     let hasTurnEnded = false
     {
       await using handle = await own.lock()

@@ -71,10 +71,8 @@ describe('CopycatReplica', () => {
     const {
       replicas: [one, two],
     } = await openCluster(3)
-    const [old, other] = [
-      await one!.create('/a', DistributedMap<string, number>),
-      await two!.create('/a', DistributedMap<string, number>),
-    ]
+    const old = await one!.create('/a', DistributedMap<string, number>)
+    const other = await two!.create('/a', DistributedMap<string, number>)
     await old.set('key', 1)
     expect(await two!.delete('/a')).toBe(true)
     const fresh = await one!.create('/a', DistributedMap<string, number>)
@@ -336,7 +334,9 @@ describe('CopycatReplica', () => {
       expect((await one!.health()).problems.map(({ code }) => code)).toContain('COPYCAT_NO_LEADER'),
     )
     const { isLive, isReady, canWrite, problems } = await one!.health()
-    expect([isLive, isReady, canWrite]).toEqual([true, false, false])
+    expect(isLive).toBe(true)
+    expect(isReady).toBe(false)
+    expect(canWrite).toBe(false)
     for (const { code, since } of problems) if (code !== 'COPYCAT_NOT_DURABLE') expect(since).toBeGreaterThan(before - 1_000)
     expect(await two!.health()).toMatchObject({ isLive: false, problems: [{ code: 'COPYCAT_CLOSED' }] })
   })
@@ -383,7 +383,8 @@ describe('CopycatReplica', () => {
     const {
       replicas: [one, two],
     } = await openCluster(3, () => [DistributedMap, DistributedJobQueue])
-    const [queue, results] = [await one!.create('/jobs', DistributedJobQueue<number>), await one!.create('/done', DistributedMap)]
+    const queue = await one!.create('/jobs', DistributedJobQueue<number>)
+    const results = await one!.create('/done', DistributedMap)
     for (const job of [1, 2]) await queue.add(job)
     const watch = results.watch()
     const change = watch.next()
@@ -398,7 +399,8 @@ describe('CopycatReplica', () => {
       }
       queue.work(handler).catch(reject)
     })
-    expect([jobs, await change]).toEqual([[1], { done: true, value: undefined }])
+    expect(await change).toEqual({ done: true, value: undefined })
+    expect(jobs).toEqual([1])
     expect(await (await two!.create('/jobs', DistributedJobQueue)).counts()).toMatchObject({
       completed: 1,
       waiting: 1,
@@ -411,7 +413,8 @@ describe('CopycatReplica', () => {
     const resources = [Misbehaving, DistributedMap, DistributedQueue]
     const replica = await CopycatReplica.open({ ...options, resources, checkDeterminism: true })
     onTestFinished(() => replica.close())
-    const [map, queue] = [await replica.create('/map', DistributedMap), await replica.create('/queue', DistributedQueue)]
+    const map = await replica.create('/map', DistributedMap)
+    const queue = await replica.create('/queue', DistributedQueue)
     const ends = [map.watch().next(), queue.take()].map((next) => expect(next).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' }))
     await map.size()
     await (await replica.create('/a', Misbehaving)).readClock().catch(() => undefined)

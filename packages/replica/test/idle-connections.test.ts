@@ -15,12 +15,14 @@ it('a connection without a request is closed once its HTTP server is, and one wi
     const [accepted] = (await once(server, 'connection')) as [Socket]
     return { client, accepted }
   }
-  const [silent, busy] = [await open(), await open()]
+  const silent = await open()
+  const busy = await open()
   busy.client.write('GET / HTTP/1.1\r\nHost: shop\r\n\r\n')
   await once(server, 'request')
   connections.close()
   expect(silent.accepted.destroyed).toBe(false)
   server.close()
   connections.close()
-  expect([silent.accepted.destroyed, busy.accepted.destroyed]).toEqual([true, false])
+  expect(silent.accepted.destroyed).toBe(true)
+  expect(busy.accepted.destroyed).toBe(false)
 })

@@ -49,5 +49,6 @@ it('drain closes the workers, and waits until their jobs are reported', async ()
   })
   await expect.poll(() => draining !== undefined).toBe(true)
   await draining
-  expect([worker.isOpen, seen]).toMatchObject([false, ['first', { active: 1, waiting: 1 }]])
+  expect(worker.isOpen).toBe(false)
+  expect(seen).toMatchObject(['first', { active: 1, waiting: 1 }])
 })

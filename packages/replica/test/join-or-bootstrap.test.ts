@@ -51,7 +51,8 @@ describe('a voter with an empty directory', () => {
     await using machines = new Machines([DistributedMap])
     const [first] = await withOrder(machines, 1)
     const added = await machines.until(start(machines, [2, 3], 3, { bootstrap: 'single' }))
-    expect([votersOf(first!), clusterOf(added[1]!)]).toEqual([[1, 2, 3], clusterOf(first!)])
+    expect(votersOf(first!)).toEqual([1, 2, 3])
+    expect(clusterOf(added[1]!)).toEqual(clusterOf(first!))
     expect(await readOrder(machines, added[0]!)).toBe('paid')
   })
 
@@ -66,7 +67,8 @@ describe('a voter with an empty directory', () => {
 
   it('joins when the initial members, which refused its longer list, have bootstrapped', async () => {
     await using machines = new Machines([DistributedMap])
-    const [early, fourth] = [start(machines, [1, 2, 3], 4), start(machines, [5], 5)]
+    const early = start(machines, [1, 2, 3], 4)
+    const fourth = start(machines, [5], 5)
     expect(await waits(machines, Promise.race([early, fourth]))).toBe(true)
     await machines.until(start(machines, [4], 4))
     expect(votersOf((await machines.until(fourth))[0]!)).toEqual([1, 2, 3, 4, 5])
@@ -101,7 +103,8 @@ describe('the option clusterId', () => {
   it('keeps all members from bootstrapping when all volumes are missing, until they are back (M18)', async () => {
     await using machines = new Machines([DistributedMap])
     const old = await withOrder(machines, 3)
-    const [clusterId, volumes] = [clusterOf(old[0]!), new Map(machines.disks)]
+    const clusterId = clusterOf(old[0]!)
+    const volumes = new Map(machines.disks)
     await loseDisks(machines, old)
     const giveUp = new AbortController()
     expect(await waits(machines, start(machines, [1, 2, 3], 3, { clusterId, signal: giveUp.signal }))).toBe(true)
@@ -133,7 +136,8 @@ describe('the option clusterId', () => {
     expect(await waits(machines, back)).toBe(true)
     machines.network.heal()
     const [first] = await machines.until(back)
-    expect([await readOrder(machines, first!), await problemsOf(first!)]).toEqual(['paid', []])
+    expect(await readOrder(machines, first!)).toBe('paid')
+    expect(await problemsOf(first!)).toEqual([])
   })
 
   it('refuses the directory of another cluster, and leaves it as it is', async () => {

@@ -46,7 +46,8 @@ describe('a single-member bootstrap', () => {
     const warning =
       'if member 1 loses its disk, it will start a second cluster: '
       + 'add members 2 and 3 to its options, or set COPYCAT_CLUSTER_ID (option clusterId)'
-    expect([await problemsOf(first), await problemsOf(second)]).toEqual([[warning], []])
+    expect(await problemsOf(first)).toEqual([warning])
+    expect(await problemsOf(second)).toEqual([])
     expect(machines.warnings).toContainEqual(expect.stringContaining(warning))
     expect(machines.warnings.filter((line) => line.includes('bootstrapped'))).toEqual([
       expect.stringContaining(`bootstrapped the new cluster ${clusterOf(second)} with member 1`),
@@ -55,7 +56,8 @@ describe('a single-member bootstrap', () => {
     await machines.close([first])
     machines.disks.delete(1)
     const back = await machines.until(machines.start(1, [memberAt(1, 9), memberAt(2), memberAt(3)], alone))
-    expect([clusterOf(back), await problemsOf(back)]).toEqual([clusterOf(second), []])
+    expect(clusterOf(back)).toEqual(clusterOf(second))
+    expect(await problemsOf(back)).toEqual([])
   })
 
   it.each([1, 9])("is refused on machine %i without bootstrap: 'single'", async (machine) => {

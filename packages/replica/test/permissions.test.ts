@@ -83,7 +83,8 @@ describe.each(['leader', 'follower'])('A client at the %s', (role) => {
   it('has a whole transaction refused if one part lacks its permission', { tags: 'heavy' }, async () => {
     await (await connect('admin')).create('/config/web', DistributedMap)
     const web = await connect('web')
-    const [config, carts] = [await web.create('/config/web', DistributedMap), await web.create('/carts', DistributedMap)]
+    const config = await web.create('/config/web', DistributedMap)
+    const carts = await web.create('/carts', DistributedMap)
     await web.transaction(async (t) => t.on(carts).set('ada', await t.on(config).size()))
     const both = web.transaction((t) => [t.on(carts).set('ada', 1), t.on(config).set('limit', 1)])
     await expect(both).rejects.toMatchObject(forbidden("may not write '/config/web'"))
@@ -130,7 +131,8 @@ describe.each(['leader', 'follower'])('A client at the %s', (role) => {
     const calls = [carts.set('a', 1), config.set('a', 1), carts.set('b', 2)]
     const outcomes = await Promise.allSettled(calls)
     expect(outcomes.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled'])
-    expect([await carts.size(), await config.size()]).toEqual([2, 0])
+    expect(await carts.size()).toBe(2)
+    expect(await config.size()).toBe(0)
   })
 
   it('that may only read does not create anew what is deleted while it opens it', { tags: 'heavy' }, async () => {

@@ -17,7 +17,8 @@ async function serveProbes(replica: CopycatReplica): Promise<() => Promise<{ liv
   onTestFinished(() => void server.close())
   const ask = (path: string): Promise<Response> => fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}/${path}`)
   return async () => {
-    const [live, ready] = [await ask('live'), await ask('ready')]
+    const live = await ask('live')
+    const ready = await ask('ready')
     const { problems } = (await ready.json()) as Awaited<ReturnType<CopycatReplica['health']>>
     return { live: live.status, ready: ready.status, codes: problems.map(({ code }) => code) }
   }

@@ -29,7 +29,8 @@ async function open(maxMemoryBytes: number): Promise<{ replica: CopycatReplica; 
 
 it('A client that may only read cannot take the last memory from writers with its subscriptions', async () => {
   const { replica, reader } = await open(500_000)
-  const [written, read] = [await replica.create('/map', DistributedMap), await reader.create('/map', DistributedMap)]
+  const written = await replica.create('/map', DistributedMap)
+  const read = await reader.create('/map', DistributedMap)
   const subscribe = async (): Promise<void> => {
     for (let key = 0; key < 1_000; key++) await read.onChange(String(key).padEnd(2_000), () => {})
   }

@@ -8,7 +8,8 @@ describe('recovery of a session that the cluster has ended', () => {
     const {
       replicas: [one, two],
     } = await openCluster(2, () => [Presence], { recovery: 'recover' })
-    const [own, other] = [await one!.create('/presence', Presence), await two!.create('/presence', Presence)]
+    const own = await one!.create('/presence', Presence)
+    const other = await two!.create('/presence', Presence)
     const told: string[] = []
     const recoveries: SessionRecovery[] = []
     one!.onRecover((recovery) => recoveries.push(recovery))
@@ -31,7 +32,9 @@ describe('recovery of a session that the cluster has ended', () => {
     const before = one!.session
     expect(await two!.server.cluster.endSession(before.id)).toBe(true)
     await Promise.all([restored, goesOn])
-    expect([before.state, one!.session.state, one!.isOpen]).toEqual(['EXPIRED', 'CONNECTED', true])
+    expect(before.state).toBe('EXPIRED')
+    expect(one!.session.state).toBe('CONNECTED')
+    expect(one!.isOpen).toBe(true)
     expect(recoveries.map(({ previous, session }) => [previous, session])).toEqual([[before, one!.session]])
     expect(recoveries[0]!.missed.through).toBe(one!.session.id)
     expect((await other.present()).sort()).toEqual(['ada', 'bob'])
@@ -63,6 +66,7 @@ describe('recovery of a session that the cluster has ended', () => {
       expect((await one!.health()).problems.map(({ code }) => code)).toContain('COPYCAT_SESSION_EXPIRED'),
     )
     await expect(presence.present()).rejects.toMatchObject({ code: 'COPYCAT_SESSION_EXPIRED', outcome: 'not-applied' })
-    expect([one!.isOpen, (await one!.health()).isLive]).toEqual([false, false])
+    expect(one!.isOpen).toBe(false)
+    expect((await one!.health()).isLive).toBe(false)
   })
 })

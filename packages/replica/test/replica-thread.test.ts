@@ -16,7 +16,8 @@ let starts = 0
 
 /** Runs the program of a replica's thread in this thread, where the test sees every message that it sends to its parent. */
 async function start(changes: Partial<ThreadStart> = {}) {
-  const [control, data] = [new MessageChannel(), new MessageChannel()]
+  const control = new MessageChannel()
+  const data = new MessageChannel()
   const workerData: ThreadStart = {
     options,
     transport: { module: '@copycat/transport-tcp', export: 'TcpTransport' },

@@ -5,7 +5,8 @@ import type { CopycatReplicaOptions } from '../src/index.ts'
 import { release } from './counter-releases.ts'
 import { Machines, memberAt } from './machines.ts'
 
-const [first, second] = [release({}), release({ revision: 2 })]
+const first = release({})
+const second = release({ revision: 2 })
 
 type Options = Partial<CopycatReplicaOptions>
 

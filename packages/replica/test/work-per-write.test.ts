@@ -22,7 +22,8 @@ class CountingTransport extends LocalTransport {
   }
 
   private counted(connection: Connection): Connection {
-    const [send, request] = [connection.send.bind(connection), connection.request.bind(connection)]
+    const send = connection.send.bind(connection)
+    const request = connection.request.bind(connection)
     connection.send = (...args) => {
       this.messages += 1
       return send(...args)

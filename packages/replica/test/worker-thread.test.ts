@@ -180,7 +180,8 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
       (await replica.health()).problems.find(({ code }) => code === 'COPYCAT_THREAD_STALLED')?.since
     const blocked = misbehaving.block()
     await expect.poll(stalledSince).toBeDefined()
-    const [first, asked] = [await stalledSince(), Date.now()]
+    const first = await stalledSince()
+    const asked = Date.now()
     expect(first).toBeLessThan(asked - 1_500)
     await blocked
     expect(await stalledSince()).toBe(undefined)

@@ -3,7 +3,8 @@ import { expect, it } from 'vitest'
 import { AuditLog } from '../src/audit-log.ts'
 
 it('the audit log publishes every event, and logs a limited number of lines per client that no path can break', () => {
-  const [lines, events]: [string[], unknown[]] = [[], []]
+  const lines: string[] = []
+  const events: unknown[] = []
   const channel = { hasSubscribers: true, publish: (event: unknown) => void events.push(event) }
   const logger = { ...silentLogger, info: (line: string) => void lines.push(line) }
   const log = new AuditLog({ memberId: 1, context: { monotonic: () => 0, channel: () => channel }, logger })

@@ -253,7 +253,8 @@ describe('ReplicatedState', () => {
     expect(() => applyWrongHash(hashFormat)).toThrow(expect.objectContaining({ code: 'COPYCAT_DIVERGED', index: 1 }))
     const { hashes } = applyWrongHash(hashFormat + 1).state
     // Snapshots do not wait for a hash that this release can check, but as a leader it would log one.
-    expect([hashes.covers(2), hashes.isDue]).toEqual([true, true])
+    expect(hashes.covers(2)).toBe(true)
+    expect(hashes.isDue).toBe(true)
   })
 
   it('checks a hash that a busy leader reports only in its next hash entry (R19)', () => {

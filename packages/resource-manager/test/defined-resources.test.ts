@@ -20,7 +20,8 @@ describe('the outcomes of a defined resource', () => {
   it('are applied by a member without the definition, which passes the state on in its snapshots', () => {
     const { leader, a } = openBank()
     leader.run(add(a, 5), transaction({ [a]: 5 }, add(a, 1)))
-    const [follower, next] = [new Member(0), new Member()]
+    const follower = new Member(0)
+    const next = new Member()
     for (const entry of leader.log) follower.apply(entry)
     expect(follower.manager.stateHash()).toBe(leader.manager.stateHash())
     next.manager.install(follower.manager.snapshot())
@@ -36,7 +37,8 @@ describe('the outcomes of a defined resource', () => {
     leader.propose(add(a, 5))
     leader.manager.preparer.forget()
     expect(leader.run(late(a, b))).toEqual([5, 'void'])
-    expect([leader.balanceOf(a), leader.balanceOf(b)]).toEqual([5, 0])
+    expect(leader.balanceOf(a)).toBe(5)
+    expect(leader.balanceOf(b)).toBe(0)
   })
 
   it('cannot be sent by a client', () => {
@@ -53,7 +55,8 @@ describe('the outcomes of a defined resource', () => {
     leader.proposeTimers()
     expect(leader.run(add(a, 1))).toEqual([undefined, 11])
     leader.proposeTimers()
-    expect([leader.commit(), leader.manager.preparer.hasDueTimers]).toEqual([[], false])
+    expect(leader.commit()).toEqual([])
+    expect(leader.manager.preparer.hasDueTimers).toBe(false)
   })
 })
 
@@ -161,7 +164,8 @@ describe('a slow handler', () => {
     leader.propose(work(a, 200), 77)
     leader.manager.preparer.forget()
     leader.propose(work(a, 200), 77)
-    expect([leader.commit(), leader.time - start]).toEqual([[timedOut, timedOut], 200])
+    expect(leader.commit()).toEqual([timedOut, timedOut])
+    expect(leader.time - start).toBe(200)
   })
 
   it('is held back only for that input if the same input was slow twice', () => {

@@ -106,7 +106,8 @@ const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve)
 describe('events of a resource', () => {
   it('reach a listener from its subscription until it is closed, before later results', async () => {
     const { member } = cluster()
-    const [speaker, hearer] = [await member().copycat.create('/talk', Talk), await member().copycat.create('/talk', Talk)]
+    const speaker = await member().copycat.create('/talk', Talk)
+    const hearer = await member().copycat.create('/talk', Talk)
     const heard: string[] = []
     await speaker.say('', 'before')
     const listener = await hearer.onSaid('', (words) => heard.push(words))
@@ -163,11 +164,9 @@ describe('events of a resource', () => {
   it('are sent to a session once, and reach its listeners by kind, topic and resource', async () => {
     const { machines, member } = cluster()
     const { copycat } = member()
-    const [talk, same, other] = [
-      await copycat.create('/talk', Talk),
-      await copycat.create('/talk', Talk),
-      await copycat.create('/other', Talk),
-    ]
+    const talk = await copycat.create('/talk', Talk)
+    const same = await copycat.create('/talk', Talk)
+    const other = await copycat.create('/other', Talk)
     const heard: string[] = []
     for (const [name, instance] of [
       ['a', talk],
@@ -209,7 +208,8 @@ describe('events of a resource', () => {
 
   it('of one session take only so much memory, which closed listeners free', async () => {
     const { member } = cluster()
-    const [greedy, modest] = [await member().copycat.create('/talk', Talk), await member().copycat.create('/talk', Talk)]
+    const greedy = await member().copycat.create('/talk', Talk)
+    const modest = await member().copycat.create('/talk', Talk)
     const listener = await greedy.onSaid('x'.repeat(7_999_000), () => undefined)
     await expect(greedy.onSaid('y'.repeat(901), () => undefined)).rejects.toMatchObject({ code: 'COPYCAT_QUOTA' })
     await modest.onSaid('y'.repeat(901), () => undefined)
@@ -245,7 +245,8 @@ describe('events of a resource', () => {
 
   it('continue in a new session after a reported gap', async () => {
     const { member } = cluster()
-    const [speaker, hearing] = [await member().copycat.create('/talk', Talk), member()]
+    const speaker = await member().copycat.create('/talk', Talk)
+    const hearing = member()
     const heard: string[] = []
     const hearer = await hearing.copycat.create('/talk', Talk)
     await hearer.onSaid('', (words) => heard.push(words), { onGap: () => heard.push('gap') })
@@ -262,7 +263,8 @@ describe('events of a resource', () => {
 
   it('after a gap are delivered after onGap, even if the session lives and onGap throws', async () => {
     const { member } = cluster()
-    const [speaker, hearing] = [await member().copycat.create('/talk', Talk), member()]
+    const speaker = await member().copycat.create('/talk', Talk)
+    const hearing = member()
     const heard: string[] = []
     const hearer = await hearing.copycat.create('/talk', Talk)
     const listener = await hearer.onSaid('', (words) => heard.push(words), {
@@ -286,7 +288,8 @@ describe('events of a resource', () => {
 
   it('continue in a new session even if the cluster is overloaded at first', async () => {
     const { member } = cluster()
-    const [speaker, hearing] = [await member().copycat.create('/talk', Talk), member()]
+    const speaker = await member().copycat.create('/talk', Talk)
+    const hearing = member()
     const heard: string[] = []
     const hearer = await hearing.copycat.create('/talk', Talk)
     await hearer.onSaid('', (words) => heard.push(words))
@@ -301,7 +304,8 @@ describe('events of a resource', () => {
 
   it('are not subscribed again when the listener is closed while the cluster is overloaded', async () => {
     const { member } = cluster()
-    const [speaker, hearing] = [await member().copycat.create('/talk', Talk), member()]
+    const speaker = await member().copycat.create('/talk', Talk)
+    const hearing = member()
     const hearer = await hearing.copycat.create('/talk', Talk)
     const listener = await hearer.onSaid('', () => undefined)
     hearing.client.end('expired')
@@ -315,10 +319,8 @@ describe('events of a resource', () => {
   it('continue for one resource client when another one on the same session stops listening', async () => {
     const { member } = cluster()
     const { client, copycat } = member()
-    const [here, there] = [
-      await copycat.create('/talk', Talk),
-      await new ResourceClient(client, new Serializer()).create('/talk', Talk),
-    ]
+    const here = await copycat.create('/talk', Talk)
+    const there = await new ResourceClient(client, new Serializer()).create('/talk', Talk)
     const heard: string[] = []
     await here.onSaid('', (words) => heard.push(words))
     const listener = await there.onSaid('', () => undefined)

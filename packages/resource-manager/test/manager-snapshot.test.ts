@@ -107,7 +107,8 @@ describe('a snapshot of the resource manager', () => {
       fc.property(steps, steps, (before, after) => {
         const run = new Run()
         const { journal } = run
-        const [stale, here] = [journal.member(), journal.register()]
+        const stale = journal.member()
+        const here = journal.register()
         for (const step of before) run.take(step)
         const early = journal.snapshot()
         journal.restore(early.sessions, early.chunks, stale)
@@ -122,7 +123,8 @@ describe('a snapshot of the resource manager', () => {
 
   it('has chunks of bounded size, also of large state', { tags: 'heavy' }, () => {
     const journal = new Journal(types, false)
-    const [one, session] = [journal.create('/a', Notebook), journal.register()]
+    const one = journal.create('/a', Notebook)
+    const session = journal.register()
     const long = 'x'.repeat(3 * maxSnapshotChunkBytes)
     journal.command(one, new Write(long), session)
     for (let number = 0; number < 5000; number++) journal.create(`/many/${number}`, Tally)
@@ -136,8 +138,10 @@ describe('a snapshot of the resource manager', () => {
 
   it('is, byte for byte, what earlier versions wrote, and can be read again', () => {
     const journal = new Journal(types)
-    const [one, other] = [journal.create('/a', Notebook), journal.create('/b', Tally)]
-    const [ada, bob] = [journal.register(), journal.register()]
+    const one = journal.create('/a', Notebook)
+    const other = journal.create('/b', Tally)
+    const ada = journal.register()
+    const bob = journal.register()
     journal.command(one, new Write('a', 30), bob)
     journal.command(one, new Write('b'), ada)
     journal.command(other, new Write('c'), ada)
@@ -187,7 +191,8 @@ describe('a snapshot of the resource manager', () => {
 
   it('ends without a trace when its writer aborts', () => {
     const journal = new Journal(types)
-    const [one, session] = [journal.create('/a', Tally), journal.register()]
+    const one = journal.create('/a', Tally)
+    const session = journal.register()
     const { chunks } = journal.snapshot()
     journal.command(one, new Write('a'), session)
     chunks.return?.()

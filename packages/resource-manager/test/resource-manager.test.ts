@@ -224,7 +224,8 @@ describe('ResourceManager', () => {
 
   it('a handler that throws disturbs no other resource, and its own only by what it had changed (Z12)', async () => {
     const { copycat } = cluster()
-    const [bad, good] = [await copycat.create('/bad', Counter), await copycat.create('/good', Counter)]
+    const bad = await copycat.create('/bad', Counter)
+    const good = await copycat.create('/good', Counter)
     await good.add(1)
     await expect(bad.fail()).rejects.toMatchObject({
       code: 'COPYCAT_APPLICATION',
@@ -240,7 +241,8 @@ describe('ResourceManager', () => {
   it('a timer or hook that throws is reported and holds up no other (Z12)', async () => {
     const errors: unknown[] = []
     const { copycat, machines } = cluster(undefined, { ...silentLogger, error: (_message, details) => errors.push(details) })
-    const [bad, good] = [await copycat.create('/bad', Counter), await copycat.create('/good', Counter)]
+    const bad = await copycat.create('/bad', Counter)
+    const good = await copycat.create('/good', Counter)
     await bad.addLater(13, 10)
     await good.addLater(4, 10)
     machines.advance(10)
@@ -257,11 +259,9 @@ describe('ResourceManager', () => {
 
   it('notifies the resources that a session has used of its end, and no others', async () => {
     const { copycat, machines } = cluster()
-    const [used, unused, deleted] = [
-      await copycat.create('/used', Counter),
-      await copycat.create('/unused', Other),
-      await copycat.create('/deleted', Counter),
-    ]
+    const used = await copycat.create('/used', Counter)
+    const unused = await copycat.create('/unused', Other)
+    const deleted = await copycat.create('/deleted', Counter)
     const user = new StateMachineClient(machines)
     const resources = new ResourceClient(user, new Serializer())
     await (await resources.get('/used', Counter))!.add(1)
@@ -275,7 +275,8 @@ describe('ResourceManager', () => {
 
   it('fires the timers of all resources in one order, but not those of a deleted one', async () => {
     const { copycat, machines, manager } = cluster()
-    const [kept, deleted] = [await copycat.create('/kept', Counter), await copycat.create('/deleted', Counter)]
+    const kept = await copycat.create('/kept', Counter)
+    const deleted = await copycat.create('/deleted', Counter)
     await deleted.addLater(1, 5)
     await kept.addLater(2, 50)
     expect(manager.nextDue).toBe(machines.time + 5)

@@ -96,7 +96,8 @@ describe('During an update, a transaction', () => {
     await run(new Pay())
     await expect(run(new Pay(), new Refund())).rejects.toMatchObject({ code: 'COPYCAT_UNKNOWN_OPERATION' })
     manager.activate(manager.capabilities)
-    expect([await run(new Refund()), await run()]).toEqual([100, 99])
+    expect(await run(new Refund())).toBe(100)
+    expect(await run()).toBe(99)
   })
 })
 

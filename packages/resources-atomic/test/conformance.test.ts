@@ -12,7 +12,8 @@ describe('the state machine of an atomic value', () => {
     create: () => new ValueStateMachine(),
     operation: (random, index) => {
       const retention = { ttl: random.chance(0.3) ? random.integer(500) : 0, isEphemeral: random.chance(0.3) }
-      const [value, other] = [random.pick(['1', '2']), random.pick(['1', '2'])]
+      const value = random.pick(['1', '2'])
+      const other = random.pick(['1', '2'])
       return random.pick([
         new Set({ value, retention }),
         new GetAndSet({ value, retention }),

@@ -52,7 +52,8 @@ describe('an update of a value', () => {
     const value = parties[0]!.resource
     await value.set(1, { ttl: 100 })
     cluster.advance(99)
-    expect([await value.update((count) => count! + 1), await value.get()]).toEqual([2, 2])
+    expect(await value.update((count) => count! + 1)).toBe(2)
+    expect(await value.get()).toBe(2)
     cluster.advance(1)
     expect(await value.get()).toBeUndefined()
   })

@@ -14,16 +14,20 @@ describe('a Buffer and a Uint8Array with equal bytes', () => {
     const { parties } = await createFixture(DistributedMap<unknown, unknown>, 1)
     const { resource: map } = parties[0]!
     await map.set(one, one)
-    expect([await map.has(other), await map.compareAndSet(other, other, other)]).toEqual([true, true])
+    expect(await map.has(other)).toBe(true)
+    expect(await map.compareAndSet(other, other, other)).toBe(true)
     expect(await map.compareAndSet(other, other, 1)).toBe(true)
     expect(await map.size()).toBe(1)
   })
 
   it('are equal in sets and multimaps', async () => {
     const { resource: set } = (await createFixture(DistributedSet<Uint8Array>, 1)).parties[0]!
-    expect([await set.add(array), await set.add(buffer), await set.has(buffer)]).toEqual([true, false, true])
+    expect(await set.add(array)).toBe(true)
+    expect(await set.add(buffer)).toBe(false)
+    expect(await set.has(buffer)).toBe(true)
     const { resource: multiMap } = (await createFixture(DistributedMultiMap<Uint8Array, Uint8Array>, 1)).parties[0]!
-    expect([await multiMap.add(array, buffer), await multiMap.add(buffer, array)]).toEqual([true, false])
+    expect(await multiMap.add(array, buffer)).toBe(true)
+    expect(await multiMap.add(buffer, array)).toBe(false)
   })
 
   it('are read as a Buffer that shares no memory', async () => {

@@ -8,17 +8,20 @@ import { describe, expect, it, vi } from 'vitest'
 import { DistributedMap } from '../src/index.ts'
 
 function connect(cluster: StateMachineCluster) {
-  const [client, serializer] = [new StateMachineClient(cluster), new Serializer()]
+  const client = new StateMachineClient(cluster)
+  const serializer = new Serializer()
   return { client, serializer, copycat: new ResourceClient(client, serializer) }
 }
 
 /** Two accounts with 100 in total. One client has a copy of each, and another one moves money. */
 async function openBank() {
   const cluster = new StateMachineCluster(new ResourceManager([DistributedMap]))
-  const [reader, other] = [connect(cluster), connect(cluster)]
+  const reader = connect(cluster)
+  const other = connect(cluster)
   const open = ({ copycat }: typeof reader) =>
     Promise.all([copycat.create('/a', DistributedMap<string, unknown>), copycat.create('/b', DistributedMap<string, unknown>)])
-  const [[a, b], theirs] = [await open(reader), await open(other)]
+  const [a, b] = await open(reader)
+  const theirs = await open(other)
   const move = (toA: number, more: (t: Parameters<Parameters<typeof other.copycat.transaction>[0]>[0]) => void = () => {}) =>
     other.copycat.transaction((t) => {
       t.on(theirs[0]).set('money', toA)
@@ -28,7 +31,8 @@ async function openBank() {
   await move(50)
   const totals: number[] = []
   const look = (): void => void totals.push(Number(ofA.get('money')) + Number(ofB.get('money')))
-  const [ofA, ofB] = [await a.local({ onDecodeError: look }), await b.local({ onDecodeError: look })]
+  const ofA = await a.local({ onDecodeError: look })
+  const ofB = await b.local({ onDecodeError: look })
   for (const copy of [ofA, ofB]) copy.onChange(look)
   return { ...reader, other, a, theirs, ofA, ofB, move, totals }
 }
@@ -38,7 +42,8 @@ describe('The local copies of one client', () => {
     const { move, totals, ofA } = await openBank()
     await move(20)
     await settled()
-    expect([totals, ofA.get('money')]).toEqual([[100, 100], 20])
+    expect(ofA.get('money')).toBe(20)
+    expect(totals).toEqual([100, 100])
   })
 
   it('show a transaction before a listener of a resource hears of it', async () => {
@@ -70,7 +75,8 @@ describe('The local copies of one client', () => {
     await move(20)
     client.miss(false)
     await ofA.refresh()
-    expect([totals, ofA.get('money')]).toEqual([[100, 100], 20])
+    expect(ofA.get('money')).toBe(20)
+    expect(totals).toEqual([100, 100])
   })
 
   it('wait for the one that reads its state again, and so do the writes of their client', async () => {
@@ -80,7 +86,9 @@ describe('The local copies of one client', () => {
     totals.length = 0
     // So many keys are cleared with a gap in place of their events.
     await Promise.all([theirs[1].clear(), move(20), a.set('note', 1)])
-    expect([new Set(totals), ofA.get('money'), ofA.get('note')]).toEqual([new Set([100]), 20, 1])
+    expect(new Set(totals)).toEqual(new Set([100]))
+    expect(ofA.get('money')).toBe(20)
+    expect(ofA.get('note')).toBe(1)
   })
 
   it.each(['is closed', 'may not read any more'])('do not wait for one that %s', async (how) => {
@@ -91,6 +99,7 @@ describe('The local copies of one client', () => {
     if (how === 'is closed') await ofA.close()
     else vi.spyOn(client, 'submitCommand').mockRejectedValueOnce(new ForbiddenError('not any more'))
     await settled()
-    expect([ofA.get('money'), ofB.get('money')]).toEqual([50, 80])
+    expect(ofA.get('money')).toBe(50)
+    expect(ofB.get('money')).toBe(80)
   })
 })

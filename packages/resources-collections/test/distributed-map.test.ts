@@ -323,5 +323,7 @@ it('deleteAll removes several keys in one entry, and counts those that existed',
   await map.setAll([1, '1', { id: 1 }].map((key) => [key, 0]))
   const { index } = cluster
   expect(await map.deleteAll([1, { id: 1 }, 1, 'missing'])).toBe(2)
-  expect([cluster.index - index, await map.size(), await map.has('1')]).toEqual([1, 1, true])
+  expect(cluster.index - index).toBe(1)
+  expect(await map.size()).toBe(1)
+  expect(await map.has('1')).toBe(true)
 })

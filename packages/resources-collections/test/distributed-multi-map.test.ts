@@ -113,7 +113,8 @@ describe('DistributedMultiMap', () => {
         await settled()
         expect(told).toEqual(expected)
         expect(toldOfA).toEqual(expected!.filter((text) => text.split(' ')[1] === 'a'))
-        const [keys, values]: [string[], number[]] = [[], []]
+        const keys: string[] = []
+        const values: number[] = []
         for await (const key of watching.keys({ pageSize: 2 })) keys.push(key)
         for await (const value of watching.values()) values.push(value)
         expect(keys).toEqual([...new Set(pairs.map(({ key }) => key))])

@@ -18,7 +18,8 @@ describe('DistributedQueue', () => {
   it('takes an item that is undefined', async () => {
     const { resource: queue } = (await createFixture(DistributedQueue<undefined>, 1)).parties[0]!
     await queue.add(undefined)
-    expect([await queue.take(), await queue.size()]).toEqual([undefined, 0])
+    expect(await queue.take()).toBeUndefined()
+    expect(await queue.size()).toBe(0)
   })
 
   it('gives the item to the next waiter if the first one cancels while it is notified', async () => {
@@ -53,7 +54,8 @@ describe('DistributedQueue', () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedQueue<string>)
-    const [first, second] = [one!.resource.take(), other!.resource.take()]
+    const first = one!.resource.take()
+    const second = other!.resource.take()
     await settled()
     one!.client.failNext(new OverloadedError('on purpose'))
     const refused = expect(first).rejects.toMatchObject({ code: 'COPYCAT_OVERLOADED', outcome: 'not-applied' })

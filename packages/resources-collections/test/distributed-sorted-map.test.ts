@@ -66,7 +66,8 @@ describe('DistributedSortedMap', () => {
   it('behaves like a sorted array, and so do its watches and copies by prefix', async () => {
     const property = fc.asyncProperty(fc.array(steps, { minLength: 10, maxLength: 30 }), async (script) => {
       const { parties } = await createFixture(DistributedSortedMap<number>)
-      const [{ resource: map }, watcher] = [parties[0]!, parties[1]!]
+      const { resource: map } = parties[0]!
+      const watcher = parties[1]!
       const model = new Model()
       const finalChecks: (() => Promise<void>)[] = []
       for (const [at, { kind, some, range, paging }] of script.entries()) {
@@ -103,7 +104,8 @@ describe('DistributedSortedMap', () => {
     expect(await listed(map.keys({ prefix: 'logs/', reverse: true, pageSize: 1e6 }))).toEqual(many.toReversed())
     const { index } = cluster
     await map.clear({ prefix: 'logs/' })
-    expect([cluster.index - index, await listed(map.keys())]).toEqual([3, ['logs', 'logs0']])
+    expect(cluster.index - index).toBe(3)
+    expect(await listed(map.keys())).toEqual(['logs', 'logs0'])
   })
 
   it.each(['a/', 'a/'.repeat(20), `a/${'x'.repeat(300)}/`])(
@@ -116,7 +118,8 @@ describe('DistributedSortedMap', () => {
       let events = 0
       client.onEvent(() => void (events += 1))
       for (const key of ['a', 'b/1', `${prefix}1/2`]) await map.set(key, 1)
-      expect([events, (await next).value]).toMatchObject([1, { key: `${prefix}1/2` }])
+      expect(events).toBe(1)
+      expect((await next).value).toMatchObject({ key: `${prefix}1/2` })
     },
   )
 

@@ -21,7 +21,8 @@ import { AwaitItem, IsWaiting, Add, QueueSize, StopWaiting, Take } from '../src/
 const huge = Number.MAX_SAFE_INTEGER
 const beyond = [0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f]
 /** A key of one byte, as a multimap stores it, and a pair of it. */
-const [key, pair] = ['\u0001k', '\u0001kv']
+const key = '\u0001k'
+const pair = '\u0001kv'
 
 const cases: Readonly<Record<string, MalformedOperations>> = {
   'a map': {

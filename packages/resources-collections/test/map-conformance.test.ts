@@ -12,7 +12,9 @@ testStateMachine({
   test: { describe, it },
   create: () => new MapStateMachine(),
   operation: (random, index) => {
-    const [key, value, other] = [random.pick(['a', 'b', 'c']), random.pick(['1', '2']), random.pick(['1', '2'])]
+    const key = random.pick(['a', 'b', 'c'])
+    const value = random.pick(['1', '2'])
+    const other = random.pick(['1', '2'])
     const retention = { ttl: random.chance(0.2) ? random.integer(500) : 0, isEphemeral: random.chance(0.2) }
     return random.pick([
       new Subscribe({ id: random.integer(2), topic: random.pick(['', 'a']) }),

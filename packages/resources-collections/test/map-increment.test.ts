@@ -6,7 +6,8 @@ import { describe, expect, it } from 'vitest'
 import { DistributedMap, DistributedSortedMap } from '../src/index.ts'
 import { Get, Increment, SetValue } from '../src/map/map-operations.ts'
 
-const [max, min] = [Number.MAX_SAFE_INTEGER, Number.MIN_SAFE_INTEGER]
+const max = Number.MAX_SAFE_INTEGER
+const min = Number.MIN_SAFE_INTEGER
 const refusal = { code: 'COPYCAT_APPLICATION', outcome: 'not-applied' }
 
 describe.each([
@@ -19,7 +20,8 @@ describe.each([
     const sums = await Promise.all(Array.from({ length: 200 }, (_, at) => parties[at % 2]!.resource.increment('n')))
     expect(sums).toEqual(Array.from({ length: 200 }, (_, at) => at + 1))
     expect(cluster.index - index).toBe(200)
-    expect([await parties[0]!.resource.increment('n', -201), await parties[0]!.resource.get('n')]).toEqual([-1, -1])
+    expect(await parties[0]!.resource.increment('n', -201)).toBe(-1)
+    expect(await parties[0]!.resource.get('n')).toBe(-1)
   })
 
   it('reads and writes integers of every size as the serializer does', async () => {
@@ -32,7 +34,8 @@ describe.each([
         expect(await map.compareAndSet('n', sum, sum)).toBe(true)
       }
     }
-    expect([await map.increment('low', min), await map.increment('low', max)]).toEqual([min, 0])
+    expect(await map.increment('low', min)).toEqual(min)
+    expect(await map.increment('low', max)).toBe(0)
   })
 
   it.each([['1'], [1.5], [1n], [2n ** 63n], [max + 1], [NaN], [Infinity], [null], [undefined], [true], [[1]], [new Date(0)]])(
@@ -53,7 +56,9 @@ describe.each([
     await expect(map.increment('min', -1)).rejects.toMatchObject(refusal)
     for (const by of [0.5, NaN, max + 1, 1n, '1', null, { ttl: 5 }])
       await expect(map.increment('new', by as number)).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'by' })
-    expect([await map.get('max'), await map.get('min'), await map.size()]).toEqual([max, min, 2])
+    expect(await map.get('max')).toEqual(max)
+    expect(await map.get('min')).toEqual(min)
+    expect(await map.size()).toBe(2)
   })
 
   it('applies a time to live only when it creates the key', async () => {
@@ -63,9 +68,11 @@ describe.each([
     await map.increment('lasting', 1, { ttl: 100 })
     await map.withOptions({ ttl: 100 }).increment('window')
     cluster.advance(99)
-    expect([await map.increment('window', 1, { ttl: 100 }), await map.increment('window')]).toEqual([2, 3])
+    expect(await map.increment('window', 1, { ttl: 100 })).toBe(2)
+    expect(await map.increment('window')).toBe(3)
     cluster.advance(1)
-    expect([await map.increment('window'), await map.get('lasting')]).toEqual([1, 2])
+    expect(await map.increment('window')).toBe(1)
+    expect(await map.get('lasting')).toBe(2)
   })
 
   it('keeps the owner of a key', async () => {
@@ -92,7 +99,8 @@ describe.each([
       ['set', undefined, 5],
       ['update', 5, 7],
     ])
-    expect([copy.get('n'), seen]).toEqual([7, [5, 7]])
+    expect(copy.get('n')).toBe(7)
+    expect(seen).toEqual([5, 7])
     await copy.close()
   })
 })

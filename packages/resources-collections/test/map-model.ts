@@ -196,7 +196,8 @@ export async function behavesAsAMap(
       const real = await createFixture(DistributedMap<string, number>, 3)
       const [{ resource: map }, , { resource: listening }] = [real.parties[0]!, real.parties[1]!, real.parties[2]!]
       const model = new Model()
-      const [all, ofA]: [Change[], Change[]] = [[], []]
+      const all: Change[] = []
+      const ofA: Change[] = []
       await listening.onChange((change) => all.push(change))
       await listening.onChange('a', (change) => ofA.push(change))
       const watch = new Reader(listening, { from: 0 })

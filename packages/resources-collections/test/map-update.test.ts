@@ -140,7 +140,8 @@ describe('calls of compute that conflict', () => {
 
   it('go on after a second if a slow call keeps losing to another client', async () => {
     const { cluster, parties } = await createFixture(DistributedMap<string, number>)
-    const [map, other] = [parties[0]!.resource, parties[1]!.resource]
+    const map = parties[0]!.resource
+    const other = parties[1]!.resource
     const slow = map.update('a', async (value) => {
       await new Promise<void>((resolve) => cluster.after(300, resolve))
       return add(value)
@@ -187,9 +188,11 @@ describe.each(['update', 'updateIfPresent'] as const)('the key of %s', (method) 
     cluster.advance(39)
     expect(await map.get('kept')).toBe(2)
     cluster.advance(1)
-    expect([await map.get('kept'), await map.size()]).toEqual([undefined, 3])
+    expect(await map.get('kept')).toBeUndefined()
+    expect(await map.size()).toBe(3)
     cluster.advance(60)
-    expect([await map.get('endless'), await map.size()]).toEqual([2, 1])
+    expect(await map.get('endless')).toBe(2)
+    expect(await map.size()).toBe(1)
   })
 
   it('keeps its owner', async () => {

@@ -125,7 +125,8 @@ describe('DistributedMap, watched', () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedMap<string, number>)
-    const [map, writer] = [one!.resource, other!.resource]
+    const map = one!.resource
+    const writer = other!.resource
     await map.setAll([
       ['a', 1],
       ['b', 2],
@@ -155,7 +156,8 @@ describe('DistributedMap, watched', () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedMap<string, number>)
-    const [map, writer] = [one!.resource, other!.resource]
+    const map = one!.resource
+    const writer = other!.resource
     const first = new Reader(map)
     await settled()
     await writer.set('a', 1)
@@ -178,8 +180,10 @@ describe('DistributedMap, watched', () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedMap<string, number>)
-    const [map, writer] = [one!.resource, other!.resource]
-    const [all, ofB] = [new Reader(map), new Reader(map, { key: 'b' })]
+    const map = one!.resource
+    const writer = other!.resource
+    const all = new Reader(map)
+    const ofB = new Reader(map, { key: 'b' })
     const heard: Change[] = []
     await map.onChange((change) => heard.push(change))
     await settled()
@@ -243,7 +247,8 @@ describe('DistributedMap, watched', () => {
     const {
       parties: [one, other],
     } = await createFixture(DistributedMap<string, number>)
-    const [plainWatch, stateWatch] = [new Reader(one!.resource), new Reader(one!.resource, { initial: true })]
+    const plainWatch = new Reader(one!.resource)
+    const stateWatch = new Reader(one!.resource, { initial: true })
     await settled()
     one!.client.end('expired', true)
     for (let at = 0; at < 2200; at++) await other!.resource.set('a', at)

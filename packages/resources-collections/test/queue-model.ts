@@ -94,7 +94,8 @@ export async function behavesAsAList(
         }
         await settled()
         expect(takers.map(({ actual }) => actual)).toEqual(takers.map(({ expected }) => expected))
-        expect([await producer.size(), await producer.isEmpty()]).toEqual([items.length, items.length === 0])
+        expect(await producer.size()).toBe(items.length)
+        expect(await producer.isEmpty()).toBe(items.length === 0)
       }
     }),
     parameters,

@@ -308,7 +308,8 @@ describe('DistributedLeaderElection', () => {
     'gives another candidate its turn when the listener %s, and makes the first one a candidate again later',
     async (_, fail) => {
       const { cluster, parties } = await createFixture(DistributedLeaderElection)
-      const [{ client }, other] = [parties[0]!, parties[1]!]
+      const { client } = parties[0]!
+      const other = parties[1]!
       const { election: one, errors } = await withLog(client)
       let runs = 0
       await one.onElection(() => {
@@ -316,7 +317,8 @@ describe('DistributedLeaderElection', () => {
         return fail()
       })
       await settled()
-      expect([runs, errors]).toEqual([1, [new Error('on purpose')]])
+      expect(runs).toBe(1)
+      expect(errors).toEqual([new Error('on purpose')])
       const leadership = await other.resource.campaign()
       cluster.advance(999)
       await leadership.resign()
@@ -365,7 +367,8 @@ describe('DistributedLeaderElection', () => {
     expect(one!.client.hasWork).toBe(true)
     finish()
     await settled()
-    expect([one!.client.hasWork, errors]).toEqual([false, []])
+    expect(one!.client.hasWork).toBe(false)
+    expect(errors).toEqual([])
   })
 
   it.each([

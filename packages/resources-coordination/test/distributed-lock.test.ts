@@ -58,7 +58,8 @@ describe('DistributedLock', () => {
     }
     await handle.release()
     await (await next).release()
-    expect([await one!.resource.holders(), await one!.resource.waiting()]).toEqual([[], 0])
+    expect(await one!.resource.holders()).toEqual([])
+    expect(await one!.resource.waiting()).toBe(0)
   })
 
   it('can be locked and unlocked repeatedly, also after a failed call', async () => {

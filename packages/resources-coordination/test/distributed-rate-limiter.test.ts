@@ -76,7 +76,8 @@ describe('DistributedRateLimiter', () => {
   it.each(['ends', 'drains'])('gives unused tokens to a refused instance when their block or client %s', async (how) => {
     const { one, other, client, pass } = await open()
     // Blocks of 1, 2, 4 and 8 tokens, and one of a tenth of the rest.
-    expect([await allowedOf(one, 16), await allowedOf(other, 100)]).toEqual([16, 100 - 15 - 8])
+    expect(await allowedOf(one, 16)).toBe(16)
+    expect(await allowedOf(other, 100)).toBe(100 - 15 - 8)
     if (how === 'drains') client.drain()
     await pass(how === 'drains' ? 0 : 1_000)
     expect(await allowedOf(other, 100)).toBe(7)
@@ -89,7 +90,8 @@ describe('DistributedRateLimiter', () => {
     await other.reset('ada')
     expect(await allowedOf(other, 101)).toBe(100)
     await pass(1_000)
-    expect([await allowedOf(one, 1), await allowedOf(other, 1)]).toEqual([0, 0])
+    expect(await allowedOf(one, 1)).toBe(0)
+    expect(await allowedOf(other, 1)).toBe(0)
     await one.reset('ada')
     expect(await allowedOf(other, 1)).toBe(1)
   })
@@ -117,7 +119,8 @@ describe('DistributedRateLimiter', () => {
     const second = one.take('bob')
     expect(await Promise.race([second, settled()]), 'it lets the event loop turn').toBe(undefined)
     await pass(0)
-    expect([await first, await second]).toEqual([unreachable, unreachable])
+    expect(await first).toEqual(unreachable)
+    expect(await second).toEqual(unreachable)
     client.recover()
     await settled()
     expect(await one.take('ada')).toMatchObject({ remaining: 99, isUnreachable: false })
@@ -148,7 +151,10 @@ describe('DistributedRateLimiter', () => {
     const counter = new LocalCounter({ max: 1, duration: 1_000 })
     const isAllowed = (key: number): boolean => counter.take(String(key).padEnd(length), 1, 0).allowed
     for (let key = 0; key < keys; key++) isAllowed(key)
-    expect([isAllowed(0), isAllowed(keys), isAllowed(0.02 * keys), isAllowed(0)]).toEqual([false, true, false, true])
+    expect(isAllowed(0)).toBe(false)
+    expect(isAllowed(keys)).toBe(true)
+    expect(isAllowed(0.02 * keys)).toBe(false)
+    expect(isAllowed(0)).toBe(true)
   })
 
   it('counts fewer keys by itself if each has many calls', { tags: 'heavy' }, () => {

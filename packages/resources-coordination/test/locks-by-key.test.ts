@@ -36,13 +36,19 @@ describe('the lock of a key', () => {
     const handles = [await one!.resource.lock()]
     for (const key of keys) handles.push((await one!.resource.forKey(key).tryLock())!)
     for (const key of keys) expect(await other!.resource.forKey(key).tryLock()).toBeUndefined()
-    const [a, b] = [other!.resource.forKey('a'), other!.resource.forKey('b')]
+    const a = other!.resource.forKey('a')
+    const b = other!.resource.forKey('b')
     const next = a.lock()
     await handles[0]!.release()
     await handles[2]!.release()
-    expect([await a.isLocked(), await b.isLocked(), await other!.resource.isLocked()]).toEqual([true, false, false])
-    expect([await a.waiting(), await b.waiting(), await other!.resource.waiting()]).toEqual([1, 0, 0])
-    expect([await a.holders(), await b.holders()]).toEqual([[{ token: handles[1]!.token, session: one!.client.session }], []])
+    expect(await a.isLocked()).toBe(true)
+    expect(await b.isLocked()).toBe(false)
+    expect(await other!.resource.isLocked()).toBe(false)
+    expect(await a.waiting()).toBe(1)
+    expect(await b.waiting()).toBe(0)
+    expect(await other!.resource.waiting()).toBe(0)
+    expect(await a.holders()).toEqual([{ token: handles[1]!.token, session: one!.client.session }])
+    expect(await b.holders()).toEqual([])
     await handles[1]!.release()
     await next
     await a.unlock()
@@ -58,7 +64,8 @@ describe('the lock of a key', () => {
   it('keeps its key and its default options, in whichever order they are set', async () => {
     const { resource } = (await createFixture(DistributedLock)).parties[0]!
     await resource.forKey('a').withOptions({ timeout: 100 }).lock()
-    expect([await resource.forKey('a').isLocked(), await resource.isLocked()]).toEqual([true, false])
+    expect(await resource.forKey('a').isLocked()).toBe(true)
+    expect(await resource.isLocked()).toBe(false)
     const aborted = resource.withOptions({ signal: AbortSignal.abort() })
     await expect(aborted.forKey('b').lock()).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
   })

@@ -125,7 +125,9 @@ describe('Malformed operations of other software', () => {
 
   it('cannot end the wait of another client, which then gets its turn', () => {
     const tester = new StateMachineTester(DistributedLock.stateMachine())
-    const [holder, waiting, hostile] = [tester.register(), tester.register(), tester.register()]
+    const holder = tester.register()
+    const waiting = tester.register()
+    const hostile = tester.register()
     holder.submit(new Acquire({ request: 1, permits: 1, wait: -1, data: '' }))
     const token = (waiting.submit(new Acquire({ request: 1, permits: 1, wait: 60_000, data: '' }))! - 0) / 2
     expect(() => hostile.submit(new WaitOver(token))).toThrow('clients cannot send')
@@ -136,5 +138,6 @@ describe('Malformed operations of other software', () => {
 
 it('A count down below 0 stays at 0', () => {
   const session = new StateMachineTester(DistributedCountDownLatch.stateMachine()).register()
-  expect([session.submit(new CountDown()), session.submit(new GetCount())]).toEqual([0, 0])
+  expect(session.submit(new CountDown())).toBe(0)
+  expect(session.submit(new GetCount())).toBe(0)
 })

@@ -224,7 +224,8 @@ describe('DistributedLock', () => {
       parties: [one, other],
     } = await createFixture(DistributedLock)
     const handle = await one!.resource.lock()
-    const [first, second] = [other!.resource.lock(), other!.resource.lock()]
+    const first = other!.resource.lock()
+    const second = other!.resource.lock()
     other!.client.suspend()
     await settled()
     other!.client.suspend()

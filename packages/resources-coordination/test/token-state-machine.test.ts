@@ -28,7 +28,8 @@ describe('the state machine of a rate limiter', () => {
     create: () => new TokenStateMachine(),
     logs: 10,
     operation: (random, index) => {
-      const [name, key] = [random.pick(['api', 'sms']), random.pick(['a', 'b'])]
+      const name = random.pick(['api', 'sms'])
+      const key = random.pick(['a', 'b'])
       const duration = random.pick([100, 1_000])
       const take = new TakeTokens({ ...request, name, key, max: 20, duration, needed: 1 + random.integer(9) })
       return random.pick([
@@ -60,7 +61,8 @@ describe('the state machine of a rate limiter', () => {
     tester.advance(1_100)
     expect(keys()).toBe(1_500)
     for (let slice = 0; slice < 2; slice++) tester.advance(1)
-    expect([keys(), memoryOf(Reflect.get(machine, 'table'))]).toEqual([0, bytes])
+    expect(keys()).toBe(0)
+    expect(memoryOf(Reflect.get(machine, 'table'))).toEqual(bytes)
   })
 
   it('removes keys on time after the window of their limit was shortened', () => {
@@ -113,7 +115,8 @@ describe('a rate limiter that is over quota', () => {
     fill(1_500, 'key ')
     tester.isOverQuota = true
     fill(300, 'key ', { name: 'web' })
-    expect([knows('key 0', 'sms'), knows('key 0')]).toEqual([true, false])
+    expect(knows('key 0', 'sms')).toBe(true)
+    expect(knows('key 0')).toBe(false)
     fill(700, 'new ', { name: 'web' })
     expect(keys()).toBe(3_000)
   })

@@ -3,7 +3,9 @@ import { describe, expect, it } from 'vitest'
 import type { Schedule } from '../src/index.ts'
 import { openShop, problemsOf } from './shop.ts'
 
-const [minute, hour, day] = [60_000, 3_600_000, 86_400_000]
+const minute = 60_000
+const hour = 3_600_000
+const day = 86_400_000
 
 describe('attemptTimeout', () => {
   const options = { attempts: 1, attemptTimeout: 10_000 }
@@ -40,7 +42,8 @@ describe('attemptTimeout', () => {
     client.miss(false)
     await settled()
     await runs[0]?.succeed()
-    expect([runs.length, await queue.get(id)]).toMatchObject([1, { state: 'completed', attemptsMade: 1 }])
+    expect(runs).toHaveLength(1)
+    expect(await queue.get(id)).toMatchObject({ state: 'completed', attemptsMade: 1 })
   })
 
   it('warns if it elapses while the worker fetches a large job, because that can repeat without end', async () => {
@@ -66,7 +69,8 @@ it('a job does not start if the transaction that frees its place cancels it', as
     t.on(queue).cancel(ship!.id)
   })
   await settled()
-  expect([started(), await queue.get(ship!.id)]).toMatchObject([['charge'], { state: 'cancelled' }])
+  expect(started()).toEqual(['charge'])
+  expect(await queue.get(ship!.id)).toMatchObject({ state: 'cancelled' })
 })
 
 it.each(['rateLimit', 'groupRateLimit'])('a %s with a shorter duration holds at once', async (setting) => {

@@ -39,11 +39,9 @@ describe('the dates of a calendar', () => {
     const shown = new Set<string>()
     let date = Date.UTC(2024, 5)
     for (let day = 0; day < 3_653; day++) shown.add(clock.format((date = firstOccurrence(calendar, date + 1))))
-    expect([isValidCalendar(calendar), [...shown], new Date(date).toISOString().slice(0, 7)]).toEqual([
-      true,
-      ['12:15:00'],
-      '2034-06',
-    ])
+    expect(isValidCalendar(calendar)).toBe(true)
+    expect([...shown]).toEqual(['12:15:00'])
+    expect(new Date(date).toISOString().slice(0, 7)).toBe('2034-06')
   })
 
   it('are the same whether time goes through them or jumps', () => {
@@ -70,5 +68,6 @@ it.each([
   const calendar = calendarOf(cron)
   let date = Date.UTC(2028, 0)
   const found = [1, 2, 3].map(() => new Date((date = firstOccurrence(calendar, date + 1))).toISOString().slice(0, 16))
-  expect([isValidCalendar(calendar), found.join(' ')]).toEqual([true, expected])
+  expect(isValidCalendar(calendar)).toBe(true)
+  expect(found.join(' ')).toEqual(expected)
 })

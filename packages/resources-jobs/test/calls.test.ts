@@ -6,7 +6,8 @@ import { UnrecoverableError } from '../src/index.ts'
 import type { JobQueueSettingsChange } from '../src/job-types.ts'
 import { openShop } from './shop.ts'
 
-const [minute, day] = [60_000, 86_400_000]
+const minute = 60_000
+const day = 86_400_000
 const replace = { key: 'k', onDuplicate: 'replace' } as const
 
 describe('by key', () => {
@@ -16,7 +17,8 @@ describe('by key', () => {
     const result = queue.result({ key: 'k' })
     expect(await queue.get({ key: 'k' })).toMatchObject({ id, name: 'mail', traceContext: 'trace' })
     await (await hand()).runs[0]!.succeed('done')
-    expect([await result, await queue.get({ key: 'k' })]).toEqual(['done', undefined])
+    expect(await result).toBe('done')
+    expect(await queue.get({ key: 'k' })).toBeUndefined()
     await expect(queue.result({ key: 'k' })).rejects.toThrow("no job in '/jobs' has the key 'k'")
     await expect(queue.get({ key: undefined as never })).rejects.toThrow(/key/)
   })
@@ -39,7 +41,8 @@ describe('by key', () => {
     await shop.pass(1_000)
     expect(started()).toEqual(['first'])
     await runs[0]!.fail()
-    expect([started(), await queue.add('fourth', { key: 'k' })]).toMatchObject([['first', 'third'], { isNew: false }])
+    expect(started()).toEqual(['first', 'third'])
+    expect(await queue.add('fourth', { key: 'k' })).toMatchObject({ isNew: false })
   })
 })
 
@@ -50,7 +53,8 @@ describe("onDuplicate: 'replace'", () => {
     await queue.add('other')
     expect(await queue.add('new', replace)).toEqual({ id, isNew: false })
     const { runs, started } = await hand(5)
-    expect([started(), runs[1]!.job]).toMatchObject([['other', 'new'], { id, group: undefined, priority: 0 }])
+    expect(started()).toEqual(['other', 'new'])
+    expect(runs[1]!.job).toMatchObject({ id, group: undefined, priority: 0 })
   })
 
   it('debounces with delay', async () => {
@@ -70,7 +74,9 @@ describe("onDuplicate: 'replace'", () => {
     const { runs, started } = await hand(5)
     const { id } = await queue.add('old', { key: 'k', keyTtl: day })
     const added = [await queue.add('newer', replace), await queue.add('newest', replace)]
-    expect([added.map(({ isNew }) => isNew), started(), runs[0]!.job.signal.aborted]).toEqual([[true, false], ['old'], false])
+    expect(added.map(({ isNew }) => isNew)).toEqual([true, false])
+    expect(started()).toEqual(['old'])
+    expect(runs[0]!.job.signal.aborted).toBe(false)
     await runs[0]![end]()
     expect([(await queue.get(id))!.state, started(), await queue.get({ key: 'k' })]).toMatchObject([
       state,
@@ -89,7 +95,8 @@ describe("onDuplicate: 'replace'", () => {
     await settled()
     await runs[1]!.succeed()
     await queue.add('c', replace)
-    expect([(await queue.get(id))!.state, started()]).toEqual(['cancelled', ['a', 'b', 'c']])
+    expect((await queue.get(id))!.state).toBe('cancelled')
+    expect(started()).toEqual(['a', 'b', 'c'])
   })
 })
 
@@ -127,7 +134,8 @@ describe('clean and retryAll', () => {
     await queue.addBulk([job('reminder', 'b')])
     expect(await queue.clean({ state: 'delayed', name: 'reminder', group: 'b', age: minute })).toBe(150)
     expect(await queue.clean({ state: 'delayed', name: 'reminder' })).toBe(151)
-    expect([await queue.clean({ state: 'cancelled' }), await queue.clean({ state: 'waiting' })]).toEqual([301, 0])
+    expect(await queue.clean({ state: 'cancelled' })).toBe(301)
+    expect(await queue.clean({ state: 'waiting' })).toBe(0)
     expect(await queue.counts()).toMatchObject({ delayed: 300, cancelled: 0 })
   })
 
@@ -143,7 +151,8 @@ describe('clean and retryAll', () => {
       await queue.resume()
       return submit(...call)
     }
-    expect([await queue.clean({ state: 'waiting' }), runs[0]!.job.signal.aborted]).toEqual([0, false])
+    expect(await queue.clean({ state: 'waiting' })).toBe(0)
+    expect(runs[0]!.job.signal.aborted).toBe(false)
   })
 
   it.each([
@@ -174,9 +183,11 @@ describe('retention', () => {
     await queue.work(() => Promise.reject(new UnrecoverableError()))
     await queue.add('job')
     await shop.pass(30 * day - 1)
-    expect([(await queue.counts()).failed, shop.cluster.runtime.nextDelayDue]).toEqual([1, Infinity])
+    expect((await queue.counts()).failed).toBe(1)
+    expect(shop.cluster.runtime.nextDelayDue).toBe(Infinity)
     await shop.pass(1_000)
-    expect([(await queue.counts()).failed, shop.cluster.runtime.nextDue]).toEqual([0, Infinity])
+    expect((await queue.counts()).failed).toBe(0)
+    expect(shop.cluster.runtime.nextDue).toBe(Infinity)
   })
 
   it.each([
@@ -235,7 +246,8 @@ describe('rate limits', () => {
     expect(started.join('')).toBe('aab')
     await queue.configure({ groupRateLimit: null })
     await shop.pass(minute)
-    expect([started.join(''), shop.cluster.runtime.nextDue]).toEqual(['aabaa', Infinity])
+    expect(started.join('')).toBe('aabaa')
+    expect(shop.cluster.runtime.nextDue).toBe(Infinity)
   })
 
   it.each<[JobQueueSettingsChange, string]>([
@@ -263,7 +275,9 @@ describe('snooze', () => {
     })
     await shop.pass(40_000)
     for (const n of [1, 2]) await runs[n]!.succeed()
-    expect([started().join(''), runs[3]!.job.attempt, warnings]).toEqual(['abca', 1, []])
+    expect(started().join('')).toBe('abca')
+    expect(runs[3]!.job.attempt).toBe(1)
+    expect(warnings).toEqual([])
   })
 })
 
@@ -321,13 +335,9 @@ it('a queue that is over quota keeps steps, but no stacks or results, and no com
   await runs[0]!.fail(new RangeError('a long story'))
   for (const n of [1, 2]) await runs[n]!.succeed('result')
   const [failed, dropped, kept] = await Promise.all(added.map(({ id }) => queue.get(id)))
-  expect([failed!.steps, failed!.error, dropped]).toEqual([
-    [{ name: 'charge', value: 7 }],
-    { name: 'RangeError', message: '' },
-    undefined,
-  ])
-  expect([await awaited, kept]).toMatchObject([
-    'result',
-    { state: 'completed', result: undefined, error: { name: 'QuotaError' } },
-  ])
+  expect(failed!.steps).toEqual([{ name: 'charge', value: 7 }])
+  expect(failed!.error).toEqual({ name: 'RangeError', message: '' })
+  expect(dropped).toBeUndefined()
+  expect(await awaited).toBe('result')
+  expect(kept).toMatchObject({ state: 'completed', result: undefined, error: { name: 'QuotaError' } })
 })

@@ -19,7 +19,8 @@ describe('a job', () => {
     const { index } = shop.cluster
     const { id, isNew } = await queue.add('mail')
     await settled()
-    expect([isNew, shop.cluster.index - index]).toEqual([true, 2])
+    expect(isNew).toBe(true)
+    expect(shop.cluster.index - index).toBe(2)
     expect(await queue.result(id)).toBe('MAIL')
     expect(await queue.get(id)).toMatchObject({
       state: 'completed',
@@ -80,9 +81,12 @@ describe('a job', () => {
     const { runs } = await hand(2)
     const [one, other] = (await queue.addBulk([{ data: 'a' }, { data: 'b' }])).map(({ id }) => id) as [number, number]
     await settled()
-    expect([await queue.retry(one), await queue.remove(one)]).toEqual([false, false])
+    expect(await queue.retry(one)).toBe(false)
+    expect(await queue.remove(one)).toBe(false)
     for (const run of [...runs]) await run.fail(new UnrecoverableError('no such address'))
-    expect([await queue.retry(one), await queue.remove(other), await queue.remove(other)]).toEqual([true, true, false])
+    expect(await queue.retry(one)).toBe(true)
+    expect(await queue.remove(other)).toBe(true)
+    expect(await queue.remove(other)).toBe(false)
     await settled()
     expect(runs[2]!.job).toMatchObject({ id: one, data: 'a', attempt: 1 })
     await expect(queue.result(other)).rejects.toBeInstanceOf(JobNotFoundError)
@@ -117,7 +121,8 @@ describe('a job', () => {
     await settled()
     expect(shop.cluster.index).toBe(index)
     await shop.pass(1_000)
-    expect([shop.cluster.index - index, (await queue.get(id))!.progress]).toEqual([2, { sent: 10 }])
+    expect(shop.cluster.index - index).toBe(2)
+    expect((await queue.get(id))!.progress).toEqual({ sent: 10 })
     expect(() => runs[0]!.job.updateProgress('x'.repeat(5_000))).toThrow('the limit is 4096')
   })
 
@@ -186,7 +191,8 @@ describe('attemptTimeout and cancel', () => {
     expect(runs[0]!.job.signal.reason).toMatchObject({ code: 'COPYCAT_ABORTED' })
     expect(started()).toEqual(['a'])
     await runs[0]!.succeed()
-    expect([(await queue.get(id))!.state, started()]).toEqual(['cancelled', ['a', 'b']])
+    expect((await queue.get(id))!.state).toBe('cancelled')
+    expect(started()).toEqual(['a', 'b'])
   })
 
   it('an attempt has failed after its timeout, even if its handler then returns', async () => {
@@ -208,12 +214,14 @@ describe('a queue', () => {
     await queue.pause()
     await queue.configure({ globalConcurrency: 3 })
     await queue.addBulk(['a', 'b', 'c', 'd', 'e'].map((data) => ({ data })))
-    const [one, other] = [await hand(5), await (await shop.party()).hand(5)]
+    const one = await hand(5)
+    const other = await (await shop.party()).hand(5)
     await shop.pass(700)
     expect(await queue.counts()).toMatchObject({ waiting: 5, workers: 2, isPaused: true, oldestWaitingAge: 700 })
     await queue.resume()
     await settled()
-    expect([one.started(), other.started()]).toEqual([['a', 'c'], ['b']])
+    expect(one.started()).toEqual(['a', 'c'])
+    expect(other.started()).toEqual(['b'])
     expect(await queue.settings()).toEqual({
       globalConcurrency: 3,
       groupConcurrency: Infinity,
@@ -259,7 +267,9 @@ describe('a queue', () => {
     await settled()
     await copycat.delete('/jobs')
     expect(await result).toMatchObject({ code: 'COPYCAT_RESOURCE_DELETED' })
-    expect([worker.isOpen, runs[0]!.job.signal.aborted, warnings.length]).toEqual([false, true, 1])
+    expect(worker.isOpen).toBe(false)
+    expect(runs[0]!.job.signal.aborted).toBe(true)
+    expect(warnings).toHaveLength(1)
   })
 })
 
@@ -272,7 +282,8 @@ describe('groups', () => {
     const started: string[] = []
     await queue.work(({ data }) => void started.push(data))
     await settled()
-    expect([started.indexOf('small'), started.length]).toEqual([3, 1_001])
+    expect(started.indexOf('small')).toBe(3)
+    expect(started).toHaveLength(1_001)
   })
 
   it('an urgent job replaces a ready one of its group, and does not wait for unrelated jobs', async () => {
@@ -282,7 +293,8 @@ describe('groups', () => {
     await queue.add('ordinary', { group: 'g' })
     await queue.add('urgent', { group: 'g', priority: -1 })
     const { started } = await hand(200)
-    expect([started()[0], started().includes('ordinary')]).toEqual(['urgent', false])
+    expect(started()[0]).toBe('urgent')
+    expect(started()).not.toContain('ordinary')
   })
 
   it('a job that has waited for its key does not overtake an earlier job of its group', async () => {
@@ -323,9 +335,12 @@ describe('a worker', () => {
     if (how === 'drains') client.drain()
     else void worker.close()
     await settled()
-    expect([worker.isOpen, client.hasWork, runs[0]!.job.signal.aborted]).toEqual([false, true, false])
+    expect(worker.isOpen).toBe(false)
+    expect(client.hasWork).toBe(true)
+    expect(runs[0]!.job.signal.aborted).toBe(false)
     await runs[0]!.succeed()
-    expect([client.hasWork, runs.length]).toEqual([false, 1])
+    expect(client.hasWork).toBe(false)
+    expect(runs).toHaveLength(1)
     expect(await queue.counts()).toMatchObject({ completed: 1, waiting: 1, workers: 0 })
   })
 

@@ -21,7 +21,8 @@ describe('Exactly once', () => {
     await settled()
     expect(started()).toEqual(['first'])
     await runs[0]!.fail()
-    expect([started(), shop.cluster.index - index]).toEqual([['first', 'next'], 1])
+    expect(started()).toEqual(['first', 'next'])
+    expect(shop.cluster.index - index).toBe(1)
     expect(await queue.get(id)).toMatchObject({ state: 'completed', result: 'result', error: undefined })
   })
 
@@ -44,7 +45,8 @@ describe('Exactly once', () => {
     const { id } = await queue.add('job', { attemptTimeout: 10, backoff: { delay: 0 } })
     await shop.pass(10)
     await shop.pass(30_000)
-    const [old, present] = [runs[0]!, runs[1]!]
+    const old = runs[0]!
+    const present = runs[1]!
     expect(present.job.token).toBeGreaterThan(old.job.token)
     const late = copycat.transaction((t) => {
       t.require(old.job)
@@ -107,7 +109,8 @@ describe('A job that kills its process', () => {
       crashes += 1
       await shop.pass(30_000)
     }
-    expect([crashes, (await queue.list('failed')).jobs]).toMatchObject([10, [{ data: 'guilty' }]])
+    expect(crashes).toBe(10)
+    expect((await queue.list('failed')).jobs).toMatchObject([{ data: 'guilty' }])
     expect((await queue.list('completed')).jobs.map(({ attemptsMade }) => attemptsMade)).toEqual(Array<number>(9).fill(1))
   })
 })
@@ -168,10 +171,8 @@ describe('Lost events, new session', () => {
     client.failNext(new QuotaError('too many results are kept'))
     client.miss(false)
     await settled()
-    expect([started(), runs.map(({ job }) => job.signal.aborted)]).toEqual([
-      ['heard', 'missed'],
-      [true, false],
-    ])
+    expect(started()).toEqual(['heard', 'missed'])
+    expect(runs.map(({ job }) => job.signal.aborted)).toEqual([true, false])
   })
 
   it.each(['lost events', 'a new session'])('result goes on after %s', async (what) => {

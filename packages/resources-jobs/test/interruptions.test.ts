@@ -45,7 +45,8 @@ describe('interrupted jobs', () => {
     for (const bound of [30, 60, 120, 240, 480, 960, 1_920, 3_600, 3_600]) {
       await crash(shop, 100)
       const parts = (await queue.list('retrying')).jobs.map(({ dueAt, since }) => (dueAt! - since) / bound / 1_000)
-      expect([Math.floor(10 * Math.min(...parts)), Math.ceil(10 * Math.max(...parts))]).toEqual([0, 10])
+      expect(Math.floor(10 * Math.min(...parts))).toBe(0)
+      expect(Math.ceil(10 * Math.max(...parts))).toBe(10)
     }
   })
 
@@ -126,7 +127,8 @@ describe('a disconnected worker', () => {
     await shop.pass(60_000)
     await queue.add('during')
     await settled()
-    expect([started(), runs[0]!.job.signal.aborted]).toEqual([['before'], false])
+    expect(started()).toEqual(['before'])
+    expect(runs[0]!.job.signal.aborted).toBe(false)
     setConnected(true)
     await queue.counts()
     await settled()

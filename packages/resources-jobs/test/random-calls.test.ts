@@ -83,7 +83,8 @@ function runRandomCalls(seed: number): void {
   session.submit(new StopWorker({ origin: 1, number: 9, stage: 'closed' }))
   // An empty table has no chunk.
   const chunksOf = (machine: JobQueueStateMachine): number => [...machine.snapshot()].length
-  expect([chunksOf(tester.machine), tester.scheduled], `seed ${seed}`).toEqual([chunksOf(new JobQueueStateMachine()), []])
+  expect(chunksOf(tester.machine), `seed ${seed}`).toEqual(chunksOf(new JobQueueStateMachine()))
+  expect(tester.scheduled, `seed ${seed}`).toEqual([])
 }
 
 it('after random calls, all jobs end, and every table of the queue is empty again', { timeout: 60_000 }, () => {

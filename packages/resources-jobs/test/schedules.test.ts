@@ -55,7 +55,8 @@ describe('a schedule', () => {
     })
     expect([await queue.unschedule('report'), await queue.unschedule('report')]).toEqual([true, false])
     await minutes(2)
-    expect([ran(), shop.cluster.runtime.nextDue]).toEqual(['12:01 12:03', Infinity])
+    expect(ran()).toBe('12:01 12:03')
+    expect(shop.cluster.runtime.nextDue).toBe(Infinity)
   })
 
   it.each([
@@ -65,7 +66,8 @@ describe('a schedule', () => {
     const { queue, worker, minutes } = await scheduled({ every: minute, overlap })
     await worker.close()
     await minutes(3)
-    expect([await queue.counts(), await queue.schedules()]).toMatchObject([{ waiting }, [{ skipped }]])
+    expect(await queue.counts()).toMatchObject({ waiting })
+    expect(await queue.schedules()).toMatchObject([{ skipped }])
   })
 
   it('logs old and new when it is replaced', async () => {
@@ -107,7 +109,8 @@ describe('a schedule', () => {
     const { shop, queue, worker } = await scheduled({ every: 1_000, overlap: true })
     await worker.close()
     for (let step = 0; step < 20; step++) await shop.pass(50_500)
-    expect([await queue.counts(), await queue.schedules()]).toMatchObject([{ waiting: 1_000 }, [{ skipped: 10 }]])
+    expect(await queue.counts()).toMatchObject({ waiting: 1_000 })
+    expect(await queue.schedules()).toMatchObject([{ skipped: 10 }])
   })
 
   it.each([
@@ -174,7 +177,8 @@ describe('a schedule', () => {
     for (let n = 0; n < 500; n++) await queue.schedule(`customer ${n}`, { every: minute }, 'data')
     cluster.setTimeOfDay(rightTime)
     await shop.pass(minute)
-    expect([(await queue.counts()).waiting, cluster.runtime.nextDelayDue]).toEqual([500, Infinity])
+    expect((await queue.counts()).waiting).toBe(500)
+    expect(cluster.runtime.nextDelayDue).toBe(Infinity)
   })
 
   it('works out each time zone once for all queues', async () => {
@@ -190,7 +194,8 @@ describe('a schedule', () => {
       queues[user < 100 ? 0 : 1]!.schedule(`digest ${user}`, { cron: '0 8 * * *', timeZone: zones[user % 10] }, 'digest'),
     )
     await Promise.all(calls)
-    expect([formats.mock.calls.length, (await queue.schedules()).length]).toEqual([10, 100])
+    expect(formats.mock.calls).toHaveLength(10)
+    expect(await queue.schedules()).toHaveLength(100)
   })
 
   it('is set 32 at a time, and a call that waits can be aborted', async () => {
@@ -211,7 +216,8 @@ describe('a schedule', () => {
     const { shop, queue } = await openShop()
     for (let n = 0; n < 250; n++) await queue.schedule(`customer ${n}`, { every: minute }, 'data')
     await shop.pass(minute)
-    expect([(await queue.counts()).waiting, (await queue.schedules()).length]).toEqual([250, 250])
+    expect((await queue.counts()).waiting).toBe(250)
+    expect(await queue.schedules()).toHaveLength(250)
   })
 
   it('does not block other entries while hundreds are due together, however late the timer is', async () => {

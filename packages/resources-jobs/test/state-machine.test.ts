@@ -15,12 +15,15 @@ describe('the state machine of a job queue', () => {
       tester.advance(step)
       return session.submit(new jobs.CountJobs()).waiting
     })
-    expect([waiting, tester.scheduled]).toEqual([[500, 700], []])
+    expect(waiting).toEqual([500, 700])
+    expect(tester.scheduled).toEqual([])
   })
 
   it('notifies many waiters in several steps, each of the end that it has waited for', () => {
     const tester = new StateMachineTester(new JobQueueStateMachine())
-    const [worker, early, late] = [tester.register(), tester.register(), tester.register()]
+    const worker = tester.register()
+    const early = tester.register()
+    const late = tester.register()
     worker.submit(startWorker(1))
     const { id } = worker.submit(new jobs.Add([input()]))[0]!
     for (let request = 1; request <= 1_500; request++) early.submit(new jobs.AwaitEnd({ request, id }))
@@ -29,7 +32,8 @@ describe('the state machine of a job queue', () => {
     worker.submit(new jobs.Retry(byId(id)))
     late.submit(new jobs.AwaitEnd({ request: 1, id }))
     tester.advance(10)
-    expect([early.events.length, late.events.length]).toEqual([1_500, 0])
+    expect(early.events).toHaveLength(1_500)
+    expect(late.events).toHaveLength(0)
   })
 
   it('refuses the 65th worker of a session', () => {

@@ -32,7 +32,8 @@ describe('steps', () => {
     await shop.pass(1_000)
     expect(await queue.get(id)).toMatchObject({ state: 'failed', steps: [{ name: 'charge' }, { name: 'nothing' }] })
     await queue.retry(id)
-    expect([await queue.result(id), calls.join()]).toEqual([{ at: new Date(5) }, 'charge,nothing,ship,ship,ship'])
+    expect(await queue.result(id)).toEqual({ at: new Date(5) })
+    expect(calls.join()).toBe('charge,nothing,ship,ship,ship')
     expect((await queue.get(id))!.steps).toEqual([])
   })
 
@@ -64,9 +65,11 @@ describe('a step that is still running when another one fails', () => {
   it('keeps the attempt active until it is stored (Z44)', async () => {
     const { shop, queue, id, job, charges } = await withSlowCharge()
     await shop.pass(day)
-    expect([await job(), charges[0]!.signal.aborted]).toMatchObject([{ state: 'active', attemptsMade: 1 }, false])
+    expect(await job()).toMatchObject({ state: 'active', attemptsMade: 1 })
+    expect(charges[0]!.signal.aborted).toBe(false)
     charges[0]!.finish('ch_1')
-    expect([await queue.result(id), charges.length]).toEqual([['ch_1', 'sent'], 1])
+    expect(await queue.result(id)).toEqual(['ch_1', 'sent'])
+    expect(charges).toHaveLength(1)
   })
 
   it.each(['attemptTimeout', 'cancel', 'close'] as const)(
@@ -77,7 +80,8 @@ describe('a step that is still running when another one fails', () => {
       if (cause === 'cancel') await queue.cancel(id)
       if (cause === 'close') void worker.close({ timeout: 100 })
       await shop.pass(100)
-      expect([charges[0]!.signal.aborted, (await job()).state]).toEqual([true, 'active'])
+      expect(charges[0]!.signal.aborted).toBe(true)
+      expect((await job()).state).toBe('active')
       await shop.pass(30_000)
       expect((await job()).state).toBe({ attemptTimeout: 'failed', cancel: 'cancelled', close: 'waiting' }[cause])
     },
@@ -125,7 +129,8 @@ describe('a handler that catches the errors of its steps', () => {
     for (const open of gates.splice(0)) await (open(), settled())
     await queue.work(handler)
     await settled()
-    expect([gates.length, (await job())?.state]).toEqual([0, 'completed'])
+    expect(gates).toHaveLength(0)
+    expect((await job())?.state).toBe('completed')
   })
 
   it('runs again if its last step fails during a deploy', async () => {
@@ -179,7 +184,8 @@ describe('the limits of steps', () => {
       for (let n = 0; n < count; n++) await step(String(n), () => (runs++, value)).catch(() => undefined)
     })
     await expect(queue.result(id)).rejects.toThrow(message)
-    expect([runs, warnings]).toEqual([expectedRuns, [expect.stringMatching(message)]])
+    expect(runs).toEqual(expectedRuns)
+    expect(warnings).toEqual([expect.stringMatching(message)])
   })
 })
 
@@ -196,9 +202,11 @@ describe('a step that a quota rejects', () => {
 
   it('waits, with one warning, until it is stored', async () => {
     const { shop, queue, run, returned, warnings } = await withRejectedStep()
-    expect([returned, warnings]).toEqual([[], [expect.stringMatching(/step 'charge' .* is waiting: the disks are full/)]])
+    expect(returned).toEqual([])
+    expect(warnings).toEqual([expect.stringMatching(/step 'charge' .* is waiting: the disks are full/)])
     await shop.pass(1_000)
-    expect([returned, (await queue.get(run.job.id))!.steps]).toEqual([[7], [{ name: 'charge', value: 7 }]])
+    expect((await queue.get(run.job.id))!.steps).toEqual([{ name: 'charge', value: 7 }])
+    expect(returned).toEqual([7])
   })
 
   it('stops waiting when the job is cancelled', async () => {
@@ -223,15 +231,18 @@ describe('sleep', () => {
       { attempts: 1 },
     )
     await shop.pass(day - 1)
-    expect([sent, (await job()).state]).toEqual([['welcome'], 'delayed'])
+    expect((await job()).state).toBe('delayed')
+    expect(sent).toEqual(['welcome'])
     await shop.pass(1)
-    expect([sent, (await job()).state]).toEqual([['welcome', 'tips'], 'completed'])
+    expect((await job()).state).toBe('completed')
+    expect(sent).toEqual(['welcome', 'tips'])
   })
 
   it('waits only for the remaining time if the process crashed before it could report', async () => {
     const { shop, queue } = await openShop()
     const { id } = await queue.add('job')
-    const [crashing, until] = [await shop.party(), shop.cluster.timeOfDay + day]
+    const crashing = await shop.party()
+    const until = shop.cluster.timeOfDay + day
     await expect((await crashing.hand()).runs[0]!.job.sleep('a day', day)).rejects.toThrow('snoozed')
     crashing.client.end('expired')
     await shop.pass(day / 2)

@@ -32,7 +32,8 @@ describe('a worker that is stopped', () => {
     await copycat.transaction((t) => [t.require(run.job), t.on(queue).add('checkpoint', { delay: 60_000 })])
     await run.fail(run.job.signal.reason)
     await closing
-    expect([second.started(), await job()]).toMatchObject([['job'], { attemptsMade: 1, interruptions: 1, error: undefined }])
+    expect(second.started()).toEqual(['job'])
+    expect(await job()).toMatchObject({ attemptsMade: 1, interruptions: 1, error: undefined })
   })
 
   it('loses the job of a handler that ignores its signal after lockDuration, and not before', async () => {
@@ -42,7 +43,8 @@ describe('a worker that is stopped', () => {
     await shop.pass(lockDuration - 1)
     expect(second.started()).toEqual([])
     await shop.pass(1)
-    expect([second.started(), await job()]).toMatchObject([['job'], { attemptsMade: 1, interruptions: 1 }])
+    expect(second.started()).toEqual(['job'])
+    expect(await job()).toMatchObject({ attemptsMade: 1, interruptions: 1 })
   })
 
   it('causes no stall if its session ends before the handler that it has stopped (Z22)', async () => {
@@ -51,7 +53,8 @@ describe('a worker that is stopped', () => {
     await settled()
     client.end('expired')
     await shop.pass(lockDuration)
-    expect([await job(), shop.cluster.warnings]).toMatchObject([{ state: 'active', attemptsMade: 1, interruptions: 1 }, []])
+    expect(await job()).toMatchObject({ state: 'active', attemptsMade: 1, interruptions: 1 })
+    expect(shop.cluster.warnings).toEqual([])
   })
 })
 
@@ -62,7 +65,8 @@ describe('the lock of a worker', () => {
     const before = shop.cluster.index
     await shop.pass(10 * lockDuration)
     // Passing the time takes one index.
-    expect([run.job.signal.aborted, shop.cluster.index]).toEqual([false, before + 1])
+    expect(run.job.signal.aborted).toBe(false)
+    expect(shop.cluster.index).toBe(before + 1)
   })
 
   it('does not end between the parts of a transaction (Z23)', async () => {
@@ -89,9 +93,11 @@ describe('a worker whose session ends', () => {
     client.end(end)
     expect(run.job.signal.reason).toMatchObject({ code: 'COPYCAT_CLOSED' })
     await shop.pass(lockDuration - 1)
-    expect([second.started(), await job()]).toMatchObject([[], { state: 'active', session: undefined }])
+    expect(second.started()).toEqual([])
+    expect(await job()).toMatchObject({ state: 'active', session: undefined })
     await shop.pass(1)
-    expect([second.started(), await job()]).toMatchObject([['job'], { attemptsMade: 1, interruptions: 1 }])
+    expect(second.started()).toEqual(['job'])
+    expect(await job()).toMatchObject({ attemptsMade: 1, interruptions: 1 })
     expect(shop.cluster.warnings).toEqual([expect.stringContaining(`'/jobs': job ${id} (mail) stalled`)])
   })
 
@@ -110,7 +116,9 @@ describe('a worker whose session ends', () => {
     await shop.pass(20_000)
     client.recover()
     await shop.pass(10 * lockDuration)
-    expect([run.job.signal.aborted, second.started(), (await job())!.session]).toEqual([false, [], client.session])
+    expect(run.job.signal.aborted).toBe(false)
+    expect(second.started()).toEqual([])
+    expect((await job())!.session).toEqual(client.session)
     await run.succeed('done')
     expect(await job()).toMatchObject({ state: 'completed', result: 'done', attemptsMade: 1 })
   })
@@ -127,10 +135,8 @@ describe('a worker whose session ends', () => {
     client.recover()
     client.miss(false)
     await settled()
-    expect([started(), runs.map(({ job }) => job.signal.aborted)]).toEqual([
-      ['cancelled', 'missed'],
-      [true, false],
-    ])
+    expect(started()).toEqual(['cancelled', 'missed'])
+    expect(runs.map(({ job }) => job.signal.aborted)).toEqual([true, false])
   })
 
   it('fires the signal after 3/4 of lockDuration; a handler that aborts has stalled despite a claim (Z26)', async () => {
@@ -194,7 +200,8 @@ describe('a worker whose session ends', () => {
     await shop.pass(lockDuration)
     client.recover()
     await settled()
-    expect([started, second.started()]).toEqual([['blocks'], ['blocks', 'next']])
+    expect(second.started()).toEqual(['blocks', 'next'])
+    expect(started).toEqual(['blocks'])
   })
 
   it('abandons its old handlers if it comes back too late, and takes new jobs (Z23)', async () => {
@@ -204,9 +211,11 @@ describe('a worker whose session ends', () => {
     client.recover()
     await queue.add('new')
     await settled()
-    expect([first.started(), (await queue.counts()).abandoned]).toEqual([['job', 'new'], 1])
+    expect(first.started()).toEqual(['job', 'new'])
+    expect((await queue.counts()).abandoned).toBe(1)
     await run.succeed()
-    expect([(await job())!.state, (await queue.counts()).abandoned]).toEqual(['active', 0])
+    expect((await job())!.state).toBe('active')
+    expect((await queue.counts()).abandoned).toBe(0)
   })
 
   it.each(['unknown', 'not-applied'] as const)('repeats steps and reports whose outcome is %s (Z23)', async (outcome) => {
@@ -220,7 +229,8 @@ describe('a worker whose session ends', () => {
     expect((await queue.get(id))!.steps).toEqual([{ name: 'charge', value: 7 }])
     client.failNext(expired(outcome))
     await runs[0]!.succeed('done')
-    expect([await queue.result(id), results]).toEqual(['done', ['done']])
+    expect(await queue.result(id)).toBe('done')
+    expect(results).toEqual(['done'])
   })
 
   it('refuses a lockDuration below the session timeout (Z23)', async () => {
@@ -277,7 +287,8 @@ describe('a handler that hangs', () => {
     await shop.pass(5_999)
     expect(runs).toHaveLength(1)
     await shop.pass(1)
-    expect([runs[1]!.job, await queue.counts()]).toMatchObject([{ id, attempt: 2 }, { abandoned: 1 }])
+    expect(runs[1]!.job).toMatchObject({ id, attempt: 2 })
+    expect(await queue.counts()).toMatchObject({ abandoned: 1 })
     expect(failures).toMatchObject([{ code: 'COPYCAT_TIMEOUT' }, { willRetry: true }])
     for (const lines of [warnings, shop.cluster.warnings]) expect(lines.join()).toMatch(`job ${id} `)
     await runs[0]!.succeed()
@@ -298,7 +309,8 @@ describe('a handler that hangs', () => {
     for (let round = 0; round < 6; round++) for (const step of [100, lockDuration]) await shop.pass(step)
     expect(await queue.counts()).toMatchObject({ abandoned: 151, failed: 151, active: 0, waiting: 49 })
     await runs[0]!.succeed()
-    expect([runs.length, (await queue.counts()).active]).toEqual([152, 1])
+    expect(runs).toHaveLength(152)
+    expect((await queue.counts()).active).toBe(1)
   })
 
   it('after its transaction is abandoned too', async () => {
@@ -318,12 +330,15 @@ describe('requeue', () => {
     const { runs, started } = await hand()
     const [first, second] = await queue.addBulk([{ data: 'a', attempts: 1 }, { data: 'b' }])
     await settled()
-    expect([await queue.requeue(second!.id), await queue.requeue(first!.id)]).toEqual([false, true])
-    expect([runs[0]!.job.signal.reason, started()]).toMatchObject([{ code: 'COPYCAT_ABORTED' }, ['a']])
+    expect(await queue.requeue(second!.id)).toBe(false)
+    expect(await queue.requeue(first!.id)).toBe(true)
+    expect(runs[0]!.job.signal.reason).toMatchObject({ code: 'COPYCAT_ABORTED' })
+    expect(started()).toEqual(['a'])
     await runs[0]!.fail()
     await copycat.transaction((t) => t.on(queue).requeue(first!.id))
     await runs[1]!.succeed()
-    expect([started(), runs[2]!.job.attempt]).toEqual([['a', 'a', 'a'], 1])
+    expect(started()).toEqual(['a', 'a', 'a'])
+    expect(runs[2]!.job.attempt).toBe(1)
   })
 })
 
@@ -338,7 +353,8 @@ describe('atMostOnce', () => {
   it.each(Object.keys(ends))('fails the job, and only retry starts it again (%s) (Z29)', async (name) => {
     const scene = await withActiveJob({ atMostOnce: true })
     await ends[name]!(scene)
-    expect([await scene.job(), scene.second.started()]).toMatchObject([{ state: 'failed', error: { name } }, []])
+    expect(await scene.job()).toMatchObject({ state: 'failed', error: { name } })
+    expect(scene.second.started()).toEqual([])
     await (await scene.shop.party()).queue.retry(scene.id)
     expect(await scene.job()).toMatchObject({ state: 'active' })
   })
@@ -357,7 +373,8 @@ describe('atMostOnce', () => {
     await run.succeed()
     await first.worker.close()
     await shop.pass(lockDuration)
-    expect([await job(), second.started()]).toMatchObject([{ state: 'failed', error: { name: 'StoppedError' } }, []])
+    expect(await job()).toMatchObject({ state: 'failed', error: { name: 'StoppedError' } })
+    expect(second.started()).toEqual([])
   })
 
   it('returns a job that may run only once if its handler has not begun (Z29)', async () => {
@@ -393,7 +410,8 @@ describe('a failed attempt', () => {
       await runs.at(-1)!.fail(new TypeError(`no customer ${attempt}\nsecond line`))
       seen.push(problemsOf(shop).length)
     }
-    expect([seen, await queue.counts()]).toMatchObject([[0, 0, 1, 1], { delayed: 1, retrying: 1 }])
+    expect(await queue.counts()).toMatchObject({ delayed: 1, retrying: 1 })
+    expect(seen).toEqual([0, 0, 1, 1])
     await shop.pass(10_000)
     expect(problemsOf(shop)).toEqual([
       expect.stringMatching(`job ${id} .welcome. has failed 4 times, most recently with TypeError: no customer 4$`),
@@ -434,7 +452,8 @@ describe('a failed attempt', () => {
     expect(warnings[0]).toMatch(
       new RegExp(`^job ${first!.id} \\(welcome\\) in '/jobs' failed \\(attempt 1 of 1.*\n.*renderGreeting`),
     )
-    expect([warnings.length, warnings[20]]).toEqual([21, expect.stringContaining('80 earlier warnings')])
+    expect(warnings).toHaveLength(21)
+    expect(warnings[20]).toMatch('80 earlier warnings')
   })
 
   it.each<[string, () => unknown, object]>([

@@ -112,7 +112,8 @@ describe('the format', () => {
   it('of other versions can be read', () => {
     const serializer = create()
     for (const [name, bytes] of Object.entries(golden)) {
-      expect([name, serializer.readObject(Buffer.from(bytes, 'hex'))]).toStrictEqual([name, values[name]])
+      expect(name).toStrictEqual(name)
+      expect(serializer.readObject(Buffer.from(bytes, 'hex'))).toStrictEqual(values[name])
     }
   })
 

@@ -163,15 +163,14 @@ describe('reading hostile bytes', () => {
     const polluting = [0xa9, '__proto__', 0x81, 0xa1, 'p', 1]
     for (const bytes of [bytesOf(0x81, ...polluting), bytesOf(...mark, 0x93, 0xcc, 131, ...polluting)]) {
       const value = serializer.readObject<object>(bytes)
-      expect([Object.keys(value).length, Object.getPrototypeOf(value), 'p' in value, 'p' in {}]).toEqual([
-        1,
-        Object.prototype,
-        false,
-        false,
-      ])
+      expect(Object.keys(value)).toHaveLength(1)
+      expect(Object.getPrototypeOf(value)).toEqual(Object.prototype)
+      expect('p' in value).toBe(false)
+      expect('p' in {}).toBe(false)
     }
     const instance = serializer.readObject<Point>(bytesOf(...mark, 0x93, 1, ...polluting))
-    expect([Object.getPrototypeOf(instance), 'p' in instance]).toEqual([Point.prototype, false])
+    expect(Object.getPrototypeOf(instance)).toEqual(Point.prototype)
+    expect('p' in instance).toBe(false)
   })
 
   it('allocates no more than 16 times the bytes and 64 KiB', () => {

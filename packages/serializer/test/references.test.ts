@@ -85,9 +85,12 @@ describe('a serializer that keeps references', () => {
     set.add(error)
     const copy = serializer.copy(error)
     const [first, second, third] = copy.cause as Set<unknown>
-    expect([second, third]).toEqual([copy.cause, copy])
+    expect(second).toEqual(copy.cause)
+    expect(third).toEqual(copy)
     const copied = first as [Node, unknown, { array: unknown }]
-    expect([copied[1], copied[2].array, (copied[0].next as Map<string, unknown>).get('back')]).toEqual([first, first, copied[0]])
+    expect(copied[1]).toEqual(first)
+    expect(copied[2].array).toEqual(first)
+    expect((copied[0].next as Map<string, unknown>).get('back')).toEqual(copied[0])
   })
 
   it('keeps them within classes that write themselves, in both directions', () => {
@@ -104,7 +107,8 @@ describe('a serializer that keeps references', () => {
       true,
     ])
     const [back, last] = (copy.link.note as { again: Box }).again.content as [Link, Box]
-    expect([back === copy.link, last.content === copy.before]).toEqual([true, true])
+    expect(back).toBe(copy.link)
+    expect(last.content).toBe(copy.before)
   })
 
   it('refuses an instance within itself if a TypeSerializer creates it', () => {

@@ -22,7 +22,8 @@ class Point {
 describe('serializeWith', () => {
   it('works as a standard decorator and as an older one', { tags: 'heavy' }, () => {
     const expected = 'd4430093cd03e8a17801 true'
-    expect([run({}), run({ TSX_TSCONFIG_PATH: path('older-decorators.json') })]).toEqual([expected, expected])
+    expect(run({})).toEqual(expected)
+    expect(run({ TSX_TSCONFIG_PATH: path('older-decorators.json') })).toEqual(expected)
   })
 
   it('can be called as a function, and options of register take precedence', () => {

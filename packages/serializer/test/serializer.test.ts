@@ -117,9 +117,14 @@ describe('Serializer', () => {
     const error = Object.assign(new RangeError('too far', { cause: new Map([[1, 2]]) }), { code: 'E_FAR' })
     const read = serializer.copy(error)
     expect(read).toBeInstanceOf(RangeError)
-    expect([read.message, read.code, read.cause, Object.keys(read)]).toEqual(['too far', 'E_FAR', new Map([[1, 2]]), ['code']])
+    expect(read.message).toBe('too far')
+    expect(read.code).toBe('E_FAR')
+    expect(read.cause).toEqual(new Map([[1, 2]]))
+    expect(Object.keys(read)).toEqual(['code'])
     const aggregate = serializer.copy(new AggregateError([new Error('a'), 7], 'both'))
-    expect([aggregate.constructor, aggregate.message, aggregate.errors]).toEqual([AggregateError, 'both', [new Error('a'), 7]])
+    expect(aggregate.constructor).toEqual(AggregateError)
+    expect(aggregate.message).toBe('both')
+    expect(aggregate.errors).toEqual([new Error('a'), 7])
     expect(Object.hasOwn(serializer.copy(new Error()), 'message')).toBe(false)
   })
 
@@ -277,7 +282,8 @@ describe('Serializer', () => {
     const input = HeapBuffer.wrap(Uint8Array.of(0x92, 1))
     expect(() => serializer.readObject(input)).toThrow(SerializationError)
     expect(() => serializer.readObject(HeapBuffer.allocate(8))).toThrow(/call flip/)
-    expect([output.position, input.position]).toEqual([0, 0])
+    expect(output.position).toBe(0)
+    expect(input.position).toBe(0)
   })
 
   it('never changes bytes that it has returned', () => {

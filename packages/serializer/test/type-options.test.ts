@@ -81,13 +81,11 @@ describe('a registered class', () => {
     }
     const serializer = new Serializer().register(OrderError, 1)
     const copy = serializer.copy(new OrderError(7, new OrderError(8)))
-    expect([copy.message, copy.order, (copy.cause as OrderError).order, copy instanceof RangeError, Object.keys(copy)]).toEqual([
-      'order 7',
-      7,
-      8,
-      true,
-      ['order'],
-    ])
+    expect(copy.message).toBe('order 7')
+    expect(copy.order).toBe(7)
+    expect((copy.cause as OrderError).order).toBe(8)
+    expect(copy).toBeInstanceOf(RangeError)
+    expect(Object.keys(copy)).toEqual(['order'])
     expect(Object.prototype.toString.call(copy)).toBe('[object Error]')
   })
 
@@ -123,12 +121,18 @@ describe('a class with a pool', () => {
     const serializer = new Serializer().register(Frame, 1)
     const bytes = serializer.encode(Object.assign(new Frame(Frame.pool), { content: [1] }))
     const first = serializer.readObject<Frame>(bytes)
-    expect([first.content, first.references]).toEqual([[1], 1])
-    expect([first.acquire().references, first.release(), first.release(), Frame.pool.idle]).toEqual([2, false, true, 1])
+    expect(first.content).toEqual([1])
+    expect(first.references).toBe(1)
+    expect(first.acquire().references).toBe(2)
+    expect(first.release()).toBe(false)
+    expect(first.release()).toBe(true)
+    expect(Frame.pool.idle).toBe(1)
     expect(() => first.release()).toThrow()
     expect(() => first.acquire()).toThrow()
     const second = serializer.readObject<Frame>(bytes)
-    expect([second === first, second.references, Frame.pool.idle]).toEqual([true, 1, 0])
+    expect(second).toBe(first)
+    expect(second.references).toBe(1)
+    expect(Frame.pool.idle).toBe(0)
     second.close()
     second.close()
     expect(Frame.pool.idle).toBe(1)
@@ -143,7 +147,8 @@ describe('a class with a pool', () => {
       .encode([frame, frame, frame, new Money(1n)])
     const idle = Frame.pool.idle
     expect(() => serializer.readObject(bytes)).toThrow(/id 2 is not registered/)
-    expect([idle, Frame.pool.idle]).toEqual([1, 3])
+    expect(idle).toBe(1)
+    expect(Frame.pool.idle).toBe(3)
     for (let count = 0; count < 300; count++) new Frame(Frame.pool).release()
     expect(Frame.pool.idle).toBe(256)
   })

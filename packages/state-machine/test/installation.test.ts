@@ -31,7 +31,8 @@ it('a subclass that overrides only install is installed by that method', () => {
   }
   const map = new CountedMap()
   runToEnd(installationOf(map, filled(3).snapshot()))
-  expect([map.installs, map.size]).toEqual([1, 3])
+  expect(map.installs).toBe(1)
+  expect(map.size).toBe(3)
 })
 
 it('forEachInSlices visits every item, and pauses after each 256', () => {

@@ -41,7 +41,8 @@ describe('the memory of a VersionedMap', () => {
     const change = fc.tuple(fc.string({ maxLength: 1 }), fc.option(fc.oneof(fc.string(), fc.array(fc.string()))))
     fc.assert(
       fc.property(fc.array(change, { size: 'medium' }), (changes) => {
-        const [changed, installed] = [new VersionedMap<unknown>(), new VersionedMap<unknown>()]
+        const changed = new VersionedMap<unknown>()
+        const installed = new VersionedMap<unknown>()
         const empty = changed.memoryBytes()
         for (const [key, value] of changes) void (value === null ? changed.delete(key) : changed.set(key, value))
         installed.install(changed.snapshot())

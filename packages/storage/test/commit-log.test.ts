@@ -62,7 +62,9 @@ describe('CommitLog', () => {
     await Promise.all([log.compact(40), log.close()])
     expect(await segments()).toBe(1)
     await using again = await open(fileSystem)
-    expect([again.firstIndex, await again.get(40), await append(again, [1])]).toEqual([41, undefined, [41]])
+    expect(again.firstIndex).toBe(41)
+    expect(await again.get(40)).toBeUndefined()
+    expect(await append(again, [1])).toEqual([41])
   })
 
   it('rejects indexes outside of the log, entries that are no bytes, and calls after close', async () => {

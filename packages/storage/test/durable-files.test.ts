@@ -39,7 +39,8 @@ describe('publishFile', () => {
       if (operation === failing) throw new Error('EIO')
     }
     await expect(publish(disk, 'a/backup', 'new')).rejects.toThrow('EIO')
-    expect([await disk.list('a'), textOf(disk, 'a/backup')]).toEqual([['backup'], 'old'])
+    expect(await disk.list('a')).toEqual(['backup'])
+    expect(textOf(disk, 'a/backup')).toBe('old')
   })
 })
 

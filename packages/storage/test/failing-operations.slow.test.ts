@@ -66,10 +66,8 @@ describe.each([1, 2, 3])('from operation %i on', (first) => {
       })
       for (const [operation, run] of script) {
         await run(member).catch(async (error: Error) => {
-          expect([operation, (error.cause as { code?: string } | undefined)?.code], `operation ${step}`).toEqual([
-            operation,
-            'ENOSPC',
-          ])
+          expect(operation, `operation ${step}`).toEqual(operation)
+          expect((error.cause as { code?: string } | undefined)?.code, `operation ${step}`).toBe('ENOSPC')
           await full
           await run(member)
         })

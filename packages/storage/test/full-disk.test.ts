@@ -70,7 +70,8 @@ describe('a full disk (D9)', () => {
     expect((await log.read(1, 10_000)).length).toBeGreaterThan(0)
     delete faults.capacity
     await synced(log)
-    expect([log.syncedIndex, member.pressure]).toEqual([50, 'none'])
+    expect(log.syncedIndex).toBe(50)
+    expect(member.pressure).toBe('none')
     await member.close()
   })
 
@@ -104,7 +105,8 @@ describe('a full disk (D9)', () => {
     again.log.truncate(fromIndex)
     again.log.append(blockOf(fromIndex, 2))
     await synced(again.log)
-    expect([again.log.term(fromIndex - 1), again.log.term(fromIndex)]).toEqual([1, 2])
+    expect(again.log.term(fromIndex - 1)).toBe(1)
+    expect(again.log.term(fromIndex)).toBe(2)
     await again.member.close()
   })
 

@@ -224,7 +224,8 @@ async function checkQuarantine(
 ): Promise<void> {
   expect(member.hardState).toEqual({ currentTerm: 0, votedFor: undefined })
   expect(member.snapshots.stored).toEqual([])
-  expect([log.start.index, log.lastIndex]).toEqual([0, 0])
+  expect(log.start.index).toBe(0)
+  expect(log.lastIndex).toBe(0)
   // A full disk takes them away, or the member could not return.
   if (expectation.wasFull === true && !(await fileSystem.list('data/quarantine')).includes('identity')) return
   const former = await openMember(fileSystem, 'data/quarantine')

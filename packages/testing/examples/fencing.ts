@@ -20,7 +20,8 @@ class FencedStore {
 }
 
 await using cluster = await TestCluster.open({ resources: [DistributedLock, DistributedLeaderElection] })
-const [ada, bob] = [await cluster.client(), await cluster.client()]
+const ada = await cluster.client()
+const bob = await cluster.client()
 
 // A lock.
 const file = new FencedStore()

@@ -116,7 +116,8 @@ describe('TestCluster', () => {
 
   it('ends the lock of a client that was paused for too long, and gives the lock to the next', async () => {
     await using cluster = await TestCluster.open({ resources })
-    const [one, other] = [await cluster.client(), await cluster.client()]
+    const one = await cluster.client()
+    const other = await cluster.client()
     const handle = await (await one.create('/lock', DistributedLock)).lock()
     const { token } = handle
     const waiting = (await other.create('/lock', DistributedLock)).lock()
@@ -133,7 +134,8 @@ describe('TestCluster', () => {
 
   it('ends the session of a client that was killed, and rejects its calls', async () => {
     await using cluster = await TestCluster.open({ resources })
-    const [one, other] = [await cluster.client(), await cluster.client()]
+    const one = await cluster.client()
+    const other = await cluster.client()
     const lock = await one.create('/lock', DistributedLock)
     await lock.lock()
     const second = lock.lock()

@@ -7,7 +7,9 @@ import { DistributedJobQueue } from '@copycat/resources-jobs'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { TestCluster, type TestClusterOptions } from '../src/index.ts'
 
-const [minute, hour, day] = [60_000, 3_600_000, 86_400_000]
+const minute = 60_000
+const hour = 3_600_000
+const day = 86_400_000
 
 async function open(options: Partial<TestClusterOptions> = {}): Promise<TestCluster> {
   const cluster = await TestCluster.open({ resources: [DistributedJobQueue, DistributedLock, DistributedMap], ...options })
@@ -69,12 +71,14 @@ describe('long spans of virtual time', () => {
     const runs: number[] = []
     await queue.work(() => void runs.push(cluster.now()))
     await queue.schedule('nightly', { cron: '0 3 * * *', timeZone: 'UTC' }, 'report')
-    const [start, { term }] = [cluster.now(), cluster.replica(1).server.status]
+    const start = cluster.now()
+    const { term } = cluster.replica(1).server.status
     // Without skips, this takes six minutes.
     await cluster.advance(3 * day)
     expect(cluster.now() - start).toBeCloseTo(3 * day)
     expect(runs.map((at) => Math.round((at % day) / 1_000))).toEqual([10_800, 10_800, 10_800])
-    expect([lock.signal.aborted, cluster.replica(1).server.status.term]).toEqual([false, term])
+    expect(lock.signal.aborted).toBe(false)
+    expect(cluster.replica(1).server.status.term).toEqual(term)
   })
 
   it('end a time to live on time', async () => {

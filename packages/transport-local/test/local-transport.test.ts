@@ -76,7 +76,8 @@ describe('LocalNetwork', () => {
       connection.handle(1, (body, respond) => respond?.([body]))
       connection.onClose(({ error }) => heard.push(`server: ${error?.message}`))
     })
-    const [across, free] = [await b!.connect(address), await elsewhere!.connect(address)]
+    const across = await b!.connect(address)
+    const free = await elsewhere!.connect(address)
     across.onClose(({ error }) => heard.push(`client: ${error?.message}`))
     network.partition(['a'], ['b'])
     await expect(across.request(1, [], { timeout: 5 })).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_REQUEST_TIMEOUT' })
@@ -84,7 +85,8 @@ describe('LocalNetwork', () => {
       code: 'COPYCAT_TRANSPORT_CONNECT_TIMEOUT',
       outcome: 'not-applied',
     })
-    expect([across.isOpen, heard]).toEqual([true, []])
+    expect(across.isOpen).toBe(true)
+    expect(heard).toEqual([])
     await free.request(1, [], { timeout: 1_000 })
     const given = new AbortController()
     const dialing = b!.connect(address, { signal: given.signal })

@@ -39,7 +39,8 @@ describe('DnsCache', () => {
   it('runs one look-up at a time for two silent names, uses their last answers, and warns once of each', async () => {
     const { records, seen, dial } = site({ a: ['10.0.0.1', 1], b: ['10.0.0.2', 1] })
     for (let round = 0; round < 30; round++) {
-      expect([await dial('a'), await dial('b')]).toEqual(['10.0.0.1', '10.0.0.2'])
+      expect(await dial('a')).toBe('10.0.0.1')
+      expect(await dial('b')).toBe('10.0.0.2')
       records['a'] = records['b'] = ['EAI_AGAIN', 10_000]
     }
     expect(seen).toMatchObject({ most: 1, warnings: [expect.stringContaining('DNS look-up of a'), expect.anything()] })
@@ -64,6 +65,7 @@ describe('DnsCache', () => {
 
   it('finds a healthy name at once while another one is silent', async () => {
     const { dial } = site({ off: ['EAI_AGAIN', 10_000], on: ['10.0.0.2', 1] })
-    expect([await dial('off'), await dial('on')]).toEqual([undefined, '10.0.0.2'])
+    expect(await dial('off')).toBeUndefined()
+    expect(await dial('on')).toBe('10.0.0.2')
   })
 })

@@ -73,7 +73,8 @@ describe('PausingListener', () => {
     const listener = new PausingListener(port.bind, new VirtualContext(), collector([]))
     const opened = listener.open({ host: 'here', port: 0 })
     await listener.close()
-    expect([port.bindings, port.closed]).toEqual([1, 1])
+    expect(port.bindings).toBe(1)
+    expect(port.closed).toBe(1)
     await opened
   })
 

@@ -160,7 +160,8 @@ describe('StreamConnection', () => {
     context.runAll()
     clientWire.break(new Error('reset'))
     context.runAll()
-    expect([await first, await second]).toEqual(['unknown', 'not-applied'])
+    expect(await first).toBe('unknown')
+    expect(await second).toBe('not-applied')
   })
 
   it('disconnects a peer that does not read, and never queues more than the limit (T5)', () => {
@@ -214,7 +215,8 @@ describe('StreamConnection heartbeat', () => {
   it('keeps an idle connection open', () => {
     const { context, client, server } = pair()
     context.runFor(60_000)
-    expect([client.isOpen, server.isOpen]).toEqual([true, true])
+    expect(client.isOpen).toBe(true)
+    expect(server.isOpen).toBe(true)
   })
 
   it('notices within four intervals that a peer has vanished, although sending succeeds (T2)', () => {
@@ -300,7 +302,9 @@ describe('StreamConnection of a server', () => {
       context.runAll()
       return wire
     }
-    const [greedy, second, modest] = [connect('a'), connect('a'), connect('b')]
+    const greedy = connect('a')
+    const second = connect('a')
+    const modest = connect('b')
     const requests = (first: number, count: number): Uint8Array =>
       joined(Array.from({ length: count }, (_, at) => frame(FrameKind.message, 1, new Uint8Array([first + at]))))
     greedy.deliver(requests(0, 4))

@@ -72,7 +72,9 @@ describe('StreamTransport', () => {
   })
 
   it('does not warn of a peer that cancels its attempt before it has proved its secret', async () => {
-    const [hub, warn, debug] = [new PipeHub(), vi.fn<(line: string) => void>(), vi.fn<(line: string) => void>()]
+    const hub = new PipeHub()
+    const warn = vi.fn<(line: string) => void>()
+    const debug = vi.fn<(line: string) => void>()
     const secrets = { members: ['s'.repeat(32)] }
     const server = new Pipes(hub, { secrets, logger: { trace() {}, info() {}, debug, warn, error: warn } })
     const client = new Pipes(hub, { secrets })
@@ -128,7 +130,8 @@ describe('StreamTransport', () => {
   })
 
   it('gives the handshake a timeout of its own, however long the stream took to open', async () => {
-    const [hub, context] = [new PipeHub(), new VirtualContext()]
+    const hub = new PipeHub()
+    const context = new VirtualContext()
     const [transport, open] = gated(hub, { context, insecure: true })
     const failed = vi.fn<(error: unknown) => void>()
     const connecting = transport.connect({ host: 'here', port: hub.bind(0, () => {}) }, { timeout: 1_000 }).catch(failed)
@@ -161,7 +164,8 @@ describe('A subclass of StreamTransport', () => {
 
   async function listening(options: StreamTransportOptions): Promise<[Pipes, Pipes]> {
     const hub = new PipeHub()
-    const [server, client] = [new Pipes(hub, options), new Pipes(hub, options)]
+    const server = new Pipes(hub, options)
+    const client = new Pipes(hub, options)
     onTestFinished(async () => void (await Promise.all([server.close(), client.close()])))
     await server.listen(address, () => {})
     return [server, client]

@@ -38,12 +38,15 @@ describe('TcpTransport with a secret and no tls', () => {
   })
 
   it('uses TLS 1.3 and a new P-256 key for each start, in a certificate that is valid at any time', async () => {
-    const [first, second] = [await listen({ secrets }), await listen({ secrets })]
-    const [one, other] = [await certificateAt(first.address), await certificateAt(second.address)]
+    const first = await listen({ secrets })
+    const second = await listen({ secrets })
+    const one = await certificateAt(first.address)
+    const other = await certificateAt(second.address)
     expect(one.publicKey.asymmetricKeyDetails).toEqual({ namedCurve: 'prime256v1' })
     expect(one.verify(one.publicKey)).toBe(true)
     expect(one.publicKey.equals(other.publicKey)).toBe(false)
-    expect([one.validFrom, one.validTo]).toEqual(['Jan  1 00:00:00 1970 GMT', 'Dec 31 23:59:59 9999 GMT'])
+    expect(one.validFrom).toBe('Jan  1 00:00:00 1970 GMT')
+    expect(one.validTo).toBe('Dec 31 23:59:59 9999 GMT')
     expect(first.transport.certificateEnd).toBeUndefined()
     await expect(tlsSocket(first.address, { maxVersion: 'TLSv1.2' })).rejects.toThrow('protocol version')
   })
@@ -336,7 +339,8 @@ async function listen(
   options: TcpTransportOptions,
   memberId?: number,
 ): Promise<{ address: Address; transport: TcpTransport; accepted: Connection[]; lines: string[] }> {
-  const [accepted, lines]: [Connection[], string[]] = [[], []]
+  const accepted: Connection[] = []
+  const lines: string[] = []
   const transport = create(options, lines)
   const serve = (connection: Connection): void => {
     accepted.push(connection)

@@ -42,7 +42,8 @@ describe('An attacker who has relayed the proofs of a client over a stream witho
       connection.send(1, [Uint8Array.of(3)])
     })
     const toServer = connect(server.address).on('error', () => {})
-    const [up, down]: [number[], number[]] = [[], []]
+    const up: number[] = []
+    const down: number[] = []
     const relay = await rawServer((toClient) => {
       for (const [from, to, recorded] of [
         [toClient, toServer, up],
@@ -75,7 +76,8 @@ it('a client with a certificate for the host of a member is not taken for that m
   const authority = new TestAuthority()
   const as = (name: string): TcpTransport =>
     create({ tls: { ...authority.issue(name, name), ca: authority.ca, requestCert: true, members: ['member'] } })
-  const [honest, impostor] = [await as('member').listen(anyPort, () => {}), await as('web').listen(anyPort, () => {})]
+  const honest = await as('member').listen(anyPort, () => {})
+  const impostor = await as('web').listen(anyPort, () => {})
   expect((await as('member').connect(honest.address, { memberId: 2 })).isOpen).toBe(true)
   await expect(as('member').connect(impostor.address, { memberId: 2 })).rejects.toThrow('tls.members does not list any name')
 })

@@ -97,7 +97,9 @@ describe('TcpTransport', () => {
   })
 
   it('releases a port that it was binding when it was closed', async () => {
-    const [first, second, third] = [new TcpTransport(), new TcpTransport(), new TcpTransport()]
+    const first = new TcpTransport()
+    const second = new TcpTransport()
+    const third = new TcpTransport()
     const { address } = await first.listen({ host: '127.0.0.1', port: 0 }, () => {})
     await first.close()
     const listening = second.listen(address, () => {})

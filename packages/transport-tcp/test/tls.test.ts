@@ -119,11 +119,13 @@ describe('TcpTransport with TLS', () => {
 
   it('knows when its certificate ends, and keeps it when the new one or an intermediate one has expired', async () => {
     const { server, transport } = await listen({ tls: serverCertificate })
-    const [expired, renewed] = [authority.issue('server', 'localhost', -5_000), authority.issue('server', 'localhost', 7_200_000)]
+    const expired = authority.issue('server', 'localhost', -5_000)
+    const renewed = authority.issue('server', 'localhost', 7_200_000)
     const hours = (): number => Math.round((server.certificateEnd! - Date.now()) / 3_600_000)
     for (const refused of [expired, { ...renewed, cert: renewed.cert + expired.cert }])
       expect(() => transport.reloadCertificates(refused)).toThrow('expired at')
-    expect([hours(), await outcome(create({ tls: { ca } }), server)]).toEqual([24, 'answered'])
+    expect(hours()).toBe(24)
+    expect(await outcome(create({ tls: { ca } }), server)).toBe('answered')
     transport.reloadCertificates(renewed)
     expect(hours()).toBe(2)
   })
@@ -159,7 +161,8 @@ describe('TcpTransport with TLS', () => {
 
   it('disconnects a client that does not complete the TLS handshake in time (T9)', async () => {
     const { server } = await listen({ tls: serverCertificate, handshakeTimeout: 100 })
-    const [silent, halfway] = [await rawSocket(server.address), await rawSocket(server.address)]
+    const silent = await rawSocket(server.address)
+    const halfway = await rawSocket(server.address)
     halfway.write(Buffer.from('16030100c8010000c40303', 'hex'))
     const encrypted = connectTls({ port: server.address.port, host: '127.0.0.1', ca })
     encrypted.on('error', () => {}).resume()
@@ -225,7 +228,8 @@ async function outcome(transport: TcpTransport, server: TransportServer): Promis
 
 it('a certificate ends with its own authority, but not with another one that is also trusted', () => {
   const hour = 3_600_000
-  const [own, other] = [new TestAuthority('own', 5 * hour), new TestAuthority('other', hour)]
+  const own = new TestAuthority('own', 5 * hour)
+  const other = new TestAuthority('other', hour)
   const { certificateEnd } = new TcpTransport({ tls: { ...own.issue('member'), ca: [other.ca, own.ca] } })
   expect(Math.round((certificateEnd! - Date.now()) / hour)).toBe(5)
 })

@@ -50,11 +50,9 @@ describe('WebSocketTransport', () => {
   it('explains to a browser that requests a page what the server is for', async () => {
     const { server } = await listen({})
     const response = await fetch(`http://127.0.0.1:${server.address.port}/`)
-    expect([response.status, response.headers.get('upgrade'), await response.text()]).toEqual([
-      426,
-      'websocket',
-      'This is a WebSocket for Copycat.\n',
-    ])
+    expect(response.status).toBe(426)
+    expect(response.headers.get('upgrade')).toBe('websocket')
+    expect(await response.text()).toBe('This is a WebSocket for Copycat.\n')
     expect(lines).toEqual([])
   })
 
@@ -134,7 +132,9 @@ describe('WebSocketTransport', () => {
   })
 
   it('releases a port that it was binding when it was closed', async () => {
-    const [first, second, third] = [create({}), create({}), create({})]
+    const first = create({})
+    const second = create({})
+    const third = create({})
     const { address } = await first.listen({ host: '127.0.0.1', port: 0 }, () => {})
     await first.close()
     const listening = second.listen(address, () => {})

@@ -26,7 +26,8 @@ describe('testTransport', () => {
   })
 
   it('skips the cases that need a missing capability, and says why', () => {
-    const [run, skipped]: [string[], string[]] = [[], []]
+    const run: string[] = []
+    const skipped: string[] = []
     const collect = Object.assign((name: string) => run.push(name), { skip: (name: string) => skipped.push(name) })
     testTransport({
       test: { describe: (_, body) => body(), it: collect },

@@ -6,7 +6,8 @@ import { AbortListeners } from '../src/abort-listeners.ts'
 function counted(): { readonly controller: AbortController; listeners: number } {
   const counting = { controller: new AbortController(), listeners: 0 }
   const { signal } = counting.controller
-  const [add, remove] = [signal.addEventListener.bind(signal), signal.removeEventListener.bind(signal)]
+  const add = signal.addEventListener.bind(signal)
+  const remove = signal.removeEventListener.bind(signal)
   signal.addEventListener = (...given: Parameters<typeof add>) => {
     counting.listeners += 1
     add(...given)
@@ -48,7 +49,8 @@ describe('AbortListeners', () => {
 
   it('distinguishes signals', () => {
     const aborts = new AbortListeners(silentLogger)
-    const [one, two] = [new AbortController(), new AbortController()]
+    const one = new AbortController()
+    const two = new AbortController()
     const called: string[] = []
     aborts.add(one.signal, () => called.push('one'))
     aborts.add(two.signal, () => called.push('two'))

@@ -122,6 +122,7 @@ describe('retryable', () => {
 
   it('follows the outcome of a copy', () => {
     const unsent = new TimeoutError('late', { outcome: 'not-applied' })
-    expect([copyError(unsent).retryable, copyError(unsent, { outcome: 'unknown' }).retryable]).toEqual([true, false])
+    expect(copyError(unsent).retryable).toBe(true)
+    expect(copyError(unsent, { outcome: 'unknown' }).retryable).toBe(false)
   })
 })

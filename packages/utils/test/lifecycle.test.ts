@@ -84,7 +84,8 @@ describe('Lifecycle', () => {
     start.fail(new Error('no disk'))
     await closing
     expect(await opening).toEqual(new Error('no disk'))
-    expect([stateWhileStopping, lifecycle.state]).toEqual(['closing', 'closed'])
+    expect(stateWhileStopping).toBe('closing')
+    expect(lifecycle.state).toBe('closed')
   })
 
   it('is closed after an opening that failed, and has nothing to stop', async () => {
@@ -94,7 +95,8 @@ describe('Lifecycle', () => {
     await lifecycle.close(async () => {
       stops += 1
     })
-    expect([stops, lifecycle.state]).toEqual([0, 'closed'])
+    expect(stops).toBe(0)
+    expect(lifecycle.state).toBe('closed')
   })
 
   it('does not stop what was never opened', async () => {
@@ -103,7 +105,8 @@ describe('Lifecycle', () => {
     await lifecycle.close(async () => {
       stops += 1
     })
-    expect([stops, lifecycle.state]).toEqual([0, 'closed'])
+    expect(stops).toBe(0)
+    expect(lifecycle.state).toBe('closed')
   })
 
   it('is closed also when stopping fails', async () => {

@@ -34,7 +34,8 @@ describe('Listeners', () => {
     listener.close()
     listener.close()
     listeners.notify(1)
-    expect([calls, listeners.size]).toEqual([[], 0])
+    expect(calls).toEqual([])
+    expect(listeners.size).toBe(0)
   })
 
   it('is closed by `using`', () => {

@@ -50,7 +50,8 @@ describe('Opening', () => {
 
   it('fails by its signal, also by one that has fired before', async () => {
     const controller = new AbortController()
-    const [waiting, ended] = [opening({ signal: controller.signal }), opening({ signal: controller.signal })]
+    const waiting = opening({ signal: controller.signal })
+    const ended = opening({ signal: controller.signal })
     ended.end()
     controller.abort('enough')
     const aborted = { code: 'COPYCAT_ABORTED', outcome: 'not-applied', message: 'given up', cause: 'enough' }

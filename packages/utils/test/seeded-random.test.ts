@@ -73,7 +73,8 @@ describe('SeededRandom', () => {
     const between = Array.from({ length: 500 }, () => random.between(3, 6))
     expect(new Set(between)).toEqual(new Set([3, 4, 5, 6]))
     const logs = Array.from({ length: 4_000 }, () => random.logBetween(3, 900))
-    expect([Math.min(...logs), Math.max(...logs)]).toEqual([3, 900])
+    expect(Math.min(...logs)).toBe(3)
+    expect(Math.max(...logs)).toBe(900)
     // About half of the numbers are below 30, because all orders of magnitude are equally likely.
     expect(logs.filter((value) => value < 32).length / logs.length).toBeGreaterThan(0.3)
     for (let at = 0; at < 1_000; at++) {

@@ -14,7 +14,8 @@ function copy() {
 }
 
 describe('shareClass', () => {
-  const [first, second] = [copy(), copy()]
+  const first = copy()
+  const second = copy()
 
   it('recognises the objects of another copy, and those of its subclasses', () => {
     expect(new first.Shape()).toBeInstanceOf(second.Shape)

@@ -68,7 +68,8 @@ describe('SystemContext', () => {
       timer.cancel()
       timer.cancel()
       vi.advanceTimersByTime(2 ** 33)
-      expect([calls, vi.getTimerCount()]).toEqual([0, 0])
+      expect(calls).toBe(0)
+      expect(vi.getTimerCount()).toBe(0)
     })
   })
 
@@ -144,7 +145,8 @@ describe('SystemContext', () => {
     expect(ours.hasSubscribers).toBe(true)
     ours.publish({ a: 1 })
     channel('copycat:test').unsubscribe(subscriber)
-    expect([heard, ours.hasSubscribers]).toEqual([[{ a: 1 }], false])
+    expect(heard).toEqual([{ a: 1 }])
+    expect(ours.hasSubscribers).toBe(false)
   })
 
   it('publishes where later subscribers hear it, also after a time in which nobody used the channel', async () => {

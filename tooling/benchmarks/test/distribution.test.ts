@@ -8,7 +8,8 @@ describe('distributionOf', () => {
   it('sorts by length, and reports median and worst', () => {
     const distribution = distributionOf('killed', [300, 20, 1_000, 100], limits)
     expect(distribution.sorted).toEqual([20, 100, 300, 1_000])
-    expect([medianOf(distribution), worstOf(distribution)]).toEqual([300, 1_000])
+    expect(medianOf(distribution)).toBe(300)
+    expect(worstOf(distribution)).toBe(1_000)
     expect(formatDistribution(distribution)).toEqual([
       'killed, 4 runs: min 20, median 300 (limit 250), worst 1000 ms (limit 1500)',
       '  20 100 300 1000',

@@ -29,6 +29,7 @@ describe('Latencies', () => {
     const latencies = new Latencies()
     latencies.add(5)
     latencies.clear()
-    expect([latencies.count, latencies.quantile(0.5)]).toEqual([0, 0])
+    expect(latencies.count).toBe(0)
+    expect(latencies.quantile(0.5)).toBe(0)
   })
 })

@@ -48,7 +48,8 @@ function configOf({ checkout, copycat }: Run, file: string): object {
 }
 
 async function runFile(run: Run, file: string): Promise<FileResult> {
-  const [config, output] = [path.join(run.directory, `${file}.config.mjs`), path.join(run.directory, `${file}.json`)]
+  const config = path.join(run.directory, `${file}.config.mjs`)
+  const output = path.join(run.directory, `${file}.json`)
   await writeFile(config, `export default ${JSON.stringify(configOf(run, file))}`)
   const options = ['run', '--config', config, '--reporter', 'json', '--outputFile', output, ...run.vitestArguments]
   const env = { ...process.env, REDIS_HOST: '127.0.0.1', COPYCAT_SUITE_PORT: String(run.copycat?.port) }

@@ -95,7 +95,8 @@ export class CommandCluster implements AsyncDisposable {
 
 /** Runs the command `copycat` in this process. @param members as `--members` takes them. */
 export async function runCommand(members: string, args: string[]): Promise<EndedCommand> {
-  let [output, errors] = ['', '']
+  let output = ''
+  let errors = ''
   const code = await runCli(args, {
     env: { COPYCAT_MEMBERS: members },
     columns: 80,

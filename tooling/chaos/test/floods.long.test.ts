@@ -113,7 +113,8 @@ it.each(Object.entries(floods))(
     onTestFinished(() => cluster.stop())
     const members = new MemberWatch(cluster)
     const other = await (await openClient(cluster)).create('/other', DistributedMap<number, number>)
-    let [writes, longestWrite] = [0, 0]
+    let writes = 0
+    let longestWrite = 0
     /** Each write adds a key, because a command that does not grow the state passes any alarm. */
     const writeUntil = async (endOf: (start: number) => number): Promise<void> => {
       for (const start = performance.now(); performance.now() < endOf(start); await delay(100)) {

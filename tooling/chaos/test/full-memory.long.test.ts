@@ -100,7 +100,8 @@ it.each<[string, Growth, boolean]>([
     }
 
     await fill('/first')
-    expect([await kept.get('a'), await kept.getAndDelete('b')]).toEqual([1, 2])
+    expect(await kept.get('a')).toBe(1)
+    expect(await kept.getAndDelete('b')).toBe(2)
     await cluster.replace(1)
     expect(await (await client.create('/kept', DistributedMap)).get('a')).toBe(1)
     await client.delete('/first', { force: true })

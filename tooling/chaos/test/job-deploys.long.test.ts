@@ -38,7 +38,8 @@ class Services {
 
   async start(memberId: number): Promise<void> {
     const { folder, members } = this
-    const [directory, diary] = [path.join(folder, String(memberId)), path.join(folder, 'diary')]
+    const directory = path.join(folder, String(memberId))
+    const diary = path.join(folder, 'diary')
     const program = startProgram(this.url, { memberId, members, directory, diary } satisfies ServiceConfiguration)
     this.programs.set(memberId, program)
     const told = await Promise.race([once(program.process, 'message'), program.ended])

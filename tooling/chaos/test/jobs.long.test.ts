@@ -155,7 +155,8 @@ it(
     await untilEnded(count)
     await Promise.all(workers.map((worker) => worker.kill()))
 
-    const [done, failed] = [await listAll(jobs, 'completed'), await listAll(jobs, 'failed')]
+    const done = await listAll(jobs, 'completed')
+    const failed = await listAll(jobs, 'failed')
     expect(await jobs.counts()).toMatchObject({ waiting: 0, delayed: 0, retrying: 0, active: 0 })
     const written: number[] = []
     for await (const number of (await client.create('/ends', DistributedMap<number, number>)).values()) written.push(number)

@@ -13,7 +13,8 @@ const sessionTimeout = 1_500
 const now = (): number => Number(process.hrtime.bigint()) / 1e6
 
 function readsPerSecond(copy: LocalMap<string, number>): number {
-  const [count, start] = [5_000_000, now()]
+  const count = 5_000_000
+  const start = now()
   let found = 0
   for (let at = 0; at < count; at++) if (copy.get('count') !== undefined) found += 1
   return Math.round((1_000 * found) / (now() - start))

@@ -51,5 +51,6 @@ it('a reset ends every connection', async () => {
   const closed = Promise.all([a, b].map((socket) => new Promise((resolve) => socket.resume().once('close', resolve))))
   network.reset()
   await closed
-  expect([a.destroyed, b.destroyed]).toEqual([true, true])
+  expect(a.destroyed).toBe(true)
+  expect(b.destroyed).toBe(true)
 })

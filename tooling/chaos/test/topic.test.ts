@@ -6,7 +6,9 @@ import { afterEach, expect, it } from 'vitest'
 import { CuttableTransport } from '../src/cuttable-transport.ts'
 import { ProcessCluster } from '../src/process-cluster.ts'
 
-const [subscriberCount, publisherCount, messagesEach] = [10, 3, 200]
+const subscriberCount = 10
+const publisherCount = 3
+const messagesEach = 200
 
 let cluster: ProcessCluster | undefined
 const parties: Party[] = []
@@ -55,7 +57,8 @@ it(`${subscriberCount} subscribers of ${publisherCount} publishers get each mess
   cluster = await ProcessCluster.start()
   const { addresses } = cluster
   const open = (count: number): Promise<Party[]> => Promise.all(Array.from({ length: count }, () => Party.open(addresses)))
-  const [subscribers, publishers] = [await open(subscriberCount), await open(publisherCount)]
+  const subscribers = await open(subscriberCount)
+  const publishers = await open(publisherCount)
   await Promise.all(subscribers.map(({ topic, heard }) => topic.onMessage((message) => heard.push(message))))
   let isOver = false
   let cuts = 0

@@ -28,7 +28,8 @@ process.stdin.resume().on('end', () => process.exit())
 `
 
 async function publish(address: string): Promise<void> {
-  const [url, npmrc] = [`http://${address}/`, path.join(directory, 'npmrc')]
+  const url = `http://${address}/`
+  const npmrc = path.join(directory, 'npmrc')
   // This file replaces the user's own, so no real token is within reach.
   writeFileSync(npmrc, `registry=${url}\n@copycat:registry=${url}\n//${address}/:_authToken=rehearsal\n`)
   const env = { PATH: process.env['PATH']!, HOME: directory, npm_config_userconfig: npmrc, npm_config_registry: url }

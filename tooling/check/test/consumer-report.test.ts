@@ -24,7 +24,8 @@ describe('ConsumerReport', () => {
     let tried = ''
     await report.try('Vite, browser', () => (tried += 'Vite'))
     await report.try('Jest', () => (tried += 'Jest'))
-    expect([tried, report.end()]).toEqual(['Vite', true])
+    expect(tried).toBe('Vite')
+    expect(report.end()).toBe(true)
     expect(new ConsumerReport('none', () => undefined).end()).toBe(false)
   })
 })

@@ -56,7 +56,8 @@ export class Calls {
 
   /** Reads a key, and replaces its value unless another client was faster. */
   async replace(key: string): Promise<void> {
-    const [expected, value] = [await this.get(key), freshValue()]
+    const expected = await this.get(key)
+    const value = freshValue()
     if (expected === undefined || expected === 0) return
     await this.journal.record('map', { Key: key, Op: 'compareAndSet', Args: [expected, value] }, async () => [
       Number(await this.resources.map.compareAndSet(key, expected, value)),

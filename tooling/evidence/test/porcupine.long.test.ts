@@ -62,6 +62,7 @@ describe.skipIf(check === undefined)('with Go and Porcupine', () => {
   ])('pnpm evidence %s ends with %i and %s', { timeout: 600_000 }, (args, exitCode, word) => {
     const cwd = path.resolve(import.meta.dirname, '../../..')
     const { status, stdout } = spawnSync('pnpm', ['run', '--silent', 'evidence', ...args.split(' ')], { cwd, encoding: 'utf8' })
-    expect([status, stdout.trim().split('\n').at(-1)!.split(':')[0]], stdout).toEqual([exitCode, word])
+    expect(status, stdout).toEqual(exitCode)
+    expect(stdout.trim().split('\n').at(-1)!.split(':')[0], stdout).toEqual(word)
   })
 })

@@ -19,7 +19,8 @@ it.each<[string, number, Finding, string?]>([
   ['UNDECIDED', 2, { ...good, judgement: { ...judgement, Unknown: ['k'] } }],
 ])('one history decides the verdict %s, with exit code %i (%#)', (word, exitCode, finding, trouble?: string) => {
   const verdict = verdictOf([good, finding], trouble)
-  expect([verdict.text.split(':')[0], verdict.exitCode]).toEqual([word, exitCode])
+  expect(verdict.text.split(':')[0]).toEqual(word)
+  expect(verdict.exitCode).toEqual(exitCode)
 })
 
 it('the table counts a call without an end as unknown', () => {

@@ -14,7 +14,9 @@ describe.each(kindNames)('fuzzing %s', (kind) => {
     // This decoder never refuses: for malformed bytes it returns a protocol error.
     const neverRefused = ['decodeError']
     for (const [decoder, { accepted, refused }] of Object.entries(counts.decoders)) {
-      expect([decoder, accepted > 0, Object.keys(refused).length > 0]).toEqual([decoder, true, !neverRefused.includes(decoder)])
+      expect(decoder).toEqual(decoder)
+      expect(accepted).toBeGreaterThan(0)
+      expect(Object.keys(refused).length > 0).toBe(!neverRefused.includes(decoder))
     }
   })
 

@@ -22,7 +22,8 @@ describe('the report', () => {
       'frames: 200,000 inputs in 2.0 s (100,000/s), 75 % with a repaired checksum, grown by 0.0 MiB',
       `  ${'one'.padEnd(40)}      3,000 hits, accepted 1,000, refused 2,000 (COPYCAT_PROTOCOL 2,000)`,
     ])
-    expect([violations(result({})), weaknesses(result({}))]).toEqual([[], []])
+    expect(violations(result({}))).toEqual([])
+    expect(weaknesses(result({}))).toEqual([])
   })
 
   it('shows the command that repeats a failure', () => {

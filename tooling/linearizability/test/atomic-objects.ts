@@ -77,14 +77,19 @@ const versionedRegister: AtomicObject<VersionedRegisterInput, VersionedRegisterO
     .record({ value: fc.option(small, { nil: undefined }), version, previous: fc.constant(undefined), isSet: fc.boolean() })
     .map((output) => given<VersionedRegisterOutput>(output)),
   create() {
-    let [value, at, calls]: [Scalar, number, number] = [null, 0, 0]
+    let value: Scalar = null
+    let at: number = 0
+    let calls: number = 0
     return (input) => {
       // Half of the outputs have no version, so that the model must work with incomplete knowledge.
       const told = ++calls % 2 === 0
       const seen = (): { version?: number } => (told ? { version: at } : {})
       if (input.type === 'get') return { value, ...seen() }
       const isSet = input.type === 'set' || input.expected === (input.type === 'compareAndSet' ? value : at)
-      if (isSet) [value, at] = [input.value, at + 1]
+      if (isSet) {
+        value = input.value
+        at = at + 1
+      }
       return { ...(input.type === 'set' ? {} : { isSet }), ...seen() }
     }
   },
@@ -146,7 +151,8 @@ const lock: AtomicObject<LockInput, LockOutput> = {
     fc.record({ owner: name, token: version }).map((output) => given<{ owner: string; token: number }>(output)),
   ),
   create() {
-    let [owner, token]: [string | undefined, number] = [undefined, 0]
+    let owner: string | undefined = undefined
+    let token: number = 0
     return (input) => {
       if (input.type === 'holder') return owner === undefined ? null : { owner, token }
       if (input.type === 'release') {
@@ -155,7 +161,8 @@ const lock: AtomicObject<LockInput, LockOutput> = {
         return isHeld
       }
       if (owner !== undefined) return null
-      ;[owner, token] = [input.owner, token + 1]
+      owner = input.owner
+      token = token + 1
       return token % 2 === 0 ? {} : { token }
     }
   },
@@ -181,7 +188,8 @@ const semaphore: AtomicObject<SemaphoreInput, SemaphoreOutput> = {
   ),
   create() {
     const held = new Map<string, number>()
-    let [token, total] = [0, 3]
+    let token = 0
+    let total = 3
     return (input) => {
       if (input.type === 'resize') {
         total = input.permits

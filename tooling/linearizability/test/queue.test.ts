@@ -127,8 +127,10 @@ function withChange(
     (each) => changed[each]!.outcome === 'ok' && (kind === 'shrink' || changed[each]!.input.type !== 'enqueue'),
   )
   if (known.length === 0) return changed
-  const [first, second] = [known[at % known.length]!, known[other % known.length]!]
-  const [operation, partner] = [changed[first]!, changed[second]!]
+  const first = known[at % known.length]!
+  const second = known[other % known.length]!
+  const operation = changed[first]!
+  const partner = changed[second]!
   if (kind === 'swap')
     [changed[first], changed[second]] = [
       { ...operation, output: partner.output },

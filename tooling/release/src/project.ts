@@ -128,7 +128,8 @@ function pnpmOverrides(workspace: string): Overrides {
 }
 
 function editManifest(folder: string, edit: (manifest: Manifest) => unknown): void {
-  const [file, manifest] = [path.join(folder, 'package.json'), manifestIn(folder)]
+  const file = path.join(folder, 'package.json')
+  const manifest = manifestIn(folder)
   edit(manifest)
   const indent = /^[ \t]+/m.exec(textOf(file) ?? '')?.[0] ?? 2
   writeFileSync(file, `${JSON.stringify(manifest, undefined, indent)}\n`)

@@ -63,7 +63,9 @@ it('a schedule follows the clocks through a change of the leader, an outage and 
     },
   })
   expect(result.violation).toBeUndefined()
-  expect([result.faults.get('kill'), result.faults.get('wallJump'), instances.size]).toEqual([4, 8, 4])
+  expect(result.faults.get('kill')).toBe(4)
+  expect(result.faults.get('wallJump')).toBe(8)
+  expect(instances.size).toBe(4)
   expect(result.leaderChanges).toBeGreaterThanOrEqual(3)
   expect(ran).toEqual([
     ...minutes('22:14', '22:18'),

@@ -18,7 +18,8 @@ export function checkFolderCycles(workspace: Workspace): Finding[] {
   const sources = workspace.packages.flatMap((one) => one.sources).filter((file) => /(?<!\/index)\.(ts|js)$/.test(file.path))
   for (const file of sources) {
     for (const target of relativeImports(file)) {
-      const [from, to] = [branchOf(file.path, target), branchOf(target, file.path)]
+      const from = branchOf(file.path, target)
+      const to = branchOf(target, file.path)
       if (examples.has(`${from} ${to}`)) continue
       examples.set(`${from} ${to}`, `${file.path} imports ${target}`)
       needs.set(from, [...(needs.get(from) ?? []), to])

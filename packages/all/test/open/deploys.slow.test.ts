@@ -16,7 +16,8 @@ it(
   'three processes under load lose no call and repeat none through deploys, a rollback and kills',
   { timeout: 600_000 },
   async () => {
-    const [project, ports] = [newProject(), await freePorts(3)]
+    const project = newProject()
+    const ports = await freePorts(3)
     const all: Program[] = []
     const running = new Map<number, { program: Program; release: number }>()
     const placed = (programs: readonly Program[] = all): string[][] =>

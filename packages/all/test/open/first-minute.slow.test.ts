@@ -33,18 +33,21 @@ describe('a file of six lines', { timeout }, () => {
     const program = await newProject().open()
     await program.ask('block', 1_500)
     await program.ask('put', 'a', 1)
-    expect([await program.kill('SIGINT'), program.stderr.includes('Warning')]).toEqual(['SIGINT', false])
+    expect(await program.kill('SIGINT')).toBe('SIGINT')
+    expect(program.stderr).not.toContain('Warning')
   })
 
   it('refuses to run alone in production, and makes no directory', async () => {
     const project = newProject()
     const program = project.run('first-job.mjs', { NODE_ENV: 'production' })
-    expect([await program.ended, existsSync(join(project.folder, '.copycat'))]).toEqual([1, false])
+    expect(await program.ended).toBe(1)
+    expect(existsSync(join(project.folder, '.copycat'))).toBe(false)
     expect(program.stderr).toContain('COPYCAT_MEMBERS must list the voters because NODE_ENV is production')
   })
 
   it('runs as three members and two clients by variables alone', async () => {
-    const [project, ports] = [newProject(), await freePorts(3)]
+    const project = newProject()
+    const ports = await freePorts(3)
     const programs = [undefined, 1, 2, 3, undefined].map((id) => project.run('first-job.mjs', deployed(ports, id)))
     const mails = (): number => programs.flatMap(({ stdout }) => stdout.match(/sending/g) ?? []).length
     await expect.poll(mails, { timeout }).toBe(5)
@@ -62,20 +65,23 @@ describe('a file of six lines', { timeout }, () => {
 
 describe('a mistake in the variables', { timeout }, () => {
   it('is refused if the directory is that of another member, whether that runs or not', async () => {
-    const [project, ports] = [newProject(), await freePorts(2)]
+    const project = newProject()
+    const ports = await freePorts(2)
     const [, second] = await Promise.all([project.open(deployed(ports, 1)), project.open(deployed(ports, 2))])
     const mistaken = { ...deployed(ports, 1), COPYCAT_DATA_DIR: 'data-2' }
     const beside = project.start(mistaken)
     await beside.prints(
       /belongs to member 2, not to member 1\. Check COPYCAT_ID and COPYCAT_DATA_DIR.*Process \d+ is running member 2/,
     )
-    expect([await beside.ended, beside.stderr.includes('is a client')]).toEqual([1, false])
+    expect(await beside.ended).toBe(1)
+    expect(beside.stderr).not.toContain('is a client')
     await second.kill('SIGKILL')
     await project.start(mistaken).prints(/belongs to member 2, not to member 1.*Do not delete it/)
   })
 
   it('is explained if an id is used twice, while the first member says whom it waits for', async () => {
-    const [project, ports] = [newProject(), await freePorts(2)]
+    const project = newProject()
+    const ports = await freePorts(2)
     const first = project.start(deployed(ports, 1))
     await first.prints(/^Copycat is still opening; member 1 is waiting for member 2 to bootstrap the cluster$/m)
     await project
@@ -100,7 +106,8 @@ describe('SIGTERM', { timeout }, () => {
     program.child.kill('SIGTERM')
     await resumeAfterSignal(program)
     expect(await program.ended).toBe('SIGTERM')
-    expect([program.stdout, program.stderr.split('\n').length]).toEqual(['ready\njob began\njob ended\n', 2])
+    expect(program.stdout).toBe('ready\njob began\njob ended\n')
+    expect(program.stderr.split('\n')).toHaveLength(2)
     expect(await (await project.open()).ask('counts')).toMatchObject({ waiting: 1, active: 0 })
   })
 
@@ -128,13 +135,15 @@ describe('SIGTERM', { timeout }, () => {
 
   it('for all processes of a directory lets a standby complete its job', async () => {
     const project = newProject()
-    const [member, client] = [await project.open(), await project.open()]
+    const member = await project.open()
+    const client = await project.open()
     for (const [command, argument] of [['holdJobs'], ['add', 1_000], ['work']] as const) await client.ask(command, argument)
     await client.prints(/job began/)
     for (const { child } of [member, client]) child.kill('SIGTERM')
     await resumeAfterSignal(client)
     expect(await Promise.all([member.ended, client.ended])).toEqual(['SIGTERM', 'SIGTERM'])
-    expect([client.stdout, client.stderr]).toEqual(['ready\njob began\njob ended\n', expect.not.stringContaining('Warning')])
+    expect(client.stdout).toBe('ready\njob began\njob ended\n')
+    expect(client.stderr).toEqual(expect.not.stringContaining('Warning'))
     expect(await (await project.open()).ask('counts')).toMatchObject({ waiting: 0, active: 0 })
   })
 })
@@ -168,6 +177,8 @@ describe("thread: 'worker'", { timeout }, () => {
     const app = new Program(outdir, 'app.mjs', { OPTIONS: JSON.stringify({ thread: 'worker', hasTickets: true }) })
     await app.prints(/^ready$/m)
     await app.ask('put', 'a', 1)
-    expect([await app.ask('ticket'), await app.ask('ticket'), await app.ask('get', 'a')]).toEqual([1, 2, 1])
+    expect(await app.ask('ticket')).toBe(1)
+    expect(await app.ask('ticket')).toBe(2)
+    expect(await app.ask('get', 'a')).toBe(1)
   })
 })

@@ -133,7 +133,8 @@ it(
     await site.killLeader(1)
     expect([1, 2, 3].map((box) => site.fileOf(box)!.memberId)).toEqual([1, 2, 3])
 
-    const [oldSecret, newSecret] = [site.fileOf(1)!.secrets[0]!, 'the new secret of these processes']
+    const oldSecret = site.fileOf(1)!.secrets[0]!
+    const newSecret = 'the new secret of these processes'
     for (const COPYCAT_SECRET of [`${oldSecret},${newSecret}`, `${newSecret},${oldSecret}`, newSecret])
       for (const box of [1, 2, 3]) await site.restart(box, 'SIGTERM', { COPYCAT_SECRET })
     await site.killLeader(2)

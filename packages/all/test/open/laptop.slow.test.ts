@@ -22,7 +22,8 @@ describe('on a laptop', { timeout }, () => {
   })
 
   it('a copy of a running project never reaches the original, and runs beside it', async () => {
-    const [original, copy] = [newProject(), newProject()]
+    const original = newProject()
+    const copy = newProject()
     const first = await original.open()
     await first.ask('put', 'who', 'original')
     const filter = (path: string): boolean => !/lock\.\w+$/.test(path)
@@ -35,12 +36,14 @@ describe('on a laptop', { timeout }, () => {
     const written = patient.ask('put', 'who', 'copy')
     const second = await copy.open()
     await written
-    expect([await first.ask('get', 'who'), await second.ask('get', 'who')]).toEqual(['original', 'copy'])
+    expect(await first.ask('get', 'who')).toBe('original')
+    expect(await second.ask('get', 'who')).toBe('copy')
   })
 
   it('a client follows the member to a new port when another program has taken the old one', async () => {
     const project = newProject()
-    const [first, script] = [await project.open(), await project.open({}, { role: 'client' })]
+    const first = await project.open()
+    const script = await project.open({}, { role: 'client' })
     const port = await first.ask<number>('port')
     await first.kill('SIGKILL')
     const stranger = createServer((connection) => connection.destroy()).listen(port, '127.0.0.1')
@@ -59,7 +62,8 @@ describe('on a laptop', { timeout }, () => {
     const server = await project.open({}, { hasTickets: true })
     const script = new Program(subfolder, '../remote.mjs', { OPTIONS: '{ "hasTickets": true }' })
     await script.prints(/^ready$/m)
-    expect([await server.ask('ticket'), await script.ask('ticket')]).toEqual([1, 2])
+    expect(await server.ask('ticket')).toBe(1)
+    expect(await script.ask('ticket')).toBe(2)
     expect(existsSync(join(subfolder, '.copycat'))).toBe(false)
     expect(script.stderr).toContain(`handlers run in process ${server.child.pid} (remote.mjs), so edits`)
   })
@@ -94,7 +98,8 @@ describe.each(['SIGUSR2', 'SIGHUP'] as const)('%s, from nodemon or a closed term
     program.child.kill(signal)
     await expect.poll(() => program.ask('health'), { timeout }).toMatchObject({ problems: [{ message: 'Copycat is draining' }] })
     await program.ask('resumeJobs')
-    expect([await program.ended, program.stdout]).toEqual([end, 'ready\njob began\njob ended\n'])
+    expect(await program.ended).toEqual(end)
+    expect(program.stdout).toBe('ready\njob began\njob ended\n')
     expect(existsSync(join(project.folder, '.copycat/lock'))).toBe(false)
   })
 

@@ -25,7 +25,8 @@ describe('a cluster of one grows to three by a longer list', { timeout }, () => 
   const single = { COPYCAT_BOOTSTRAP: 'single' }
 
   it.each(['the new members first', 'the old member first', 'the new members while the old one is down'])('%s', async (order) => {
-    const [project, ports] = [newProject(), await freePorts(3)]
+    const project = newProject()
+    const ports = await freePorts(3)
     const [alone] = await openAll(project, ports.slice(0, 1), [1], single)
     await alone!.ask('put', 'order', 'paid')
     const clusterId = await alone!.ask('clusterId')
@@ -41,14 +42,17 @@ describe('a cluster of one grows to three by a longer list', { timeout }, () => 
     for (const program of added) await program.prints(/^ready$/m)
     await expect.poll(() => first!.ask('voters')).toEqual([1, 2, 3])
     await first!.kill('SIGKILL')
-    for (const program of added)
-      expect([await program.ask('get', 'order'), await program.ask('clusterId')]).toEqual(['paid', clusterId])
+    for (const program of added) {
+      expect(await program.ask('get', 'order')).toBe('paid')
+      expect(await program.ask('clusterId')).toEqual(clusterId)
+    }
   })
 })
 
 describe('COPYCAT_CLUSTER_ID refuses a second cluster', { timeout }, () => {
   it('when all three volumes are missing, which without it begins one', async () => {
-    const [project, ports] = [newProject(), await freePorts(3)]
+    const project = newProject()
+    const ports = await freePorts(3)
     const old = await openAll(project, ports, [1, 2, 3])
     const pinned = { COPYCAT_CLUSTER_ID: await old[0]!.ask<string>('clusterId') }
     await killAll(old)
@@ -58,11 +62,13 @@ describe('COPYCAT_CLUSTER_ID refuses a second cluster', { timeout }, () => {
     const [other] = await openAll(project, ports, [1, 2, 3])
     expect(await other!.ask('clusterId')).not.toBe(pinned.COPYCAT_CLUSTER_ID)
     const client = project.start({ ...deployed(ports), ...pinned }, { openTimeout: 5_000 })
-    expect([await client.ended, client.stderr]).toEqual([1, expect.stringContaining("must be the id of the server's cluster")])
+    expect(await client.ended).toBe(1)
+    expect(client.stderr).toMatch("must be the id of the server's cluster")
   })
 
   it('when the three initial members of seven lose their disks while they are cut off', async () => {
-    const [project, ports] = [newProject(), await freePorts(7)]
+    const project = newProject()
+    const ports = await freePorts(7)
     const initial = await openAll(project, ports.slice(0, 3), [1, 2, 3])
     const pinned = { COPYCAT_CLUSTER_ID: await initial[0]!.ask<string>('clusterId') }
     const later = await openAll(project, ports, [4, 5, 6, 7], pinned)
@@ -75,12 +81,15 @@ describe('COPYCAT_CLUSTER_ID refuses a second cluster', { timeout }, () => {
     const back = await refused(project, ports.slice(0, 3), [1, 2, 3], pinned)
     for (const { child } of later) child.kill('SIGCONT')
     for (const program of back) await program.prints(/^ready$/m)
-    for (const program of back)
-      expect([await program.ask('get', 'order'), await program.ask('clusterId')]).toEqual(['paid', pinned.COPYCAT_CLUSTER_ID])
+    for (const program of back) {
+      expect(await program.ask('get', 'order')).toBe('paid')
+      expect(await program.ask('clusterId')).toEqual(pinned.COPYCAT_CLUSTER_ID)
+    }
   })
 
   it('when a single initial member gets a new disk and a new address', async () => {
-    const [project, [newPort, ...ports]] = [newProject(), await freePorts(4)]
+    const project = newProject()
+    const [newPort, ...ports] = await freePorts(4)
     const [first] = await openAll(project, ports.slice(0, 1), [1])
     const pinned = { COPYCAT_CLUSTER_ID: await first!.ask<string>('clusterId'), COPYCAT_BOOTSTRAP: 'single' }
     await openAll(project, ports, [2, 3], pinned)

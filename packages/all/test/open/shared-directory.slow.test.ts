@@ -44,8 +44,10 @@ describe('processes that share a directory', { timeout }, () => {
     const writes = [...sessions.keys()].flatMap(writesOf)
     expect(writes.length).toBeGreaterThan(45)
     expect(await running[0]!.ask('missing', writes)).toEqual([])
-    for (const program of running)
-      expect([await program.ask('session'), await program.ask('isLockLost')]).toEqual([sessions.get(program), false])
+    for (const program of running) {
+      expect(await program.ask('session')).toEqual(sessions.get(program))
+      expect(await program.ask('isLockLost')).toBe(false)
+    }
   })
 
   it('leave the member to one that has its types, and never to a script', async () => {
@@ -61,8 +63,10 @@ describe('processes that share a directory', { timeout }, () => {
   })
 
   it('keep trying to take over while another program has the port', async () => {
-    const [project, ports] = [newProject(), await freePorts(1)]
-    const [member, standby] = [await project.open(deployed(ports, 1)), await project.open(deployed(ports, 1))]
+    const project = newProject()
+    const ports = await freePorts(1)
+    const member = await project.open(deployed(ports, 1))
+    const standby = await project.open(deployed(ports, 1))
     standby.child.kill('SIGSTOP')
     await member.kill('SIGKILL')
     const stranger = createServer((connection) => connection.destroy()).listen(ports[0], '127.0.0.1')
@@ -77,28 +81,33 @@ describe('processes that share a directory', { timeout }, () => {
 
   it('take over while they drain, to record their last job', async () => {
     const project = newProject()
-    const [member, standby] = [await project.open(), await project.open({}, { drainTimeout: 60_000 })]
+    const member = await project.open()
+    const standby = await project.open({}, { drainTimeout: 60_000 })
     for (const [command, argument] of [['holdJobs'], ['add', 0], ['work']] as const) await standby.ask(command, argument)
     await standby.prints(/job began/)
     standby.child.kill('SIGTERM')
     await expect.poll(() => standby.ask('health'), { timeout }).toMatchObject({ problems: [{ message: 'Copycat is draining' }] })
     await member.kill('SIGKILL')
     await standby.ask('resumeJobs')
-    expect([await standby.ended, standby.stdout]).toEqual(['SIGTERM', 'ready\njob began\njob ended\n'])
+    expect(await standby.ended).toBe('SIGTERM')
+    expect(standby.stdout).toBe('ready\njob began\njob ended\n')
     expect(await (await project.open()).ask('counts')).toMatchObject({ waiting: 0, active: 0, delayed: 0, retrying: 0 })
   })
 
   it('do not take over a member that was removed', async () => {
-    const [project, ports] = [newProject(), await freePorts(2)]
+    const project = newProject()
+    const ports = await freePorts(2)
     const first = await project.open(deployed(ports.slice(0, 1), 1))
     // With this option, a member that is started again after its removal would join again.
     const joining = { ...deployed(ports, 2), COPYCAT_JOIN: 'true' }
-    const [second, standby] = [await project.open(joining), await project.open(joining)]
+    const second = await project.open(joining)
+    const standby = await project.open(joining)
     await first.ask('remove', 2)
     await second.prints(/was removed/)
     // Ten looks at the lock.
     await delay(2_000)
-    expect([await standby.ask('role'), await first.ask('voters')]).toEqual(['client', [1]])
+    expect(await standby.ask('role')).toBe('client')
+    expect(await first.ask('voters')).toEqual([1])
     await standby.ask('put', 'still', 'a client')
   })
 })

@@ -63,7 +63,9 @@ describe('a frame of commands for a defined resource', () => {
     const client = permissions.of({ role: 'client', name: 'web' }, 'host:1')
     const refuses = (caller: Caller, needsAdmin: boolean): boolean =>
       isRefused(check(() => undefined, 0, needsAdmin).run(caller).body, 0)
-    expect([refuses(client, true), refuses(client, false), refuses(memberCaller, true)]).toEqual([true, false, false])
+    expect(refuses(client, true)).toBe(true)
+    expect(refuses(client, false)).toBe(false)
+    expect(refuses(memberCaller, true)).toBe(false)
   })
 
   it('gives up its earlier outcomes if an unexpected error keeps them from being logged', () => {
@@ -87,8 +89,10 @@ describe('a frame of commands that takes more than a block', () => {
     const { body, count } = checks.check(frame, new DataView(frame.buffer), commandFrameHeaderBytes, memberCaller)
     expect(body.length).toBeLessThanOrEqual(maxBlockBytes)
     expect(body.length).toBeGreaterThan(maxBlockBytes - 2_000)
-    let [records, at] = [0, 0]
+    let records = 0
+    let at = 0
     for (const view = new DataView(body.buffer, body.byteOffset); at < body.length; records++) at = recordEnd(view, at)
-    expect([records, at]).toEqual([count, body.length])
+    expect(records).toEqual(count)
+    expect(at).toBe(body.length)
   })
 })

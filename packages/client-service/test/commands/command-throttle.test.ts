@@ -93,11 +93,13 @@ describe('CommandThrottle', () => {
     bench.throttle.receiveQueries(Uint8Array.of(1, 0, 0, 0, 0, 0, 0, 0), () => {}, bench.caller)
     bench.throttle.resume()
     bench.turn()
-    expect([bench.logged, bench.answers]).toEqual([[], []])
+    expect(bench.logged).toEqual([])
+    expect(bench.answers).toEqual([])
     bench.hasMemory = true
     bench.throttle.resume()
     bench.turn()
-    expect([bench.logged, bench.answers]).toEqual([[5], ['a query after 5']])
+    expect(bench.logged).toEqual([5])
+    expect(bench.answers).toEqual(['a query after 5'])
   })
 
   it("logs a named client's frame at once", () => {
@@ -107,7 +109,8 @@ describe('CommandThrottle', () => {
   })
 
   it('says that a refused frame was not applied only if none of its commands was logged', () => {
-    const [whole, split] = [new Bench(), new Bench()]
+    const whole = new Bench()
+    const split = new Bench()
     split.maxCount = 10
     split.send(200)
     whole.refusal = split.refusal = new OverloadedError('too much')
@@ -116,6 +119,7 @@ describe('CommandThrottle', () => {
     whole.hasMemory = true
     whole.apply()
     split.apply()
-    expect([whole.answers, split.answers]).toEqual([['not-applied'], ['unknown']])
+    expect(whole.answers).toEqual(['not-applied'])
+    expect(split.answers).toEqual(['unknown'])
   })
 })

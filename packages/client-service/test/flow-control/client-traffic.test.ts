@@ -41,13 +41,15 @@ describe('ClientTraffic', () => {
   it('bounds the requests that wait, of a connection and of its client, and lets those that renew a session wait longer', () => {
     const bench = new Bench()
     const { traffic } = bench
-    const [first, second] = [traffic.connect('a'), traffic.connect('a')]
+    const first = traffic.connect('a')
+    const second = traffic.connect('a')
     const answer = ask(first)
     for (let count = 1; count < 24_576; count++) ask(first)
     expect(() => ask(first)).toThrow(overload)
     for (let count = 0; count < 24_576; count++) ask(second)
     expect(() => ask(traffic.connect('a'))).toThrow(overload)
-    expect([traffic.alarms.length, bench.lines.length]).toEqual([1, 1])
+    expect(traffic.alarms).toHaveLength(1)
+    expect(bench.lines).toHaveLength(1)
     ask(first, 'keepAlive')([])
     answer([])
     answer([])
@@ -108,8 +110,11 @@ describe('ClientTraffic', () => {
 
   it('serves 512 requests about sessions of a client at a time, and forgets those of closed connections', () => {
     const { traffic, turns } = new Bench()
-    const [flooding, honest, other] = [traffic.connect('a'), traffic.connect('a'), traffic.connect('b')]
-    const [served, answers]: [string[], Respond[]] = [[], []]
+    const flooding = traffic.connect('a')
+    const honest = traffic.connect('a')
+    const other = traffic.connect('b')
+    const served: string[] = []
+    const answers: Respond[] = []
     const renew = (share: ConnectionTraffic, name: string): void =>
       share.serve(
         'keepAlive',

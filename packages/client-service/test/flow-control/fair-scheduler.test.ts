@@ -18,7 +18,8 @@ class Bench extends SchedulerBench {
 
 describe('FairScheduler', () => {
   it('runs one slice in a turn, and lets sessions without a name take turns', () => {
-    const [bench, caller] = [new Bench(), callerOf(false)]
+    const bench = new Bench()
+    const caller = callerOf(false)
     bench.add(caller, 1, 4, 100)
     bench.add(caller, 2, 0)
     expect(bench.done.splice(0)).toEqual([1, 1, 1])

@@ -114,7 +114,8 @@ describe('FollowerReads', () => {
     bench.seen.index = 11
     await bench.confirm(10)
     expect(bench.answers).toEqual(['a is handed on'])
-    expect([bench.ask('b'), bench.ask('c', 'SERIALIZABLE')]).toEqual([false, false])
+    expect(bench.ask('b')).toBe(false)
+    expect(bench.ask('c', 'SERIALIZABLE')).toBe(false)
   })
 
   it('passes on the answer of the leader, unless the client has a newer one from here', () => {
@@ -135,14 +136,19 @@ describe('FollowerReads', () => {
       const [seen] = bench.reads.answered(frame, answer, { seen: bench.seen, caller: memberCaller })
       return seen === answer ? 'passed on' : seen![0] === 0 ? `answered at ${seen![1]}` : 'failed'
     }
-    expect([passOn(7), bench.seen.index, passOn(6), bench.seen.index]).toEqual(['passed on', 7, 'answered at 10', 10])
+    expect(passOn(7)).toBe('passed on')
+    expect(bench.seen.index).toBe(7)
+    expect(passOn(6)).toBe('answered at 10')
+    expect(bench.seen.index).toBe(10)
     // Of a newer leader, which is ahead of this server.
-    expect([passOn(12), passOn(11)]).toEqual(['passed on', 'failed'])
+    expect(passOn(12)).toBe('passed on')
+    expect(passOn(11)).toBe('failed')
   })
 
   it('forwards lease reads, and all reads while it lags behind', () => {
     const bench = new Bench()
-    expect([bench.ask('a', 'LINEARIZABLE_LEASE'), bench.ask('b', 'SERIALIZABLE')]).toEqual([false, false])
+    expect(bench.ask('a', 'LINEARIZABLE_LEASE')).toBe(false)
+    expect(bench.ask('b', 'SERIALIZABLE')).toBe(false)
     bench.isInStep = false
     expect(bench.ask('c')).toBe(false)
     expect(bench.turns).toEqual([])

@@ -190,7 +190,8 @@ describe('QueryRunner', () => {
       value: (_, value) => values.push(Buffer.from(value!).toString()),
       error: (_, error) => values.push(error.code),
     })
-    expect([header.appliedIndex, values]).toEqual([10, ['value']])
+    expect(header.appliedIndex).toBe(10)
+    expect(values).toEqual(['value'])
     bench.sessions.clear()
     const refusal = new Uint8Array(Buffer.concat(bench.runner.answer(bytes, frame, memberCaller)!))
     expect(() => decodeResults(refusal, 1, { value: () => {}, error: () => {} })).toThrow(

@@ -116,14 +116,16 @@ describe('EventDelivery', () => {
 
   it('uses the latest binding of a session, and ignores an older one that arrives late (X9)', () => {
     const bench = new Bench(1)
-    const [old, present] = [new Wire('old'), new Wire('present')]
+    const old = new Wire('old')
+    const present = new Wire('present')
     bench.delivery.bind(1, 2, 0, old.connection)
     bench.delivery.bind(1, 3, 0, present.connection)
     bench.delivery.bind(1, 2, 0, old.connection)
     bench.delivery.closed(old.connection)
     bench.publish(1, 3)
     bench.delivery.deliver()
-    expect([old.sent, present.sent]).toEqual([[], ['1/3: 0<3x1']])
+    expect(old.sent).toEqual([])
+    expect(present.sent).toEqual(['1/3: 0<3x1'])
     expect(bench.delivery.addressOf(1)).toBe('present')
     bench.delivery.closed(present.connection)
     expect(bench.delivery.addressOf(1)).toBeUndefined()
@@ -134,7 +136,8 @@ describe('EventDelivery', () => {
 
   it('delays only the sessions of a congested connection, and resumes where it stopped', () => {
     const bench = new Bench(3)
-    const [slow, quick] = [new Wire('slow'), new Wire('quick')]
+    const slow = new Wire('slow')
+    const quick = new Wire('quick')
     bench.delivery.bind(1, 1, 0, slow.connection)
     bench.delivery.bind(2, 1, 0, slow.connection)
     bench.delivery.bind(3, 1, 0, quick.connection)

@@ -37,7 +37,9 @@ describe('TermRuns', () => {
               for (let added = 0; added < count; added++) terms.push(next)
             }
           }
-          expect([runs.startIndex, runs.lastIndex, runs.lastTerm]).toEqual([start, terms.length, terms.at(-1) ?? 0])
+          expect(runs.startIndex).toEqual(start)
+          expect(runs.lastIndex).toBe(terms.length)
+          expect(runs.lastTerm).toEqual(terms.at(-1) ?? 0)
           for (let at = Math.max(start, 1); at <= terms.length; at++) expect(runs.term(at)).toBe(terms[at - 1])
           const notAbove = terms.slice(0, index).findLastIndex((each) => each <= term) + 1
           // Nothing is known below the start. That an entry of a lower term lies there is known if the start has a higher one.

@@ -42,7 +42,8 @@ describe('the remaining one of two voters', () => {
     const cluster = new Cluster({ voters: [1, 2] })
     const leader = cluster.elect(2)
     const follower = cluster.server(1)
-    expect([leader.core.singleVoterRefusalOf(1), follower.core.singleVoterRefusalOf(2)]).toEqual(['leader-heard', 'leader-heard'])
+    expect(leader.core.singleVoterRefusalOf(1)).toBe('leader-heard')
+    expect(follower.core.singleVoterRefusalOf(2)).toBe('leader-heard')
     expect(follower.step(continueWithout(2))).toEqual([])
     leader.crash()
     cluster.now += 499
@@ -118,7 +119,8 @@ describe('the remaining one of two voters', () => {
         cluster.run(3_000)
         if (!isBack) remainingVoter.step(continueWithout(2))
         cluster.run(3_000)
-        expect([writes, cluster.leader.applied.some((entry) => entry.value === value)]).toEqual([writes, true])
+        expect(writes).toEqual(writes)
+        expect(cluster.leader.applied.some((entry) => entry.value === value)).toBe(true)
       }
     }
   })

@@ -260,7 +260,8 @@ describe('leases: while election timeouts differ', () => {
       const effects = voter.receive(3, { type: 'RequestVoteRequest', term: 5, lastLogIndex: 9, lastLogTerm: 4 })
       return sends(effects, 'RequestVoteResponse')[0]!.message
     }
-    expect([voteAt(lease), voteAt(500)]).toMatchObject([{ granted: false }, { granted: true }])
+    expect(voteAt(lease)).toMatchObject({ granted: false })
+    expect(voteAt(500)).toMatchObject({ granted: true })
   })
 })
 

@@ -43,13 +43,20 @@ describe('changes of members: the leader ends', () => {
       leader.crash()
       cluster.run(5_000)
       // Two voters cannot miss one.
-      if (count > 2) expect([messages, has(cluster.leader, value)]).toEqual([messages, true])
+      if (count > 2) {
+        expect(messages).toEqual(messages)
+        expect(has(cluster.leader, value)).toBe(true)
+      }
       leader.restart()
       cluster.run(5_000)
       const voters = votersOf(cluster.leader)
       // The change may have ended with the leader that alone knew of it.
       expect([goal.toString(), upTo(count).toString()]).toContain(voters.toString())
-      for (const id of voters) expect([messages, id, has(cluster.server(id), value)]).toEqual([messages, id, true])
+      for (const id of voters) {
+        expect(messages).toEqual(messages)
+        expect(id).toEqual(id)
+        expect(has(cluster.server(id), value)).toBe(true)
+      }
     }
   })
 })
@@ -132,7 +139,8 @@ describe('changes of members: nothing that is committed is lost', () => {
     leader.restart()
     cluster.queue = []
     cluster.run(5_000)
-    expect([cluster.leader.id, votersOf(cluster.leader)]).toEqual([2, [2]])
+    expect(cluster.leader.id).toBe(2)
+    expect(votersOf(cluster.leader)).toEqual([2])
     expect(has(cluster.leader, value)).toBe(true)
   })
 
@@ -145,7 +153,8 @@ describe('changes of members: nothing that is committed is lost', () => {
     cluster.run(350)
     leader.changeMembers([1, 3])
     cluster.run(160)
-    expect([leader.core.configuration.isJoint, leader.core.role]).toEqual([true, 'follower'])
+    expect(leader.core.configuration.isJoint).toBe(true)
+    expect(leader.core.role).toBe('follower')
   })
 
   it('a removed member that comes back with the longest log disturbs no leader (M5)', () => {
@@ -161,7 +170,8 @@ describe('changes of members: nothing that is committed is lost', () => {
     cluster.run(5_000)
     expect(cluster.leaders).toEqual([leader])
     expect(leader.core.currentTerm).toBe(currentTerm)
-    expect([votersOf(leader), has(leader, value)]).toEqual([[2, 3], true])
+    expect(votersOf(leader)).toEqual([2, 3])
+    expect(has(leader, value)).toBe(true)
   })
 
   it('a member returns after all others were replaced, and finds the new ones (M13)', () => {

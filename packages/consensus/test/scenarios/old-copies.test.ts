@@ -309,15 +309,11 @@ describe('old copies: who knows what', () => {
     const leader = cluster.elect(1)
     const knownTo = (id: MemberId): string[] => cluster.server(id).core.acknowledged.map(({ server }) => server)
     cluster.run(200)
-    expect([knownTo(1), knownTo(2)]).toEqual([
-      ['s1', 's2', 's3'],
-      ['s1', 's2', 's3'],
-    ])
+    expect(knownTo(1)).toEqual(['s1', 's2', 's3'])
+    expect(knownTo(2)).toEqual(['s1', 's2', 's3'])
     leader.changeMembers([1, 2])
     cluster.run(1_000)
-    expect([knownTo(1), knownTo(2)]).toEqual([
-      ['s1', 's2'],
-      ['s1', 's2'],
-    ])
+    expect(knownTo(1)).toEqual(['s1', 's2'])
+    expect(knownTo(2)).toEqual(['s1', 's2'])
   })
 })

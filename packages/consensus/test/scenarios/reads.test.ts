@@ -202,7 +202,8 @@ describe('a follower that asks for a read index', () => {
     cluster.leader.propose(3)
     cluster.settle()
     cluster.leader.propose(1)
-    expect([askedBy(cluster, 2), askedBy(cluster, 3)]).toEqual([4, 4])
+    expect(askedBy(cluster, 2)).toBe(4)
+    expect(askedBy(cluster, 3)).toBe(4)
   })
 
   it('a follower in a newer term does not confirm a deposed leader (L1)', () => {
@@ -216,7 +217,8 @@ describe('a follower that asks for a read index', () => {
     // The old leader would name an index before a write that is acknowledged.
     expect(old!.core.isServing).toBe(true)
     expect(old!.core.commitIndex).toBeLessThan(next!.core.commitIndex)
-    expect([askedBy(cluster, 2), askedBy(cluster, 3)]).toEqual([undefined, undefined])
+    expect(askedBy(cluster, 2)).toBeUndefined()
+    expect(askedBy(cluster, 3)).toBeUndefined()
   })
 
   it('a follower gets no read index before the no-op of its leader is applied (L2)', () => {

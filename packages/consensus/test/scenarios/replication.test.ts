@@ -83,7 +83,8 @@ describe('replication: what a follower keeps', () => {
     const blocks = [commands(1, 1_000_000, 3), commands(1_000_001, 1, 4)]
     const effects = fixture.receive(2, { ...append(4, 0, 0), blocks })
     expect(effects[0]).toMatchObject({ type: 'persist', blocks })
-    expect([fixture.core.term(1_000_000), fixture.core.term(1_000_001)]).toEqual([3, 4])
+    expect(fixture.core.term(1_000_000)).toBe(3)
+    expect(fixture.core.term(1_000_001)).toBe(4)
     const duplicate = fixture.receive(2, { ...append(4, 0, 0), blocks: [commands(1, 10, 3)] })
     expect(duplicate.some((effect) => effect.type === 'persist')).toBe(false)
   })

@@ -79,7 +79,8 @@ describe('snapshots: a follower behind the log of its leader catches up', () => 
 
   it('after a restart in the middle of the snapshot, and goes on where it was', () => {
     const cluster = lagging(2)
-    const [leader, follower] = [cluster.server(1), cluster.server(3)]
+    const leader = cluster.server(1)
+    const follower = cluster.server(3)
     // A snapshot of the first 11 entries has 4 chunks.
     leader.propose(3)
     cluster.run(200)
@@ -132,7 +133,8 @@ describe('snapshots: a follower behind the log of its leader catches up', () => 
 
   it('although its confirmation of the snapshot is lost', () => {
     const cluster = lagging(2)
-    const [leader, follower] = [cluster.server(1), cluster.server(3)]
+    const leader = cluster.server(1)
+    const follower = cluster.server(3)
     leader.takeSnapshot()
     leader.compact()
     cluster.heal()

@@ -260,7 +260,8 @@ describe('snapshots: a log that starts after one', () => {
     expect(() => fixture.step({ type: 'compacted', through: 6 })).toThrow('only what a snapshot covers goes from the log')
     // The log itself may be compacted less far than the snapshot that a server has started from.
     expect(fixture.step({ type: 'compacted', through: 4 })).toEqual([])
-    expect([fixture.core.lastIndex, fixture.core.lastTerm]).toEqual([7, 2])
+    expect(fixture.core.lastIndex).toBe(7)
+    expect(fixture.core.lastTerm).toBe(2)
   })
 
   it('refuses to start with a state that the log does not reach (R14)', () => {

@@ -25,11 +25,9 @@ it('answers probes, and ends by itself after SIGTERM', async () => {
     const response = await fetch(`http://127.0.0.1:${port}${url}`, { headers: { connection: 'close' } })
     return [response.status, await response.text()]
   }
-  expect([await get('/livez'), await get('/readyz'), await get('/')]).toEqual([
-    [200, 'OK'],
-    [200, 'OK'],
-    [200, '1'],
-  ])
+  expect(await get('/livez')).toEqual([200, 'OK'])
+  expect(await get('/readyz')).toEqual([200, 'OK'])
+  expect(await get('/')).toEqual([200, '1'])
   const exit = once(process, 'exit')
   process.kill('SIGTERM')
   expect(await exit).toEqual([0, null])

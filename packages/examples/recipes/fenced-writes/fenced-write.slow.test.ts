@@ -9,7 +9,8 @@ it('an instance that has lost its lock during a write cannot overwrite the next 
   const database = await PGlite.create()
   onTestFinished(() => database.close())
   await database.query('create table settings (name text primary key, value text, token bigint)')
-  const [one, other] = [await cluster.client(), await cluster.client()]
+  const one = await cluster.client()
+  const other = await cluster.client()
   const handle = await (await one.create('/settings/lock', DistributedLock)).lock()
   await fencedWrite(database, handle, 'colour', 'red')
 

@@ -15,7 +15,8 @@ beforeEach(async () => {
 afterEach(() => cluster.close())
 
 test('only one of two customers gets a seat', async () => {
-  const [one, other] = [await cluster.client(), await cluster.client()]
+  const one = await cluster.client()
+  const other = await cluster.client()
   const results = await Promise.all([reserve(one, '12A', 'Ada'), reserve(other, '12A', 'Bob')])
   expect(results.filter(Boolean)).toHaveLength(1)
 })

@@ -35,12 +35,14 @@ it('opens with the application, is injected, and is drained at the end', async (
 it('ends the process of a client that has failed permanently, but not that of a removed member', async () => {
   using kill = vi.spyOn(process, 'kill').mockReturnValue(true)
   await using cluster = await TestCluster.open({ size: 3, resources: [DistributedMap] })
-  const [kept, removed] = [cluster.replica(1), cluster.replica(3)]
+  const kept = cluster.replica(1)
+  const removed = cluster.replica(3)
   const client = await cluster.client({ recovery: 'close' })
   for (const copycat of [kept, removed, client]) void new CopycatService(copycat)
   await cluster.until(kept.server.cluster.remove(3))
   await cluster.advance(3_000)
-  expect([removed.isOpen, kill.mock.calls]).toEqual([false, []])
+  expect(removed.isOpen).toBe(false)
+  expect(kill.mock.calls).toEqual([])
 
   await cluster.until(kept.server.cluster.endSession(client.session.id))
   await cluster.advance(3_000)

@@ -5,7 +5,8 @@ import { openShop } from './outbox.ts'
 
 it('confirms each stored order once, although it is placed twice, its instance dies and the mail server fails', async () => {
   await using cluster = await TestCluster.open({ size: 1, resources: [DistributedMap, DistributedJobQueue] })
-  const [dying, other] = [await cluster.client(), await cluster.client()]
+  const dying = await cluster.client()
+  const other = await cluster.client()
   const order = { id: '17', email: 'ada@example.org' }
   await (
     await openShop(dying, () => new Promise(() => undefined))

@@ -19,7 +19,8 @@ async function startInstance(cluster: TestCluster): Promise<string> {
 
 it('allows a number of requests per window over all instances, and says when to come back', async () => {
   await using cluster = await TestCluster.open({ size: 1, resources: [DistributedRateLimiter] })
-  const [one, other] = [await startInstance(cluster), await startInstance(cluster)]
+  const one = await startInstance(cluster)
+  const other = await startInstance(cluster)
   for (const url of [one, other, one]) expect((await fetch(url)).status).toBe(200)
   const refused = await fetch(other)
   expect(refused.status).toBe(429)

@@ -77,9 +77,11 @@ it('goes from one box to three, replaces one, goes back to one, and restores its
   await first.note('list', 'milk')
 
   const token = await first.run('token')
-  const [second, third] = [boxAt(1, token), boxAt(2, token)]
+  const second = boxAt(1, token)
+  const third = boxAt(2, token)
   await second.start()
-  expect([await second.note('list'), await typesAt(second)]).toEqual(['milk', ['1 voter', '2 learner']])
+  expect(await second.note('list')).toBe('milk')
+  expect(await typesAt(second)).toEqual(['1 voter', '2 learner'])
   await third.start()
   await expect.poll(() => typesAt(third), { timeout: 30_000 }).toEqual(['1 voter', '2 voter', '3 voter'])
 
@@ -97,7 +99,8 @@ it('goes from one box to three, replaces one, goes back to one, and restores its
   await replacement.run('remove', '2', '--force')
   await replacement.stop('SIGTERM')
   await replacement.start()
-  expect([await replacement.note('list'), await typesAt(replacement)]).toEqual(['milk, eggs', ['1 voter']])
+  expect(await replacement.note('list')).toBe('milk, eggs')
+  expect(await typesAt(replacement)).toEqual(['1 voter'])
 
   const backup = path.join(replacement.folder, 'backup')
   const recovered = path.join(replacement.folder, 'recovered')

@@ -46,7 +46,8 @@ describe.each(['cluster', 'service'] as const)('%s/kubernetes.yaml', (template) 
     expect(spec.template.spec!.affinity!.podAntiAffinity).toEqual({
       requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: 'kubernetes.io/hostname', labelSelector: members }],
     })
-    expect([spec.updateStrategy, budget.spec]).toEqual([{ type: 'OnDelete' }, { maxUnavailable: 1, selector: members }])
+    expect(spec.updateStrategy).toEqual({ type: 'OnDelete' })
+    expect(budget.spec).toEqual({ maxUnavailable: 1, selector: members })
   })
 })
 

@@ -92,7 +92,8 @@ describe('The template for Next.js', { timeout: 900_000 }, () => {
     await expect.poll(first.output, { ...patiently, interval: 20 }).toContain('sending a mail to ada')
     expect(first.output()).not.toContain('sent a mail')
     first.child.kill('SIGTERM')
-    expect([await first.ended, first.output()]).toEqual([0, expect.stringContaining('sent a mail to ada')])
+    expect(await first.ended).toBe(0)
+    expect(first.output()).toMatch('sent a mail to ada')
 
     const second = run('start', deployed)
     await expect.poll(() => ask(port, 'GET /'), patiently).toMatch(/^200 .*Hello, visitor 2</s)

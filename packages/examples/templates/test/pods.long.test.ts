@@ -52,7 +52,8 @@ async function application(
   })
   onTestFinished(() => client.close())
   const map = await client.create('/counts', DistributedMap<string, number>)
-  let [count, last] = [0, Infinity]
+  let count = 0
+  let last = Infinity
   const writing = (async () => {
     for (; count < last; count++) {
       expect((await map.getAndSet('count', count + 1)) ?? 0).toBe(count)
@@ -71,7 +72,8 @@ async function application(
 describe('The pods of cluster/kubernetes.yaml as processes, under writes,', { timeout: 600_000 }, () => {
   it('become 3, 5, 3 and 5 members with their volumes kept', async () => {
     const pods = await Pod.create(5, secretData(1, 0))
-    const [initialMembers, added] = [pods.slice(0, 3), pods.slice(3)]
+    const initialMembers = pods.slice(0, 3)
+    const added = pods.slice(3)
     const voters = async (): Promise<number | undefined> =>
       (await copycat(pods[0]!, 'members --json')).match(/"type": "voter"/g)?.length
     await Promise.all(initialMembers.map((pod) => pod.start()))

@@ -85,7 +85,8 @@ describe('The template of a service', { timeout: 300_000 }, () => {
     ['member', { COPYCAT_ID: 1, COPYCAT_DATA_DIR: path.join(scratch, 'alone') }],
     ['client', {}],
   ])('exits cleanly when a %s gets SIGTERM before it has found the others', async (_role, variables) => {
-    const [[port, ...others], lines] = [await freePorts(4), [] as string[]]
+    const [port, ...others] = await freePorts(4)
+    const lines: string[] = []
     const members = others.map((other) => `127.0.0.1:${other}`).join()
     const child = launch(['node', 'service.mjs'], { ...variables, COPYCAT_MEMBERS: members, PORT: port }, lines)
     await expect.poll(() => ask(port!, 'GET /live'), patiently).toMatch(/^200/)
@@ -119,16 +120,15 @@ describe('The template of a service', { timeout: 300_000 }, () => {
     await runUntil('0 0 29 2 *', /^\+Inf$/)
     await runUntil('* * * * * *', /^\d\d?(\.|$)/)
     const [other, ...kept] = readdirSync(backups).sort()
-    expect([other, kept.length, kept.includes(old[0]!), kept.includes(unfinished)]).toEqual([
-      'before-the-upgrade.backup',
-      14,
-      false,
-      false,
-    ])
+    expect(other).toBe('before-the-upgrade.backup')
+    expect(kept).toHaveLength(14)
+    expect(kept).not.toContain(old[0]!)
+    expect(kept).not.toContain(unfinished)
   })
 
   it('runs alone with `npm start`, and prints no warning', async () => {
-    const [[port], lines] = [await freePorts(1), [] as string[]]
+    const [port] = await freePorts(1)
+    const lines: string[] = []
     const npm = launch(['npm', 'start'], { PORT: port }, lines)
     await expect.poll(() => ask(port!, 'GET /'), patiently).toBe('200 Hello from member 1')
     process.kill(-npm.pid!, 'SIGINT')

@@ -20,7 +20,9 @@ it('has the items of a Set, in its order, while it grows over several chunks and
       if (!set.delete(item, chunk) || set.delete(item, chunk)) expect.fail(`${item} is not deleted exactly once`)
     }
     const items = [...model.keys()].join()
-    expect([set.size, [...set].join() === items, set.toArray().join() === items]).toEqual([model.size, true, true])
+    expect(set.size).toEqual(model.size)
+    expect([...set].join()).toBe(items)
+    expect(set.toArray().join()).toBe(items)
   }
   expect(new Set(model.values()).size).toBe(3)
 })
@@ -30,5 +32,7 @@ it('does not find an item from before it was cleared', () => {
   const chunk = set.add('old')
   set.clear()
   set.add('new')
-  expect([set.delete('old', chunk), set.size, [...set]]).toEqual([false, 1, ['new']])
+  expect(set.delete('old', chunk)).toBe(false)
+  expect(set.size).toBe(1)
+  expect([...set]).toEqual(['new'])
 })

@@ -56,12 +56,15 @@ describe('TimerQueue', () => {
     queue.add(1, 0, () => throwIt('failed'))
     queue.add(2, 0, () => fired.push('next'))
     queue.fireDue(2, 1, (error) => errors.push(error))
-    expect([fired, errors]).toEqual([['next'], ['failed']])
+    expect(fired).toEqual(['next'])
+    expect(errors).toEqual(['failed'])
   })
 
   it('counts a timer once, whether it is cancelled twice or after it fired', () => {
     const queue = new TimerQueue()
-    const [kept, cancelled, fired] = [queue.add(9, 0, () => {}), queue.add(8, 0, () => {}), queue.add(1, 0, () => {})]
+    const kept = queue.add(9, 0, () => {})
+    const cancelled = queue.add(8, 0, () => {})
+    const fired = queue.add(1, 0, () => {})
     queue.fireDue(1, 1, throwIt)
     queue.cancel(fired)
     queue.cancel(cancelled)
@@ -69,7 +72,8 @@ describe('TimerQueue', () => {
     expect(queue.size).toBe(1)
     expect(queue.nextDue).toBe(9)
     queue.cancel(kept)
-    expect([queue.size, queue.nextDue]).toEqual([0, Infinity])
+    expect(queue.size).toBe(0)
+    expect(queue.nextDue).toBe(Infinity)
   })
 
   it('behaves as a sorted list, whatever is added, cancelled and fired', () => {

@@ -56,7 +56,8 @@ it('A client that hoards sessions, results and events through all members leaves
   const limits = { maxSessions: 60, maxUnacknowledgedBytes: 1_000_000, sessionTimeout: 120_000 }
   const attacked = await AttackedCluster.open(3, { machine: () => new Tickets(), ...limits })
   const connections = await Promise.all(attacked.servers.map((server) => attacked.dial(server)))
-  let [sessions, tickets] = [0, 0]
+  let sessions = 0
+  let tickets = 0
   const hoard = async (): Promise<void> => {
     for (; ; sessions++) {
       const connection = connections[sessions % 3]!

@@ -10,7 +10,8 @@ it(
   async () => {
     const warnings: string[] = []
     const cluster = await AttackedCluster.open(3, { tcp: { logger: { warn: (line) => warnings.push(line) } } })
-    const [stopped, leader] = [cluster.server('follower'), cluster.server('leader')]
+    const stopped = cluster.server('follower')
+    const leader = cluster.server('leader')
     const { id, host, port } = stopped.address
     await stopped.close()
     const stranger = createServer((from) => {

@@ -57,7 +57,8 @@ describe('A client that repeats its commands', () => {
   it('does not get a large result a thousand times in the turn that applies its command', async () => {
     const { attacked, send } = await attacker()
     await Promise.all([send('unknown', 1, 100), attacked.add()])
-    let [before, longest] = [process.cpuUsage(), 0]
+    let before = process.cpuUsage()
+    let longest = 0
     const ticker = setInterval(() => {
       const { user, system } = process.cpuUsage(before)
       longest = Math.max(longest, (user + system) / 1_000)

@@ -29,7 +29,8 @@ describe('a member whose clock says 1970', () => {
     expect(server.health).toMatchObject({ isReady: true, problems: [{ code: 'COPYCAT_CLOCK' }] })
     clock.error = 0
     await cluster.time.sleep(3_000)
-    expect([server.health.problems, warnings]).toEqual([[], [expect.stringContaining('clock says 1970')]])
+    expect(server.health.problems).toEqual([])
+    expect(warnings).toEqual([expect.stringContaining('clock says 1970')])
   })
 
   it('starts without a log, and warns of the jump when the clock is set', async () => {

@@ -99,7 +99,8 @@ describe('a state that fills the memory', { timeout: 60_000 }, () => {
 
   it('is announced by health, with the entries that still fit', async () => {
     const cluster = await open(budget)
-    const [client, leader] = [await cluster.client(), await cluster.leader()]
+    const client = await cluster.client()
+    const leader = await cluster.leader()
     while (leader.health.problems.length === 0) await client.submit(new Note())
     expect(leader.health.canWrite).toBe(true)
     expect(leader.health.problems[0]!.message).toMatch(/^member 1 has memory for [\d,]+0 more entries of 100 bytes/)

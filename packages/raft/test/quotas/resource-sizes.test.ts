@@ -42,7 +42,10 @@ describe('the alarm of resources that evict', () => {
 
   it('ends only well below the share', () => {
     const member = withLimiters()
-    expect([member.count(0, 101), member.count(0, 81), member.count(0, 80), member.count(0, 99)]).toEqual([[1], [1], [], []])
+    expect(member.count(0, 101)).toEqual([1])
+    expect(member.count(0, 81)).toEqual([1])
+    expect(member.count(0, 80)).toEqual([])
+    expect(member.count(0, 99)).toEqual([])
   })
 
   it('refuses nothing until memory is low, and then leaves the usual reserve', () => {
@@ -51,15 +54,21 @@ describe('the alarm of resources that evict', () => {
       member.count(...bytes)
       return member.sizes.hasOwnReserve(reserveOf(1), member.use)
     }
-    expect([hasReserve(0, 101), hasReserve(0, 101), hasReserve(0, 140)]).toEqual([true, true, true])
-    expect([hasReserve(700, 140), hasReserve(700, 160), hasReserve(700, 161)]).toEqual([true, true, false])
+    expect(hasReserve(0, 101)).toBe(true)
+    expect(hasReserve(0, 101)).toBe(true)
+    expect(hasReserve(0, 140)).toBe(true)
+    expect(hasReserve(700, 140)).toBe(true)
+    expect(hasReserve(700, 160)).toBe(true)
+    expect(hasReserve(700, 161)).toBe(false)
   })
 })
 
 describe('the alarm of a resource', () => {
   it('begins when it has grown by more than is left, and spares a larger one that has not grown', () => {
     const member = new Member()
-    expect([member.count(700, 90), member.count(700, 169), member.count(700, 171)]).toEqual([[], [], [1]])
+    expect(member.count(700, 90)).toEqual([])
+    expect(member.count(700, 169)).toEqual([])
+    expect(member.count(700, 171)).toEqual([1])
   })
 
   it('ends below 80 %, at half its level, and with the resource', () => {
@@ -68,8 +77,10 @@ describe('the alarm of a resource', () => {
       for (const bytes of [90, 180, 200]) member.count(700, bytes)
       return member
     }
-    expect([alarmed().count(610, 190), alarmed().count(609, 190)]).toEqual([[1], []])
-    expect([alarmed().count(740, 100), alarmed().count(740, 99)]).toEqual([[1], []])
+    expect(alarmed().count(610, 190)).toEqual([1])
+    expect(alarmed().count(609, 190)).toEqual([])
+    expect(alarmed().count(740, 100)).toEqual([1])
+    expect(alarmed().count(740, 99)).toEqual([])
     const member = alarmed()
     member.accounts.pop()
     expect(member.count(810)).toEqual([])
@@ -89,7 +100,8 @@ describe('the alarm of a resource', () => {
     member.isLeader = false
     member.count(0, 0)
     member.isLeader = true
-    expect([member.count(700, 150), member.count(700, 201)]).toEqual([[], [1]])
+    expect(member.count(700, 150)).toEqual([])
+    expect(member.count(700, 201)).toEqual([1])
   })
 
   it('goes on under a new leader, which has not seen the growth', () => {
@@ -123,11 +135,9 @@ it('the reserve of a reader ends 2 % above the mark, and at 90 %', () => {
     return member.sizes.hasReaderReserve(reserveOf(1), member.use)
   }
   member.count(700, 90)
-  expect([hasReserve(700, 109), hasReserve(700, 110), hasReserve(809, 90), hasReserve(810, 90)]).toEqual([
-    true,
-    false,
-    true,
-    false,
-  ])
+  expect(hasReserve(700, 109)).toBe(true)
+  expect(hasReserve(700, 110)).toBe(false)
+  expect(hasReserve(809, 90)).toBe(true)
+  expect(hasReserve(810, 90)).toBe(false)
   expect(member.sizes.hasReaderReserve({ resource: 0, mayUseReserve: false }, { ...member.use, usedBytes: 800 })).toBe(false)
 })

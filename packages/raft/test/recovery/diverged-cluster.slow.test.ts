@@ -55,7 +55,8 @@ it('the runbook rebuilds a working cluster although every member computes a diff
   const { memberId } = old.running()[0]!
   await old.close()
 
-  const [directory, file] = [join(folder, `old-${memberId}`), join(folder, 'recovered.backup')]
+  const directory = join(folder, `old-${memberId}`)
+  const file = join(folder, 'recovered.backup')
   await recoverBackup({
     directory,
     memberId,

@@ -48,7 +48,8 @@ describe('recoverBackup', () => {
   it('has all that the member had, and leaves its directory as it was', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'copycat-salvage-'))
     onTestFinished(() => rm(folder, { recursive: true, force: true }))
-    const [directory, file] = [join(folder, 'old'), join(folder, 'backup')]
+    const directory = join(folder, 'old')
+    const file = join(folder, 'backup')
     const salvaged = { directory, memberId: 1, file, stateMachine: new Diary(), logger: silentLogger }
     {
       await using old = await open(directory)
@@ -90,7 +91,8 @@ describe('recoverBackup', () => {
   ])('is advised by a sole voter when %s, and saves what is intact', async (_, suffix, damage, saved) => {
     const folder = await mkdtemp(join(tmpdir(), 'copycat-salvage-'))
     onTestFinished(() => rm(folder, { recursive: true, force: true }))
-    const [directory, file] = [join(folder, 'old'), join(folder, 'backup')]
+    const directory = join(folder, 'old')
+    const file = join(folder, 'backup')
     {
       await using old = await open(directory)
       for (const text of ['first', 'second', 'third', 'last']) await old.client.submit(new Write('page', text))
@@ -108,7 +110,8 @@ describe('recoverBackup', () => {
   it('warns of acknowledged entries that the log lacks, even if the files that are left are intact', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'copycat-salvage-'))
     onTestFinished(() => rm(folder, { recursive: true, force: true }))
-    const [directory, file] = [join(folder, 'old'), join(folder, 'backup')]
+    const directory = join(folder, 'old')
+    const file = join(folder, 'backup')
     {
       await using old = await open(directory)
       for (let count = 0; count < 5; count++) await old.client.submit(new Write('page', 'x'.repeat(20_000)))

@@ -52,7 +52,8 @@ function start(
   const warnings: string[] = []
   const turns: (() => void)[] = []
   const reads: (() => void)[] = []
-  let [now, turn] = [0, 0]
+  let now = 0
+  let turn = 0
   const system = new SystemContext()
   const context: Context = {
     monotonic: () => now,
@@ -204,7 +205,8 @@ describe('Applier', () => {
   it('does not blame an operation for the time in which the process had no processor', () => {
     const { warnings, state, run } = start([blockOf(2, 1, 3)], () => 600, Infinity, 0.01)
     run(4)
-    expect([warnings, state.slowCommands.latest]).toEqual([[], []])
+    expect(warnings).toEqual([])
+    expect(state.slowCommands.latest).toEqual([])
   })
 
   it('warns of a single slow run only if it is very slow', () => {

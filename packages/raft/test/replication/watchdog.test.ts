@@ -64,7 +64,9 @@ describe('Watchdog', () => {
   it('keeps checking in silence while all is well', () => {
     const bench = new Bench()
     for (let look = 0; look < 10; look++) bench.fire(5)
-    expect([bench.unfit, bench.lines, bench.now]).toEqual([0, [], 10 * 105])
+    expect(bench.unfit).toBe(0)
+    expect(bench.lines).toEqual([])
+    expect(bench.now).toBe(10 * 105)
   })
 
   it.each([
@@ -89,7 +91,8 @@ describe('Watchdog', () => {
     bench.core.configuration = configurationOf(1)
     bench.disk.pendingWriteMillis = 60_000
     bench.fire(3_000)
-    expect([bench.lines, bench.turns]).toEqual([[], []])
+    expect(bench.lines).toEqual([])
+    expect(bench.turns).toEqual([])
   })
 
   it('does not blame the disk for the time in which the event loop was blocked', () => {
@@ -103,10 +106,13 @@ describe('Watchdog', () => {
   it('logs a stall that costs no leadership only as a detail', () => {
     const bench = new Bench()
     bench.fire(150.4)
-    expect([bench.unfit, bench.lines, bench.details]).toEqual([0, [], ['the event loop was blocked for 150 ms']])
+    expect(bench.unfit).toBe(0)
+    expect(bench.lines).toEqual([])
+    expect(bench.details).toEqual(['the event loop was blocked for 150 ms'])
     bench.core.role = 'follower'
     bench.fire(450)
-    expect([bench.lines, bench.details.at(-1)]).toEqual([[], 'the event loop was blocked for 450 ms'])
+    expect(bench.lines).toEqual([])
+    expect(bench.details.at(-1)).toBe('the event loop was blocked for 450 ms')
   })
 
   it('does not give leadership away for a slow command, which the successor would have to apply too', () => {
@@ -121,7 +127,8 @@ describe('Watchdog', () => {
   it('a leader whose loop stood still for longer than an election timeout is unfit, after it has read its sockets (L16)', () => {
     const bench = new Bench()
     bench.fire(3_000)
-    expect([bench.unfit, bench.turns.length]).toEqual([0, 1])
+    expect(bench.unfit).toBe(0)
+    expect(bench.turns).toHaveLength(1)
     bench.turns[0]!()
     expect(bench.unfit).toBe(1)
     expect(bench.lines.at(-1)).toMatch(/was blocked for 3000 ms, longer than an election timeout/)
@@ -133,6 +140,7 @@ describe('Watchdog', () => {
     bench.core.role = 'follower'
     bench.turns[0]!()
     bench.fire(3_000)
-    expect([bench.unfit, bench.turns.length]).toEqual([0, 1])
+    expect(bench.unfit).toBe(0)
+    expect(bench.turns).toHaveLength(1)
   })
 })

@@ -84,7 +84,8 @@ it(
   { tags: 'heavy' },
   async () => {
     const { member, client, writer } = await installing()
-    const [states, heard]: [string[], unknown[]] = [[], []]
+    const states: string[] = []
+    const heard: unknown[] = []
     client.session.onStateChange((state) => states.push(state))
     client.session.onReceive((event) => heard.push(event))
     await client.submit(new Fill())

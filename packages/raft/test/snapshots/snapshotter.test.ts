@@ -159,7 +159,9 @@ describe('Snapshotter', () => {
     await bench.apply(20)
     await nextTurn()
     collectGarbage()
-    expect([bench.written, bench.stored, bench.snapshotter.isWriting]).toEqual([1, [], false])
+    expect(bench.written).toBe(1)
+    expect(bench.stored).toEqual([])
+    expect(bench.snapshotter.isWriting).toBe(false)
     expect(bench.captures.map((capture) => capture.deref())).toEqual([undefined])
   })
 
@@ -257,7 +259,8 @@ describe('Snapshotter', () => {
       slices.push(bench.written - before)
     }
     expect(Math.max(...slices)).toBeLessThanOrEqual(5)
-    expect([bench.written, bench.stored.length]).toEqual([100, 1])
+    expect(bench.written).toBe(100)
+    expect(bench.stored).toHaveLength(1)
   })
 
   it('the log is cut only up to a snapshot that this server has published (C3)', async () => {
@@ -267,7 +270,8 @@ describe('Snapshotter', () => {
       answer = resolve
     })
     await bench.apply(20)
-    expect([bench.written, bench.log.start.index]).toEqual([1, 0])
+    expect(bench.written).toBe(1)
+    expect(bench.log.start.index).toBe(0)
     answer()
     await bench.settle()
     expect(bench.log.start.index).toBe(20)
@@ -284,7 +288,9 @@ describe('a Snapshotter after a restart', () => {
     bench.restartWith(40)
     bench.snapshotter.setSpacePressure(isShort, isTight)
     for (let entry = 1; entry <= 40; entry++) await bench.apply(1)
-    expect([bench.written, bench.stored[0]?.index, bench.log.start.index]).toEqual([1, 40, 40])
+    expect(bench.written).toBe(1)
+    expect(bench.stored[0]?.index).toBe(40)
+    expect(bench.log.start.index).toBe(40)
   })
 
   it('does not wait for entries that are not committed, because a leader may replace them with fewer', async () => {

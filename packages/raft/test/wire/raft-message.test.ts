@@ -43,7 +43,8 @@ const golden: readonly (readonly [RaftMessage, number, string])[] = [
 describe('messages between servers', () => {
   it.each(golden)('%o is encoded as its golden bytes, and decoded from them', (message, type, hex) => {
     const encoded = encodeRaftMessage(message)
-    expect([encoded.type, Buffer.concat(encoded.parts).toString('hex')]).toEqual([type, hex])
+    expect(encoded.type).toEqual(type)
+    expect(Buffer.concat(encoded.parts).toString('hex')).toEqual(hex)
     expect(decodeRaftMessage(type, new Uint8Array(Buffer.from(hex, 'hex')), noChecksum)).toEqual(message)
   })
 

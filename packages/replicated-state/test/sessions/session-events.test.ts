@@ -41,7 +41,8 @@ describe('SessionEvents', () => {
     const events = filled([3, 7, 9])
     events.acknowledge(8)
     expect(chain(events)).toEqual([[9, 7, 1]])
-    expect([events.acknowledged, events.count]).toEqual([8, 1])
+    expect(events.acknowledged).toBe(8)
+    expect(events.count).toBe(1)
     events.acknowledge(20)
     events.publish(30, event, roomy)
     expect(chain(events)).toEqual([[30, 9, 1]])
@@ -55,13 +56,14 @@ describe('SessionEvents', () => {
       [7, 3, 1],
       [9, 7, 2],
     ])
-    expect([events.lostThrough, events.count]).toEqual([3, 3])
+    expect(events.lostThrough).toBe(3)
+    expect(events.count).toBe(3)
   })
 
   it('drops all events of an entry that exceeds the limit by itself', () => {
     const events = filled([3, 7, 7, 7, 7, 9], { maxEventsPerSession: 2, maxEventBytes: 1_000 })
     expect(chain(events)).toEqual([[9, 7, 1]])
-    expect([events.lostThrough, events.lastIndex, events.count]).toEqual([7, 9, 1])
+    expect(events).toMatchObject({ lostThrough: 7, lastIndex: 9, count: 1 })
   })
 
   it('is always a suffix of the published events, whatever is acknowledged and dropped', () => {

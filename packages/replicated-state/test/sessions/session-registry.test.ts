@@ -50,10 +50,13 @@ describe('Session', () => {
     session.countIn(totals)
     for (let command = 0; command < 4; command++) session.record(new Uint8Array(1_000))
     session.publish(7, new Uint8Array(500), { maxEventsPerSession: 10, maxEventBytes: 10_000 })
-    expect([totals.results, totals.events]).toEqual([4_800, 700])
+    expect(totals.results).toBe(4_800)
+    expect(totals.events).toBe(700)
     session.acknowledge(3)
     session.acknowledgeEvents(7)
-    expect([totals.results, totals.events, session.resultBytes]).toEqual([1_200, 0, 1_200])
+    expect(totals.results).toBe(1_200)
+    expect(totals.events).toBe(0)
+    expect(session.resultBytes).toBe(1_200)
     session.countIn(new Account('web'))
     expect(totals).toEqual(new Account('web'))
   })
@@ -63,12 +66,10 @@ describe('Session', () => {
     session.record(new ApplicationError('x'.repeat(1_000_000), { cause: new Uint8Array(1_000_000) }))
     expect(session.resultBytes).toBeLessThan(2_000)
     const kept = session.resultOf(1) as ApplicationError
-    expect([kept.code, kept.outcome, kept.message.length, kept.cause]).toEqual([
-      'COPYCAT_APPLICATION',
-      'applied',
-      1_024,
-      undefined,
-    ])
+    expect(kept.code).toBe('COPYCAT_APPLICATION')
+    expect(kept.outcome).toBe('applied')
+    expect(kept.message).toHaveLength(1_024)
+    expect(kept.cause).toBeUndefined()
   })
 })
 

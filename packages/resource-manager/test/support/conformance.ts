@@ -25,7 +25,8 @@ import {
 } from './checked-in-log.ts'
 
 /** The length of a recorded log, and the distance between its hashes. */
-const [entryCount, hashEvery] = [300, 6]
+const entryCount = 300
+const hashEvery = 6
 
 /**
  * The conformance suite, for a built-in resource. `describeFormats` replays a log of its random operations, which this function
@@ -53,7 +54,8 @@ function replays(create: StateMachineSuiteOptions['create']): boolean {
 
 /** Acts as a leader whose clients come and go, and send random commands to one resource. The result is the same in every run. */
 function recordLog({ create, operation, serializer = new Serializer() }: StateMachineSuiteOptions): StoredLog {
-  const [state, random] = [memberOf(create), SeededRandom.of(1)]
+  const state = memberOf(create)
+  const random = SeededRandom.of(1)
   const entries: StoredEntry[] = []
   /** The last sequence number of each open session. */
   const sessions = new Map<SessionId, number>()
@@ -83,7 +85,8 @@ function recordLog({ create, operation, serializer = new Serializer() }: StateMa
       append('control', encodeControlRecord({ kind: 'stateHash', format: hashFormat, hashes: [state.hash()] }))
     else if (sessions.size < 3) register()
     else {
-      const [session, next] = [random.pick([...sessions.keys()]), operation(random, index)]
+      const session = random.pick([...sessions.keys()])
+      const next = operation(random, index)
       if (next instanceof Query) continue
       if (random.chance(0.03)) {
         append('session', encodeSessionRecord({ kind: 'unregister', session }))

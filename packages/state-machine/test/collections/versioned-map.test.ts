@@ -34,7 +34,8 @@ describe('VersionedMap', () => {
   it('is a map in the order of its keys, and its captures stay as they were', () => {
     fc.assert(
       fc.property(fc.array(change, { maxLength: 120 }), (changes) => {
-        const [map, model] = [new VersionedMap<number>(), new Map<string, number>()]
+        const map = new VersionedMap<number>()
+        const model = new Map<string, number>()
         const captures: [MapCapture<number>, [string, number][]][] = []
         for (const each of changes) {
           run(map, model, each)
@@ -46,7 +47,10 @@ describe('VersionedMap', () => {
         for (const [capture, entries] of captures) {
           expect([...capture]).toEqual(entries)
           expect(capture.size).toBe(entries.length)
-          for (const [name, value] of entries) expect([capture.has(name), capture.get(name)]).toEqual([true, value])
+          for (const [name, value] of entries) {
+            expect(capture.has(name)).toBe(true)
+            expect(capture.get(name)).toEqual(value)
+          }
           for (const name of model.keys()) expect(capture.has(name)).toBe(entries.some(([other]) => other === name))
         }
       }),
@@ -56,7 +60,8 @@ describe('VersionedMap', () => {
   it('may change while a capture is iterated', () => {
     fc.assert(
       fc.property(fc.array(change, { maxLength: 60 }), fc.array(change, { maxLength: 60 }), (before, during) => {
-        const [map, model] = [new VersionedMap<number>(), new Map<string, number>()]
+        const map = new VersionedMap<number>()
+        const model = new Map<string, number>()
         for (const each of before) run(map, model, each)
         const expected = sorted(model)
         const seen: [string, number][] = []
@@ -73,7 +78,8 @@ describe('VersionedMap', () => {
   it('installs a snapshot that was taken while the map changed', () => {
     fc.assert(
       fc.property(fc.array(change, { maxLength: 60 }), fc.array(change, { maxLength: 60 }), (before, during) => {
-        const [map, model] = [new VersionedMap<number>(), new Map<string, number>()]
+        const map = new VersionedMap<number>()
+        const model = new Map<string, number>()
         for (const each of before) run(map, model, each)
         const chunks = map.snapshot()
         const expected = sorted(model)
@@ -134,10 +140,12 @@ describe('VersionedMap', () => {
   })
 
   it('writes equal chunks for equal entries, and none longer than a frame', () => {
-    const [one, two] = [new VersionedMap<string>(), new VersionedMap<string>()]
+    const one = new VersionedMap<string>()
+    const two = new VersionedMap<string>()
     for (let at = 0; at < 3000; at++) one.set(`key ${at}`, 'x'.repeat(50))
     for (let at = 2999; at >= 0; at--) two.set(`key ${at}`, 'x'.repeat(50))
-    const [first, second] = [[...one.snapshot()], [...two.snapshot()]]
+    const first = [...one.snapshot()]
+    const second = [...two.snapshot()]
     expect(Buffer.concat(first).equals(Buffer.concat(second))).toBe(true)
     expect(first.length).toBeGreaterThan(1)
     for (const chunk of first) expect(chunk.length).toBeLessThan(70 * 1024)
@@ -164,7 +172,9 @@ describe('VersionedMap', () => {
     map.set('a', undefined)
     const capture = map.capture()
     map.delete('a')
-    expect([map.has('a'), capture.has('a'), capture.has('b')]).toEqual([false, true, false])
+    expect(map.has('a')).toBe(false)
+    expect(capture.has('a')).toBe(true)
+    expect(capture.has('b')).toBe(false)
     expectTypeOf(map.get('a')).toEqualTypeOf<number | undefined>()
     expectTypeOf(new VersionedMap<Date>().get('a')).toEqualTypeOf<Date | undefined>()
   })
@@ -187,10 +197,12 @@ describe('VersionedMap', () => {
           if (next === null) map.delete(name)
           else map.set(name, next)
         }
-        const [direct, installed] = [new VersionedMap<unknown>(), new VersionedMap<unknown>()]
+        const direct = new VersionedMap<unknown>()
+        const installed = new VersionedMap<unknown>()
         for (const [name, kept] of [...map].reverse()) direct.set(name, kept)
         installed.install([...map.snapshot()])
-        expect([hashOf(direct), hashOf(installed)]).toEqual([hashOf(map), hashOf(map)])
+        expect(hashOf(direct)).toEqual(hashOf(map))
+        expect(hashOf(installed)).toEqual(hashOf(map))
         if (map.size > 0) expect(hashOf(map)).not.toBe(hashOf(new VersionedMap()))
       }),
     )
@@ -206,7 +218,8 @@ describe('VersionedMap', () => {
     const cyclic: Record<string, unknown> = {}
     cyclic['self'] = cyclic
     expect(() => map.set('a', cyclic as never)).toThrow(/contains itself/)
-    expect([map.get('a'), map.snapshot().stateHash]).toEqual([{ count: 1, list: [] }, stateHash])
+    expect(map.get('a')).toEqual({ count: 1, list: [] })
+    expect(map.snapshot().stateHash).toEqual(stateHash)
   })
 })
 
@@ -220,12 +233,14 @@ it('keyAt finds the key of each rank, across chunks', () => {
 it('counts the memory of values as their codec says, also after a snapshot', () => {
   const codec = { encode: (kib: number) => Uint8Array.of(kib), decode: (bytes: Uint8Array) => bytes[0]! }
   const make = (): VersionedMap<number> => new VersionedMap({ codec: { ...codec, memoryBytes: (kib) => kib * 1_024 } })
-  const [map, copy] = [make(), make()]
+  const map = make()
+  const copy = make()
   map.set('key', 1)
   const before = map.memoryBytes()
   map.set('key', 3)
   copy.install(map.snapshot())
-  expect([map.memoryBytes(), copy.memoryBytes()]).toEqual([before + 2_048, before + 2_048])
+  expect(map.memoryBytes()).toBe(before + 2_048)
+  expect(copy.memoryBytes()).toBe(before + 2_048)
   map.delete('key')
   expect(map.memoryBytes()).toBe(make().memoryBytes())
 })
@@ -233,7 +248,8 @@ it('counts the memory of values as their codec says, also after a snapshot', () 
 it('a VersionedMap finds the entries whose keys have a prefix', () => {
   fc.assert(
     fc.property(fc.array(change), key, key, (changes, prefix, from) => {
-      const [map, model] = [new VersionedMap<number>(), new Map<string, number>()]
+      const map = new VersionedMap<number>()
+      const model = new Map<string, number>()
       for (const one of changes) run(map, model, one)
       const matching = sorted(model).filter(([name]) => name.startsWith(prefix))
       expect(map.first(prefix)).toEqual(matching[0])

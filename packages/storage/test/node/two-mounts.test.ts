@@ -86,7 +86,9 @@ describe.each([
   ['another kernel', { kernel: 'other' }],
 ])('a process that sees a directory through %s (D19)', (_name, viewpoint) => {
   it.each([0, 4e9])('leaves the lock to an owner that touches it, whatever time (%d) the file shows', async (seconds) => {
-    const [path, owner, other] = [`${newDirectory()}/lock`, new Machine({}), new Machine(viewpoint)]
+    const path = `${newDirectory()}/lock`
+    const owner = new Machine({})
+    const other = new Machine(viewpoint)
     const { lease } = await owner.lock(path)
     utimesSync(path, seconds, seconds)
     other.meanwhile = () => other.monotonic === 9_000 && owner.touch()
@@ -96,13 +98,16 @@ describe.each([
   })
 
   it('takes over after ten missed touches, and then waits until the lease of a paused owner has run out', async () => {
-    const [path, owner, other] = [`${newDirectory()}/lock`, new Machine({}), new Machine(viewpoint)]
+    const path = `${newDirectory()}/lock`
+    const owner = new Machine({})
+    const other = new Machine(viewpoint)
     const first = await owner.lock(path)
     const { ino } = statSync(path)
     let lastSeenAt = 0
     other.meanwhile = () => statSync(path).ino === ino && (lastSeenAt = other.monotonic)
     const second = await other.lock(path)
-    expect([lastSeenAt, other.monotonic]).toEqual([10_000, 13_000])
+    expect(lastSeenAt).toBe(10_000)
+    expect(other.monotonic).toBe(13_000)
     await first.release()
     second.lease.check()
   })
@@ -110,7 +115,8 @@ describe.each([
 
 describe('a member whose lock was taken while it was paused (D19)', () => {
   it.each(['monotonic', 'wall'] as const)('writes nothing more, even if only its %s clock shows the pause', async (clock) => {
-    const [directory, paused] = [newDirectory(), new Machine({})]
+    const directory = newDirectory()
+    const paused = new Machine({})
     const first = await openMember(directory, paused)
     expect(await first.append(1)).toBeUndefined()
     const second = await openMember(directory, new Machine({ kernel: 'other' }))
@@ -127,11 +133,13 @@ describe('a member whose lock was taken while it was paused (D19)', () => {
     await first.close()
     await second.close()
     const { log } = await openMember(directory, new Machine({}))
-    expect([log.lastIndex, log.term(2)]).toEqual([2, 2])
+    expect(log.lastIndex).toBe(2)
+    expect(log.term(2)).toBe(2)
   })
 
   it('stops at its next touch although it has nothing to write', async () => {
-    const [directory, paused] = [newDirectory(), new Machine({})]
+    const directory = newDirectory()
+    const paused = new Machine({})
     const { failed } = await openMember(directory, paused)
     await new Machine({ kernel: 'other' }).lock(`${directory}/lock`)
     void paused.touch()

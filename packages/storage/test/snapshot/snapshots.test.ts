@@ -59,7 +59,8 @@ describe('create', () => {
     const writer = await member.snapshots.create({ index: 5, term: 1 })
     writer.append(text(100, 'a'))
     await writer.discard()
-    expect([await disk.list('data/snapshots'), member.snapshots.bytesOnDisk]).toEqual([[], 0])
+    expect(await disk.list('data/snapshots')).toEqual([])
+    expect(member.snapshots.bytesOnDisk).toBe(0)
     await member.close()
   })
 
@@ -248,7 +249,8 @@ describe('receive', () => {
     const receiver = await member.snapshots.receive(position, file.length)
     const refusal = { code: 'COPYCAT_STORAGE_MISMATCH', message: expect.stringContaining('newer version (format 5)') as unknown }
     expect(() => receiver.append(0, file)).toThrow(expect.objectContaining(refusal))
-    expect([receiver.received, member.snapshots.stored]).toEqual([0, []])
+    expect(receiver.received).toBe(0)
+    expect(member.snapshots.stored).toEqual([])
     const { path } = await (await member.snapshots.create(position)).publish()
     await member.close()
     disk.overwrite(path, file)

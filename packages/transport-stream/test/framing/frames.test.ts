@@ -253,7 +253,8 @@ describe('OutgoingFrames', () => {
     expect(sums).toBe(1)
     let frames = 0
     new FrameDecoder(checksum, maxFrameBytes, () => (frames += 1)).decode(wire)
-    expect([sums, frames]).toEqual([2, 100])
+    expect(sums).toBe(2)
+    expect(frames).toBe(100)
   })
 
   it('begins a new batch when one is full, and puts a larger frame into its own batch', () => {

@@ -13,12 +13,14 @@ const secret = 'a secret of many bytes'
 describe('Handshake', () => {
   it('is complete after both prefaces if no secret is required', () => {
     const { dialing, accepting } = run(undefined, undefined)
-    expect([dialing.isComplete, accepting.isComplete]).toEqual([true, true])
+    expect(dialing.isComplete).toBe(true)
+    expect(accepting.isComplete).toBe(true)
   })
 
   it('is complete on both sides after each has proven that it knows the secret', () => {
     const { dialing, accepting, said } = run([secret], [secret])
-    expect([dialing.isComplete, accepting.isComplete]).toEqual([true, true])
+    expect(dialing.isComplete).toBe(true)
+    expect(accepting.isComplete).toBe(true)
     expect(said.map(({ by, bytes }) => [by, bytes.length])).toEqual([
       ['dialing', 72],
       ['accepting', 72],
@@ -66,7 +68,8 @@ describe('Handshake', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 80 }), (size) => {
         const { dialing, accepting } = run([secret], [secret], { size })
-        expect([dialing.isComplete, accepting.isComplete]).toEqual([true, true])
+        expect(dialing.isComplete).toBe(true)
+        expect(accepting.isComplete).toBe(true)
       }),
     )
   })

@@ -14,7 +14,9 @@ describe('FairQueue', () => {
   it('serves the clients in turn, and the items of each in their order', () => {
     const queue = queueOf('a1', 'a2', 'a3', 'b1', 'c1', 'c2')
     expect(serve(queue)).toEqual(['a1', 'b1', 'c1', 'a2', 'c2', 'a3'])
-    expect([queue.isEmpty, queue.has('a'), queue.shift('a')]).toEqual([true, false, undefined])
+    expect(queue.isEmpty).toBe(true)
+    expect(queue.has('a')).toBe(false)
+    expect(queue.shift('a')).toBeUndefined()
   })
 
   it('keeps an item that is put back before the others of its client, but after the other clients', () => {
@@ -25,6 +27,7 @@ describe('FairQueue', () => {
 
   it('returns all items when it is cleared', () => {
     const queue = queueOf('a1', 'b1', 'a2')
-    expect([queue.clear(), queue.isEmpty]).toEqual([['a1', 'a2', 'b1'], true])
+    expect(queue.clear()).toEqual(['a1', 'a2', 'b1'])
+    expect(queue.isEmpty).toBe(true)
   })
 })

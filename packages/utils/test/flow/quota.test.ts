@@ -29,8 +29,12 @@ describe('Quota', () => {
   it('limits both the count and the bytes, and multiplies both by a factor', () => {
     const quota = new Quota({ count: 2, bytes: 10 })
     quota.add(1, 4)
-    expect([quota.fits(1, 6), quota.fits(1, 7), quota.fits(2, 0)]).toEqual([true, false, false])
-    expect([quota.fits(3, 16, 2), quota.fits(3, 17, 2), quota.fits(4, 16, 2)]).toEqual([true, false, false])
+    expect(quota.fits(1, 6)).toBe(true)
+    expect(quota.fits(1, 7)).toBe(false)
+    expect(quota.fits(2, 0)).toBe(false)
+    expect(quota.fits(3, 16, 2)).toBe(true)
+    expect(quota.fits(3, 17, 2)).toBe(false)
+    expect(quota.fits(4, 16, 2)).toBe(false)
   })
 
   it('forgets clients that use nothing, so that they do not make the guaranteed shares smaller', () => {
@@ -39,8 +43,10 @@ describe('Quota', () => {
     for (let client = 0; client < 19; client++) quota.add(1, 5, client)
     expect(quota.fairShare(0, 'count')).toBe(40)
     for (let client = 0; client < 19; client++) quota.release(1, 5, client)
-    expect([quota.fairShare(0, 'count'), quota.total]).toEqual([100, { count: 3_000, bytes: 0 }])
+    expect(quota.fairShare(0, 'count')).toBe(100)
+    expect(quota.total).toEqual({ count: 3_000, bytes: 0 })
     quota.clear()
-    expect([quota.total.count, quota.usageOf(-1).count]).toEqual([0, 0])
+    expect(quota.total.count).toBe(0)
+    expect(quota.usageOf(-1).count).toBe(0)
   })
 })

@@ -12,7 +12,8 @@ describe('TimeSlice', () => {
   it('is over when the work has taken its length, until the next slice begins', () => {
     const { clock, slice } = open()
     clock.now += 9
-    expect([slice.measure(), slice.isOver]).toEqual([9, false])
+    expect(slice.measure()).toBe(9)
+    expect(slice.isOver).toBe(false)
     slice.charge(1)
     expect(slice.isOver).toBe(true)
     slice.begin()

@@ -6,7 +6,9 @@ const open = (): TokenBucket => new TokenBucket({ capacity: 10, perSecond: 2 }, 
 describe('TokenBucket', () => {
   it('begins full, and gives all tokens that are asked for or none', () => {
     const bucket = open()
-    expect([bucket.tryTake(11), bucket.tryTake(10), bucket.tryTake(1)]).toEqual([false, true, false])
+    expect(bucket.tryTake(11)).toBe(false)
+    expect(bucket.tryTake(10)).toBe(true)
+    expect(bucket.tryTake(1)).toBe(false)
   })
 
   it('pays off a debt at its rate, and fills no further than its capacity', () => {

@@ -23,7 +23,8 @@ export function distributionPlot(title: string, distributions: readonly Distribu
   const curves = distributions.map((distribution, at) => {
     const colour = colours[at % colours.length]!
     const { limits, name, sorted } = distribution
-    const [median, worst] = [medianOf(distribution).toFixed(0), worstOf(distribution).toFixed(0)]
+    const median = medianOf(distribution).toFixed(0)
+    const worst = worstOf(distribution).toFixed(0)
     const note = `${name}: median ${median} ms (limit ${limits.median}), worst ${worst} ms (limit ${limits.worst})`
     return (
       line(x(limits.median), y(0), x(limits.median), y(0.5), colour, '6 4')

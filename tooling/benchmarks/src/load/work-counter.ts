@@ -24,8 +24,10 @@ export function watchSyncs(): void {
  * @returns a function that stops counting, and returns the counts.
  */
 export function countWork(lastIndex: () => number): () => Work {
-  const [indexBefore, syncsBefore] = [lastIndex(), syncs]
-  const [messages, allocatedBytes] = [countSocketWrites(), countAllocatedBytes()]
+  const indexBefore = lastIndex()
+  const syncsBefore = syncs
+  const messages = countSocketWrites()
+  const allocatedBytes = countAllocatedBytes()
   return () => ({
     entries: lastIndex() - indexBefore,
     syncs: syncs - syncsBefore,

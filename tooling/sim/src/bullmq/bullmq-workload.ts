@@ -77,7 +77,8 @@ export class BullMQWorkload implements Workload {
     const workers = queues.map(
       (name) => new CopycatBackend(host, name, { concurrency, lockDuration, maxStalledCount: Infinity }, true),
     )
-    const [producer, listener] = [new CopycatBackend(host, queues[0], {}), new CopycatBackend(host, queues[0], {})]
+    const producer = new CopycatBackend(host, queues[0], {})
+    const listener = new CopycatBackend(host, queues[0], {})
     for (const backend of workers) void new SimulatedWorker(backend, place).run()
     void this.listen(listener, actor)
     while (world.mayStart && client.isOpen) {

@@ -57,7 +57,8 @@ export class VaultUsers {
     const { actor, vault, history } = round
     const sent: Promise<Booking | undefined>[] = []
     for (let left = actor.random.between(1, 5); left > 0; left--) {
-      const [transfer, floor] = [this.draw(actor), history.told]
+      const transfer = this.draw(actor)
+      const floor = history.told
       const call = async (): Promise<Booking> => {
         const booking = await vault.transfer(transfer, options)
         history.booked(booking, floor)
@@ -81,7 +82,9 @@ export class VaultUsers {
   /** A transfer that the map often rejects, because other clients write the same key. */
   private async mixed(round: Round): Promise<void> {
     const { actor, vault, marks, history } = round
-    const [transfer, floor, readsVault] = [this.draw(actor), history.told, actor.random.chance(1, 3)]
+    const transfer = this.draw(actor)
+    const floor = history.told
+    const readsVault = actor.random.chance(1, 3)
     const call = async (): Promise<{ read: Head | undefined }> =>
       actor.resources.transaction(async (t) => {
         const read = readsVault ? await t.on(vault).head() : undefined
@@ -126,7 +129,8 @@ export class VaultUsers {
 
   /** A transaction that writes nothing. */
   private async read({ actor, vault, marks, history }: Round): Promise<void> {
-    const [floor, id] = [history.told, `t${this.transfers - actor.random.integer(5)}`]
+    const floor = history.told
+    const id = `t${this.transfers - actor.random.integer(5)}`
     const found = await this.calls.attempt('read', actor, () =>
       actor.resources.transaction(
         (t) => Promise.all([t.on(vault).head(), t.on(vault).booking(id), t.on(marks).get(id)]),

@@ -88,7 +88,8 @@ export class EditWorkload implements Workload {
     const client = await world.open().catch(() => undefined)
     if (client === undefined) return this.program(world)
     for (let count = 0; world.mayStart; count++) {
-      const [id, startedAt] = [`${world.name}/${count}`, world.now()]
+      const id = `${world.name}/${count}`
+      const startedAt = world.now()
       const mayBeLarge = this.affected === 'before' ? startedAt < editPhases.calmFrom : startedAt >= editPhases.deployedBy
       const seats = 1 + world.random.integer(mayBeLarge ? 2 * maxSmall : maxSmall)
       try {

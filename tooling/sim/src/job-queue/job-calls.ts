@@ -212,7 +212,8 @@ export class JobCalls {
       ['retry', 'failed'],
       ['remove', 'failed'],
     ] as const)
-    const [id, key] = [this.pick(random, state), random.pick([...sharedKeys, undefined, undefined])]
+    const id = this.pick(random, state)
+    const key = random.pick([...sharedKeys, undefined, undefined])
     const write = (t: Transaction): void =>
       call === 'cancel' && key !== undefined ? t.on(queue).cancel({ key }) : t.on(queue)[call](id)
     await this.transaction(client, write, false)

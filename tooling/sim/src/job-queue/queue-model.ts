@@ -179,7 +179,8 @@ export class QueueModel {
         this.fail('I101', `${describe(job)} times out ${timeoutOf(attempt) - state.time} ms early`)
       return calls.stop(state, attempt, 'timeout')
     }
-    const [isLockOver, isAbandoned] = [lockEndOf(attempt) <= state.time, abandonmentOf(attempt) <= state.time]
+    const isLockOver = lockEndOf(attempt) <= state.time
+    const isAbandoned = abandonmentOf(attempt) <= state.time
     if (!isLockOver && !isAbandoned)
       this.fail('I100', `the attempt ${token} of ${describe(job)} ends without a report, before its worker has had lockDuration`)
     if (!isTimer) this.fail('I100', `the lock of ${describe(job)} ends in a command, which may be a part of a transaction`)

@@ -151,7 +151,8 @@ export class QueueObserver {
       const receiverOf: QueueChange['receiverOf'] = (token) => this.receivers.get(token)
       this.unreported.push({ operation, session, index, time, timeOfDay, receiverOf, ...stateOf(queries, timeOfDay) })
     }
-    const [configure, onClose] = [machine.configure.bind(machine), machine.onClose!.bind(machine)]
+    const configure = machine.configure.bind(machine)
+    const onClose = machine.onClose!.bind(machine)
     machine.onClose = (session, at) => {
       onClose(session, at)
       applied({ name: 'sessionEnd', input: undefined, result: undefined }, session.id, at)

@@ -44,7 +44,8 @@ export class StartRules {
   /** A job that could have started at this logged time, if there is one. */
   startable(time: number): ModelJob | undefined {
     const { settings, workers } = this.state
-    const [waiting, active] = [this.state.inState('waiting'), this.state.inState('active')]
+    const waiting = this.state.inState('waiting')
+    const active = this.state.inState('active')
     if (settings.isPaused || active.length >= settings.globalConcurrency || this.mayBeLimited(time, 'rateLimit')) return undefined
     if (![...workers.values()].some(hasRoom)) return undefined
     return waiting.find((job) => this.isSurelyReady(job, active, time))

@@ -155,7 +155,8 @@ export class QuietWorkload implements Workload {
   }
 
   private async checkQueue(queue: DistributedJobQueue<string>, actor: Actor): Promise<void> {
-    const [askedAt, date] = [actor.world.now(), this.ports.clocks()[0]!.wall()]
+    const askedAt = actor.world.now()
+    const date = this.ports.clocks()[0]!.wall()
     const read = await this.calls.attempt('read', actor, () => Promise.all([queue.counts(limits), queue.schedules(limits)]))
     if (read === undefined) return
     // A fault that has begun during the calls is noticed within a round.

@@ -30,7 +30,8 @@ export class Lifetimes {
     if (map === undefined) return
     const { random, world } = actor
     const value = ++this.lastId
-    const [key, ttl] = [`k${value}`, random.logBetween(200, 4_000)]
+    const key = `k${value}`
+    const ttl = random.logBetween(200, 4_000)
     const startedAt = world.now()
     const put = (options: { readonly ttl?: number }) =>
       this.calls.attempt('put', actor, async () => {
@@ -61,7 +62,8 @@ export class Lifetimes {
     const map = await this.calls.create(path, DistributedMap<string, number>, actor)
     if (map === undefined) return
     const { random, world } = actor
-    const [key, value] = ['d', ++this.lastId]
+    const key = 'd'
+    const value = ++this.lastId
     await this.calls.attempt('put', actor, () => map.set(key, value, { timeout: deadline }), undefined, true)
     if (random.chance(2, 3)) return
     const gone = await this.calls.attempt(

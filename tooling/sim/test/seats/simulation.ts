@@ -68,7 +68,8 @@ function sellSeats(seed: number): ReturnType<typeof runScript> {
   return runScript(options, [Seats], async (copycat, client) => {
     const seats = await copycat.create('/seats', Seats)
     const name = `${client.name} ${client.now()} ${client.random.integer(1e9)}`
-    const [own, shared] = [`seat of ${name}`, String(client.random.integer(300))]
+    const own = `seat of ${name}`
+    const shared = String(client.random.integer(300))
     try {
       await seats.hold({ seats: [own, shared], ms: 800 })
       await copycat.transaction((t) => [own, shared].forEach((seat) => t.on(seats).book({ seat, name })))

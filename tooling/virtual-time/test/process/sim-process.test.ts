@@ -131,7 +131,8 @@ describe('SimProcess', () => {
 
   it('publishes to channels with a subscriber', () => {
     const { context, told } = host()
-    expect([context.channel('heard').hasSubscribers, context.channel('other').hasSubscribers]).toEqual([true, false])
+    expect(context.channel('heard').hasSubscribers).toBe(true)
+    expect(context.channel('other').hasSubscribers).toBe(false)
     context.channel('heard').publish('message')
     expect(told).toEqual(['heard message'])
     expect(context.checksum(new TextEncoder().encode('123456789'))).toBe(0xcbf4_3926)
@@ -220,7 +221,8 @@ describe('forbidAmbientCalls', () => {
       'crypto.randomUUID',
       'crypto.getRandomValues',
     ])
-    expect([given.getTime(), given instanceof Date]).toEqual([5, true])
+    expect(given.getTime()).toBe(5)
+    expect(given).toBeInstanceOf(Date)
     expect([Math.random, Date, Date.now, setTimeout, setInterval, performance.now]).toEqual(before)
     expect(Math.random()).toBeLessThan(1)
   })

@@ -53,7 +53,8 @@ describe('Scheduler', () => {
       later.isCancelled = true
     })
     await scheduler.run(100)
-    expect([ran, scheduler.events]).toEqual([0, 1])
+    expect(ran).toBe(0)
+    expect(scheduler.events).toBe(1)
   })
 
   it('runs executed callbacks in order before the next event, also those that such a callback adds', async () => {
@@ -97,9 +98,11 @@ describe('Scheduler', () => {
       })
     }
     await scheduler.run(100)
-    expect([seen, scheduler.now]).toEqual([[10, 20], 20])
+    expect(seen).toEqual([10, 20])
+    expect(scheduler.now).toBe(20)
     await scheduler.run(100)
-    expect([seen, scheduler.now]).toEqual([[10, 20, 30], 100])
+    expect(seen).toEqual([10, 20, 30])
+    expect(scheduler.now).toBe(100)
   })
 
   it('reports each step, and hashes the events', async () => {

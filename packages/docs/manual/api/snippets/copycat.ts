@@ -11,7 +11,8 @@ async function rename(copycat: Copycat, id: number, name: string): Promise<void>
 // #endregion use
 
 await using cluster = await TestCluster.open({ resources: [DistributedMap] })
-const [replica, client] = [cluster.replica(1), await cluster.client()]
+const replica = cluster.replica(1)
+const client = await cluster.client()
 await rename(replica, 1, 'Ada')
 await rename(client, 2, 'Grace')
 

@@ -4,7 +4,8 @@ import type { CopycatReplicaOptions } from '@copycat/replica'
 
 export async function start(options: CopycatReplicaOptions): Promise<CopycatReplica> {
   const replica = new CopycatReplica(options)
-  const [isLive, isReady] = [livenessHandler(replica), readinessHandler(replica)]
+  const isLive = livenessHandler(replica)
+  const isReady = readinessHandler(replica)
   const server = createServer((request, response) => (request.url === '/live' ? isLive : isReady)(request, response)).listen(8080)
   drainOnSignals(replica, { before: () => new Promise((closed) => server.close(closed)) })
   return replica.open()

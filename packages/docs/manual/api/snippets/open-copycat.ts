@@ -17,7 +17,8 @@ await copycat.close()
 
 // #region probes
 const early = await openCopycat({ waitForCluster: false })
-const [live, ready] = [livenessHandler(early), readinessHandler(early)]
+const live = livenessHandler(early)
+const ready = readinessHandler(early)
 const server = createServer((request, response) => (request.url === '/live' ? live : ready)(request, response))
 const settings = await early.create('/settings', DistributedMap) // waits for the cluster
 // #endregion probes

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict'
 import { LocalNetwork, LocalTransport } from '@copycat/transport-local'
 
 const network = new LocalNetwork()
-const [server, client] = [new LocalTransport({ network }), new LocalTransport({ network })]
+const server = new LocalTransport({ network })
+const client = new LocalTransport({ network })
 
 // #region request
 const greeting = 1 // each message type has a number

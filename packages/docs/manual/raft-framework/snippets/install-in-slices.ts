@@ -31,7 +31,8 @@ class Users extends StateMachine {
 }
 // #endregion machine
 
-const [leader, follower] = [new Users(), new Users()]
+const leader = new Users()
+const follower = new Users()
 leader.emails.set('ada', 'ada@example.com')
 follower.install(leader.snapshot())
 console.log(follower.namesByEmail.get('ada@example.com')) // ada

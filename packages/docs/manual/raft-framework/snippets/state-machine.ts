@@ -3,7 +3,8 @@ import { StateMachineTester } from '@copycat/testing'
 import { Reserve, Seats, Taken } from './seats.ts'
 
 const tester = new StateMachineTester(new Seats())
-const [ada, bob] = [tester.register(), tester.register()]
+const ada = tester.register()
+const bob = tester.register()
 
 // A reservation expires after 10 seconds, and its holder is notified.
 assert.equal(ada.submit(new Reserve('7B')), true)

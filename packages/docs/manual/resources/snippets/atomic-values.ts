@@ -24,6 +24,7 @@ assert.equal(await visits.get(), 11n)
 
 // #region ids
 const ids = await copycat.create('/order-ids', DistributedIdGenerator)
-const [first, second] = [await ids.nextId(), await ids.nextId()]
+const first = await ids.nextId()
+const second = await ids.nextId()
 // #endregion ids
 assert(second > first)

@@ -49,7 +49,8 @@ async function copyJobs(redis: Queue, copycat: Queue): Promise<void> {
 }
 
 async function copySettings(redis: Queue, copycat: Queue): Promise<void> {
-  const [concurrency, rateLimit] = [await redis.getGlobalConcurrency(), await redis.getGlobalRateLimit()]
+  const concurrency = await redis.getGlobalConcurrency()
+  const rateLimit = await redis.getGlobalRateLimit()
   if (await redis.isPaused()) await copycat.pause()
   if (concurrency !== null) await copycat.setGlobalConcurrency(concurrency)
   if (rateLimit !== null) await copycat.setGlobalRateLimit(rateLimit.max, rateLimit.duration)

@@ -8,7 +8,10 @@ class NewMachine extends ShopMachine {
   protected override readonly state = { orders: new VersionedMap<Order>(), revenue: 0, cents: 0 }
 
   override onRevision(revision: number): void {
-    if (revision === 2) [this.state.cents, this.state.revenue] = [Math.round(100 * this.state.revenue), 0]
+    if (revision === 2) {
+      this.state.cents = Math.round(100 * this.state.revenue)
+      this.state.revenue = 0
+    }
   }
 
   protected override place(commit: Commit<Place>): number {

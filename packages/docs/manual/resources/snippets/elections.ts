@@ -3,7 +3,8 @@ import { DistributedLeaderElection } from '@copycat/resources-coordination'
 import { TestCluster } from '@copycat/testing'
 
 await using cluster = await TestCluster.open({ resources: [DistributedLeaderElection] })
-const [copycat, other] = [await cluster.client(), await cluster.client()]
+const copycat = await cluster.client()
+const other = await cluster.client()
 const log: string[] = []
 async function planReports(epoch: number, signal: AbortSignal): Promise<void> {
   log.push(`epoch ${epoch}`)

@@ -5,7 +5,8 @@ import { TestCluster } from '@copycat/testing'
 
 await using cluster = await TestCluster.open({ resources: [DistributedJobQueue, DistributedMap] })
 const copycat = await cluster.client()
-const [hour, day] = [3_600_000, 86_400_000]
+const hour = 3_600_000
+const day = 86_400_000
 const sent: string[] = []
 let failures = 2
 async function send(to: string, _: { signal: AbortSignal }): Promise<string> {

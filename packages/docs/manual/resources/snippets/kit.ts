@@ -69,7 +69,8 @@ import assert from 'node:assert/strict'
 import { createFixture } from '@copycat/testing'
 
 const { parties } = await createFixture(Visitors)
-const [ada, bob] = [parties[0]!, parties[1]!]
+const ada = parties[0]!
+const bob = parties[1]!
 for (let visit = 0; visit < 20; visit++) await ada.resource.enter()
 await bob.resource.enter()
 assert.equal(await bob.resource.count(), 21)

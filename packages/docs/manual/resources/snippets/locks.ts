@@ -3,7 +3,8 @@ import { DistributedLock } from '@copycat/resources-coordination'
 import { TestCluster } from '@copycat/testing'
 
 await using cluster = await TestCluster.open({ resources: [DistributedLock] })
-const [copycat, other] = [await cluster.client(), await cluster.client()]
+const copycat = await cluster.client()
+const other = await cluster.client()
 const lines: string[] = []
 async function writeInvoices({ signal }: { signal: AbortSignal }): Promise<void> {
   signal.throwIfAborted()

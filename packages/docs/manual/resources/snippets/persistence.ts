@@ -3,7 +3,8 @@ import { DistributedMap } from '@copycat/resources-collections'
 import { TestCluster } from '@copycat/testing'
 
 await using cluster = await TestCluster.open({ resources: [DistributedMap] })
-const [copycat, other] = [await cluster.client(), await cluster.client()]
+const copycat = await cluster.client()
+const other = await cluster.client()
 
 // #region modes
 const workers = await copycat.create('/workers', DistributedMap<string, string>)

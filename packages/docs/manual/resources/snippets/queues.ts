@@ -3,7 +3,8 @@ import { DistributedQueue } from '@copycat/resources-collections'
 import { TestCluster } from '@copycat/testing'
 
 await using cluster = await TestCluster.open({ resources: [DistributedQueue] })
-const [copycat, worker] = [await cluster.client(), await cluster.client()]
+const copycat = await cluster.client()
+const worker = await cluster.client()
 
 // #region take
 const previews = await copycat.create('/previews', DistributedQueue<string>)

@@ -3,7 +3,8 @@ import { DistributedTopic } from '@copycat/resources-coordination'
 import { TestCluster } from '@copycat/testing'
 
 await using cluster = await TestCluster.open({ resources: [DistributedTopic] })
-const [copycat, other] = [await cluster.client(), await cluster.client()]
+const copycat = await cluster.client()
+const other = await cluster.client()
 const heard: string[] = []
 
 // #region topic

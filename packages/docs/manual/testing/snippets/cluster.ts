@@ -5,7 +5,8 @@ import { announce, countInstances } from './presence.ts'
 
 // #region open
 const cluster = await TestCluster.open({ size: 3, resources: [DistributedMap] })
-const [ada, bob] = [await cluster.client(), await cluster.client()]
+const ada = await cluster.client()
+const bob = await cluster.client()
 await announce(ada, 'ada')
 await announce(bob, 'bob')
 assert.equal(await countInstances(bob), 2)

@@ -42,7 +42,8 @@ export class ConfigurationChecks {
   }
 
   private checkSecondVoter(joint: Configuration): void {
-    const [before, after] = [voterIds(joint.servers), voterIds(finishedServers(joint))]
+    const before = voterIds(joint.servers)
+    const after = voterIds(finishedServers(joint))
     const added = after.filter((id) => !before.includes(id))
     if (before.length === 1 && after.length === 2 && !added.some((id) => this.promoted.has(id)))
       this.ports.fail('I110', `the voters change from ${before.join()} to ${after.join()}, although nobody has asked for two`)

@@ -3,7 +3,8 @@ import type { ClientCore } from '@copycat/client/internal'
 /** Checks that the successful commands of a client resolve in the order in which they were submitted (I105). */
 export function checkPromiseOrder(client: Pick<ClientCore, 'submitCommand'>, violated: (text: string) => void): void {
   const submit = client.submitCommand.bind(client)
-  let [submitted, latest] = [0, 0]
+  let submitted = 0
+  let latest = 0
   client.submitCommand = (write, decode, options, scope) => {
     const number = ++submitted
     const call = submit(write, decode, options, scope)

@@ -44,7 +44,9 @@ export async function runClone(world: ApplianceWorld): Promise<void> {
 /** Checks for 15 seconds that clients are served, and that no election takes place. */
 export async function expectProgress(world: ApplianceWorld, invariant: string, situation: string): Promise<void> {
   const committed = (): number => Math.max(...world.servers.map(({ server }) => server?.status.commitIndex ?? 0))
-  const [term, acknowledged, index] = [world.highestTerm(), world.acknowledged(), committed()]
+  const term = world.highestTerm()
+  const acknowledged = world.acknowledged()
+  const index = committed()
   await world.pass(15_000)
   if (world.highestTerm() > term) world.fail(invariant, `the term grew from ${term} to ${world.highestTerm()} ${situation}`)
   if (world.acknowledged() === acknowledged || committed() === index)

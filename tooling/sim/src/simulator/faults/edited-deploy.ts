@@ -32,7 +32,8 @@ export function drawEditPlan(seed: number, servers: number): PlannedFault[] {
   const random = SeededRandom.of(seed, 'plan', 'edits')
   const minority = Math.floor(servers / 2)
   const count = { minority, majority: minority + 1, all: servers }[editScenario(seed).updated]
-  const [first, gap] = [random.integer(servers), random.pick([0, 1_500])]
+  const first = random.integer(servers)
+  const gap = random.pick([0, 1_500])
   const draw = (): Pick<PlannedFault, 'strength' | 'duration'> => ({
     strength: random.integer(1_000),
     duration: random.logBetween(20, 400),

@@ -6,12 +6,14 @@ describe.each(['message', 'stream'] as const)('a cut link, at %s depth', (depth)
   it('carries nothing in one direction and everything in the other', async () => {
     const world = new World(1)
     const { near, far } = await world.pair(depth)
-    const [seenNear, seenFar] = [arrivals(near), arrivals(far)]
+    const seenNear = arrivals(near)
+    const seenFar = arrivals(far)
     world.network.cut('server-1', 'server-2')
     near.send(1, [body(1)])
     far.send(1, [body(2)])
     await world.run(500)
-    expect([seenNear, seenFar]).toEqual([[2], []])
+    expect(seenNear).toEqual([2])
+    expect(seenFar).toEqual([])
     expect(world.network.faultCounts.heldByCut).toBeGreaterThan(0)
   })
 

@@ -37,7 +37,8 @@ describe('partitions', () => {
     for (let seed = 0; seed < 20; seed++) {
       const cuts = partitions.oneWayIsolation(named(5), SeededRandom.of(seed))
       expect(cuts).toHaveLength(4)
-      const [senders, receivers] = [new Set(cuts.map(({ from }) => from)), new Set(cuts.map(({ to }) => to))]
+      const senders = new Set(cuts.map(({ from }) => from))
+      const receivers = new Set(cuts.map(({ to }) => to))
       expect(Math.min(senders.size, receivers.size)).toBe(1)
     }
   })

@@ -15,7 +15,9 @@ describe('the checks, on a correct cluster', () => {
 
   it('report nothing when a follower removes uncommitted entries for a new leader', () => {
     const cluster = correctCluster()
-    const [one, two, three] = [cluster.server(1), cluster.server(2), cluster.server(3)]
+    const one = cluster.server(1)
+    const two = cluster.server(2)
+    const three = cluster.server(3)
     const lost = commands(4, 1, 'lost')
     one.stores(lost).is({})
     two.votes(2, 2).sends(3, { type: 'RequestVoteRequest', term: 2, lastLogIndex: 3, lastLogTerm: 1 })
@@ -137,7 +139,9 @@ describe('the checks of elections', () => {
 
   it('require only entries that were committed in earlier terms (I7)', () => {
     const cluster = correctCluster()
-    const [one, two, three] = [cluster.server(1), cluster.server(2), cluster.server(3)]
+    const one = cluster.server(1)
+    const two = cluster.server(2)
+    const three = cluster.server(3)
     // Member 3 gets the votes for term 2 and is paused, while member 1 leads term 3 and commits there.
     three
       .votes(2, 3)

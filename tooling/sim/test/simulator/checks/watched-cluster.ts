@@ -287,7 +287,8 @@ export class WatchedCluster {
 
   /** Elects member 1 in `term` with the vote of member 2, correctly. */
   elect(term: Term): this {
-    const [first, second] = [this.server(1).votes(term, 1), this.server(2).votes(term, 1)]
+    const first = this.server(1).votes(term, 1)
+    const second = this.server(2).votes(term, 1)
     first
       .is({ role: 'candidate' })
       .sends(2, { type: 'RequestVoteRequest', term, lastLogIndex: first.core.lastIndex, lastLogTerm: first.core.lastTerm })
@@ -299,7 +300,8 @@ export class WatchedCluster {
   /** Member 1 replicates a block to member 2 and commits it, correctly. */
   replicate(block: Block): this {
     const last = block.firstIndex + block.count - 1
-    const [leader, follower] = [this.server(1), this.server(2)]
+    const leader = this.server(1)
+    const follower = this.server(2)
     const request = appendEntries({
       term: leader.core.currentTerm,
       prevLogIndex: block.firstIndex - 1,
