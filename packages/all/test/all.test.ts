@@ -19,8 +19,10 @@ describe('@copycat/all', () => {
   it('opens Copycat with the built-in resources beside those of the application', async () => {
     const Counter = all.defineResource({ name: 'counter', state: { n: 0 }, commands: { add: (c) => ++c.state.n } })
     await using copycat = await all.openCopycat({ resources: [Counter], logger: { warn: vi.fn() }, handleSignals: false })
-    expect(await (await copycat.create('/counter', Counter)).add()).toBe(1)
-    expect(await (await copycat.create('/map', all.DistributedMap)).size()).toBe(0)
+    const counter = await copycat.create('/counter', Counter)
+    expect(await counter.add()).toBe(1)
+    const map = await copycat.create('/map', all.DistributedMap)
+    expect(await map.size()).toBe(0)
   })
 
   it("starts the program of a replica's thread from its entry point for bundlers", async () => {

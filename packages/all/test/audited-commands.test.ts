@@ -13,8 +13,10 @@ it('the audit log gets each command that can delete in bulk, whatever its name, 
   await sorted.clear({ prefix: 'a' })
   await stock.clear()
   await mails.clear()
-  await (await copycat.create('/set', DistributedSet)).clear()
-  await (await copycat.create('/jobs', DistributedJobQueue)).configure({ retention: { failed: { count: 0 } } })
+  const set = await copycat.create('/set', DistributedSet)
+  await set.clear()
+  const queue = await copycat.create('/jobs', DistributedJobQueue)
+  await queue.configure({ retention: { failed: { count: 0 } } })
   expect(audited).toEqual([
     'deleteAll /sorted sorted-map',
     'deleteRange /sorted sorted-map',

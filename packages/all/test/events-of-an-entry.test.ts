@@ -17,8 +17,10 @@ describe('The events of one log entry', { timeout: 60_000 }, () => {
     const heard = { messages: 0, gaps: 0 }
     for (let count = 0; count < 250; count++) {
       const listener = new ResourceClient(new StateMachineClient(cluster), new Serializer(), silentLogger)
-      for (const path of paths)
-        await (await listener.create(path, DistributedTopic)).onMessage(() => heard.messages++, { onGap: () => heard.gaps++ })
+      for (const path of paths) {
+        const topic = await listener.create(path, DistributedTopic)
+        await topic.onMessage(() => heard.messages++, { onGap: () => heard.gaps++ })
+      }
     }
     await copycat.transaction((t) => numbers(1_024).forEach((at) => t.on(topics[at % 8]!).publish(at)))
     await settled()
@@ -37,7 +39,8 @@ describe('The events of one log entry', { timeout: 60_000 }, () => {
       await map.set('k', new Uint8Array(1024 * 1024))
       for (const [at, shop] of shops.entries()) {
         const onGap = (): void => void heard[at]!.push('gap')
-        await (await shop.copycat.create(map.path, DistributedMap)).onChange(({ type }) => heard[at]!.push(type), { onGap })
+        const watched = await shop.copycat.create(map.path, DistributedMap)
+        await watched.onChange(({ type }) => heard[at]!.push(type), { onGap })
       }
     }
     await copycat.transaction((t) => maps.forEach((map) => t.on(map).delete('k')))

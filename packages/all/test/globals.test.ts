@@ -42,7 +42,8 @@ it('no global, prototype or listener of the process changes by the import, by op
   await using replica = await openReplica()
   await using client = await openClient(replica)
   expect(changesSince(before)).toEqual([])
-  expect(await (await client.create('/probe', TrapProbe)).isTrapped()).toBe(true)
+  const probe = await client.create('/probe', TrapProbe)
+  expect(await probe.isTrapped()).toBe(true)
   expect(changesSince(before)).toEqual([])
   expect(new Date().constructor).toBe(Date)
 }, 60_000)
@@ -66,7 +67,8 @@ it('the handlers of built-in resources run without the determinism guard, but no
     const copycat = new ResourceClient(
       new StateMachineClient(new StateMachineCluster(new ResourceManager([type], { determinismGuard }))),
     )
-    await (await copycat.create('/long', type)).increment()
+    const counter = await copycat.create('/long', type)
+    await counter.increment()
     return enter.mock.calls.length > 0
   }
   expect(await isGuarded(DistributedAtomicLong)).toBe(false)

@@ -46,7 +46,8 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
     }
     const startPod = async (): Promise<CopycatClient> => {
       const pod = await cluster.client()
-      await (await queueOf(pod)).work(handler, { concurrency: 10 })
+      const podQueue = await queueOf(pod)
+      await podQueue.work(handler, { concurrency: 10 })
       return pod
     }
     const live = async (milliseconds: number): Promise<void> => {
@@ -104,9 +105,10 @@ describe('jobs in an ordinary week', { timeout: 120_000 }, () => {
     const { cluster, queue, queueOf, lines } = await open(3)
     const client = await cluster.client()
     const times: Record<string, number> = {}
-    await (
-      await queueOf(client)
-    ).work(({ signal }) => new Promise((end) => signal.addEventListener('abort', () => end((times['signal'] = cluster.now())))))
+    const clientQueue = await queueOf(client)
+    await clientQueue.work(
+      ({ signal }) => new Promise((end) => signal.addEventListener('abort', () => end((times['signal'] = cluster.now())))),
+    )
     await queue.add('job')
     await queue.work(() => void (times['elsewhere'] = cluster.now()))
     await cluster.advance(100)
@@ -242,7 +244,8 @@ it('a subscriber of the channel carries a trace from add to the handler', async 
   await trace.run('request 2', () => cluster.replica(1).transaction((t) => t.on(queue).add('b')))
   await trace.run('x'.repeat(513), () => queue.addBulk([{ data: 'c' }, { data: 'd', traceContext: 'own' }]))
   const seen: unknown[] = []
-  await (await queueOf(await cluster.client())).work((job) => (seen.push(trace.getStore()) === 4 ? job.snooze(hour) : 0))
+  const workerQueue = await queueOf(await cluster.client())
+  await workerQueue.work((job) => (seen.push(trace.getStore()) === 4 ? job.snooze(hour) : 0))
   await cluster.advance(100)
   expect(seen).toEqual(['request 1', 'request 2', undefined, 'own'])
   const outcomes = ['completed', 'completed', 'completed', 'snoozed'].map((outcome) => ({ outcome }))

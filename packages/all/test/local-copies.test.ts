@@ -183,7 +183,8 @@ describe('A local copy', () => {
 
   it('causes no events and no queries after it is closed', async () => {
     const [{ cluster, client, stock }] = await openShops()
-    await (await stock.local()).close()
+    const copy = await stock.local()
+    await copy.close()
     const events = vi.fn()
     const queries = vi.spyOn(cluster, 'query')
     client.onEvent(events)

@@ -191,7 +191,8 @@ describe('a new type in a rolling update', () => {
     const seen: unknown[] = []
     const jobs = await client.create('/jobs', DistributedJobQueue)
     const news = await client.create('/news', DistributedTopic)
-    await (await jobs.work((job) => void seen.push(job))).close()
+    const worker = await jobs.work((job) => void seen.push(job))
+    await worker.close()
     ;(await news.onMessage((message) => void seen.push(message))).close()
     await finishUpdate()
     await cluster.until(Promise.all([jobs.add('a'), news.publish('b')]))

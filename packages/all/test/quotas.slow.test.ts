@@ -79,7 +79,8 @@ describe('new paths without end', { timeout: 120_000 }, () => {
     await untilRefused(100, (n) => quiet.set(n, 'x'.repeat(20_000)))
     // Each of these maps is too small for an alarm of its own.
     expect(await untilRefused(1_000, (n) => client.create(`/${n}`, DistributedMap))).toMatchObject(refused)
-    const opened = await (await cluster.client()).create('/quiet', DistributedMap)
+    const quietClient = await cluster.client()
+    const opened = await quietClient.create('/quiet', DistributedMap)
     await opened.onChange(() => {})
     expect(await opened.getAndDelete(0)).toHaveLength(20_000)
     expect(usedPart(cluster)).toBeLessThan(1)
@@ -106,7 +107,8 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
     const points = await client.create('/points', DistributedMap<number, number>)
     const settings = await client.create('/settings', DistributedMap)
     await settings.local()
-    await (await client.create('/chores', DistributedJobQueue)).schedule('report', { cron: '0 3 * * *' }, 'report')
+    const queue = await client.create('/chores', DistributedJobQueue)
+    await queue.schedule('report', { cron: '0 3 * * *' }, 'report')
     return { client, orders, points, settings }
   }
 
@@ -175,7 +177,8 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
 
   it('does not grow when delayed jobs of many groups become due', async () => {
     await using cluster = await open(1, quota / 2)
-    const queue = await (await cluster.client()).create('/queue', DistributedJobQueue)
+    const client = await cluster.client()
+    const queue = await client.create('/queue', DistributedJobQueue)
     const reminders = (n: number) => Array.from({ length: 20 }, (_, at) => ({ data: 1, group: `user ${n} ${at}`, delay: 30_000 }))
     expect(await untilRefused(1_000, (n) => queue.addBulk(reminders(n)))).toMatchObject(refused)
     await cluster.advance(40_000)
@@ -185,7 +188,8 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
 
   it('does not grow by the rate windows of many groups whose jobs snooze again and again', async () => {
     await using cluster = await open(1, quota / 8)
-    const queue = await (await cluster.client()).create('/queue', DistributedJobQueue)
+    const client = await cluster.client()
+    const queue = await client.create('/queue', DistributedJobQueue)
     await queue.configure({ groupRateLimit: { max: 100, duration: 100_000 } })
     await queue.work((job) => job.snooze(2_000), { concurrency: 50 })
     const jobs = (n: number) => Array.from({ length: 10 }, (_, at) => ({ data: 1, group: `user ${n} ${at}` }))
@@ -208,7 +212,8 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
     await cluster.restart(1)
     await cluster.advance(20_000)
     expect(usedPart(cluster)).toBeLessThan(1)
-    const again = await (await cluster.client()).create('/queue', DistributedJobQueue)
+    const newClient = await cluster.client()
+    const again = await newClient.create('/queue', DistributedJobQueue)
     await again.schedule('s0', every, 'x'.repeat(1_000))
     await expect(again.schedule('s0', every, 'x'.repeat(1_001))).rejects.toMatchObject(refused)
     await expect(again.schedule('new', every, '')).rejects.toMatchObject(refused)
@@ -216,7 +221,8 @@ describe('a job queue that fills the memory', { timeout: 120_000 }, () => {
 
   it('stays within the quota when schedules that would double it are due at the same moment (P3)', async () => {
     await using cluster = await open(1, 8 * quota)
-    const queue = await (await cluster.client()).create('/queue', DistributedJobQueue)
+    const client = await cluster.client()
+    const queue = await client.create('/queue', DistributedJobQueue)
     const data = 'x'.repeat(40_000)
     for (let n = 0; n < 600; n++) await queue.schedule(`s${n}`, { every: 60_000 }, data)
     await cluster.advance(65_000)
@@ -256,8 +262,12 @@ class BesiegedQueue extends DistributedJobQueue {
 
 it('workers without end are refused when the reserve is used up (P3)', { timeout: 120_000 }, async () => {
   await using cluster = await open(1, quota / 4)
-  const other = await (await cluster.client()).create('/other', DistributedMap)
-  const register = async (): Promise<unknown> => (await (await cluster.client()).create('/queue', BesiegedQueue)).addWorkers()
+  const client = await cluster.client()
+  const other = await client.create('/other', DistributedMap)
+  const register = async (): Promise<unknown> => {
+    const client = await cluster.client()
+    return (await client.create('/queue', BesiegedQueue)).addWorkers()
+  }
   expect(await untilRefused(150, register)).toMatchObject(refused)
   expect(usedPart(cluster)).toBeLessThan(0.95)
   await other.set('key', 1)

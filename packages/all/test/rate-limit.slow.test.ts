@@ -76,6 +76,7 @@ it('an instance gives its unused tokens back when it drains', async () => {
   const limit = await limitOf(leaving)
   for (let call = 0; call < 16; call++) await limit.take('ada')
   await cluster.until(leaving.drain())
-  expect(await (await limitOf(staying)).take('ada')).toMatchObject({ remaining: rule.max - 17 })
+  const stayingLimit = await limitOf(staying)
+  expect(await stayingLimit.take('ada')).toMatchObject({ remaining: rule.max - 17 })
   await expect(limit.take('ada')).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' })
 })

@@ -104,7 +104,8 @@ describe('the context of a request is collected', () => {
       return worker
     },
     'closed a worker': async () => {
-      const worker = await (await create('/jobs', DistributedJobQueue)).work(ignore)
+      const queue = await create('/jobs', DistributedJobQueue)
+      const worker = await queue.work(ignore)
       await worker.close()
       return worker
     },
@@ -120,7 +121,8 @@ describe('the context of a request is collected', () => {
     'took a lock': async () => (await create('/lock', DistributedLock)).lock(),
     'released a lock': async () => {
       const lock = await create('/lock', DistributedLock)
-      await (await lock.lock()).release()
+      const hold = await lock.lock()
+      await hold.release()
       return lock
     },
     'won an election': async () => (await create('/election', DistributedLeaderElection)).campaign(),

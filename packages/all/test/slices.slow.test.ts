@@ -166,7 +166,8 @@ describe('timers that a small command sets', () => {
 describe('the end of a session', () => {
   it('hides all its values at once, and reports each in slices', async () => {
     const bench = new Bench()
-    await (await bench.greedy.create('/map', DistributedMap)).setAll(pairs(many), { persistence: 'EPHEMERAL' })
+    const greedyMap = await bench.greedy.create('/map', DistributedMap)
+    await greedyMap.setAll(pairs(many), { persistence: 'EPHEMERAL' })
     const map = await bench.other.create('/map', DistributedMap)
     const expired: unknown[] = []
     let gaps = 0
@@ -190,7 +191,8 @@ describe('the end of a session', () => {
   it('leaves values that a sorted map skips in steps when it reads or clears a range', async () => {
     const bench = new Bench()
     const entries = numbers(2 * many).map((at): [string, number] => [`b${at}`, at])
-    await (await bench.greedy.create('/map', DistributedSortedMap)).setAll(entries, { persistence: 'EPHEMERAL' })
+    const greedyMap = await bench.greedy.create('/map', DistributedSortedMap)
+    await greedyMap.setAll(entries, { persistence: 'EPHEMERAL' })
     const map = await bench.other.create('/map', DistributedSortedMap)
     await map.setAll(['a', 'b5x', 'c'].map((key) => [key, 1]))
     bench.greedySession.end('expired')
@@ -235,7 +237,8 @@ describe('the end of a session', () => {
     const map = await bench.greedy.create('/map', DistributedMap)
     await Promise.all(numbers(many).map((key) => map.onChange(key, () => {})))
     bench.greedySession.end('expired')
-    await (await bench.other.create('/map', DistributedMap)).clear()
+    const otherMap = await bench.other.create('/map', DistributedMap)
+    await otherMap.clear()
     await bench.finish()
     expect(Buffer.concat([...bench.cluster.runtime.snapshot()]).length).toBeLessThan(200)
   })
@@ -329,7 +332,8 @@ describe('a transaction', () => {
     await topic.onMessage((message) => heard.push(message), { onGap: () => heard.push('gap') })
     for (let count = 1; count < 400; count++) {
       const listener = new ResourceClient(new StateMachineClient(cluster), new Serializer())
-      await (await listener.create('/topic', DistributedTopic)).onMessage(() => {})
+      const topic = await listener.create('/topic', DistributedTopic)
+      await topic.onMessage(() => {})
     }
     await greedy.transaction((t) => numbers(1_000).forEach((at) => t.on(topic).publish(at)))
     await topic.publish('later')

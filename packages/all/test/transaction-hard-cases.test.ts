@@ -372,7 +372,8 @@ describe('A key that many change', () => {
 describe('A resource of another client, or deleted meanwhile', () => {
   it('is a mistake of the caller', async () => {
     const [shop, other] = await openShops()
-    const handle = await (await other.copycat.create('/lock', DistributedLock)).lock()
+    const lock = await other.copycat.create('/lock', DistributedLock)
+    const handle = await lock.lock()
     expect(await refusal(shop, (t) => t.on(other.stock))).toBeInstanceOf(ConfigurationError)
     expect(await refusal(shop, (t) => t.require(handle))).toBeInstanceOf(ConfigurationError)
   })

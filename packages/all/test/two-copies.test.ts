@@ -52,7 +52,8 @@ describe('two copies of Copycat in one process', () => {
     await expect.poll(() => heard).toEqual([1, 2])
 
     const lock = await replica.create('/lock', second.DistributedLock)
-    await (await lock.lock()).release()
+    const hold = await lock.lock()
+    await hold.release()
     const error = await replica.create('/map', second.DistributedLock).catch((reason: unknown) => reason)
     expect(error).toBeInstanceOf(second.ResourceTypeError)
     expect(error).toBeInstanceOf(first.ResourceTypeError)

@@ -13,7 +13,8 @@ it.each([
   ['the window of a rate limit', new SetRateLimit({ ...at, duration: minute })],
 ])('%s does not begin again when a quiet cluster loses its leader (Z54)', async (_, command) => {
   await using cluster = await TestCluster.open({ resources: [BullMQQueues] })
-  const port = (await (await cluster.client()).create('/bullmq', BullMQQueues))['~port']
+  const client = await cluster.client()
+  const port = (await client.create('/bullmq', BullMQQueues))['~port']
   const lasts = async (): Promise<boolean> => {
     const reads = Promise.all([port.submit(new GetDeduplication({ ...at, id: 'd' })), port.submit(new GetStatus(at))])
     const [holder, { limiterTtl }] = await cluster.until(reads)

@@ -54,7 +54,10 @@ describe('the commands for directories', () => {
       const { entries } = JSON.parse((await run(['log', member, '--json', '--after', '0'])).output) as Stopped
       return [...new Set(entries.map(({ timeOfDay }) => Math.round((timeOfDay - Date.now()) / day)))]
     }
-    for (const days of [1, 30]) await (await openMember(directory, undefined, days)).close()
+    for (const days of [1, 30]) {
+      const stopped = await openMember(directory, undefined, days)
+      await stopped.close()
+    }
     expect(await daysOf(directory)).toEqual([1, 30])
 
     await run(['recover', directory, backup, '--yes'])
@@ -84,15 +87,18 @@ describe('the commands for directories', () => {
       expect(output).toMatch(new RegExp(` web-1 +\\d+ +${what} \\(command \\d\\)$`, 'm'))
 
     await using member = await openMember(restored, backup)
-    await (await member.get('/carts', DistributedMap))!.clear()
+    const map = await member.get('/carts', DistributedMap)
+    await map!.clear()
     expect((await run(['log', restored, '--limit', '20'])).output).toMatch(/ web-1 +\d+ +clear \/carts /)
   })
 
   it('date sessions and holds by the time of day after an outage', async () => {
     const directory = join(await newFolder(), 'member')
-    await (await openMember(directory)).close()
+    const stopped = await openMember(directory)
+    await stopped.close()
     await using member = await openMember(directory, undefined, 30)
-    await (await member.create('/lock', DistributedLock)).lock()
+    const lock = await member.create('/lock', DistributedLock)
+    await lock.lock()
     const daysIn = async ({ server }: CopycatReplica, ...args: string[]): Promise<number[]> => {
       const { output } = await run([...args, '--members', `127.0.0.1:${server.address.port}`])
       return Array.from(output.matchAll(/\d{4}-\S+Z/g), ([date]) => Math.round((Date.parse(date) - Date.now()) / day))
@@ -103,7 +109,8 @@ describe('the commands for directories', () => {
 
   it('say that recoverBackup needs a ResourceManager', async () => {
     const folder = await newFolder()
-    await (await openMember(join(folder, 'member'))).close()
+    const stopped = await openMember(join(folder, 'member'))
+    await stopped.close()
     const options = { directory: join(folder, 'member'), memberId: 1, file: join(folder, 'backup'), logger: silentLogger }
     await expect(recoverBackup({ ...options, stateMachine: allResources as never })).rejects.toThrow(
       'new ResourceManager(resources)',
@@ -137,13 +144,15 @@ describe('the commands for directories', () => {
     expect(checked.output.replace(/\s+/g, ' ')).toContain('/config map entries 1')
     expect(checked.output).toContain('copycat server --restore')
     await using restored = await openMember(join(folder, 'new'), backup)
-    expect(await (await restored.get('/config', DistributedMap<string, string>))!.get('color')).toBe('blue')
+    const map = await restored.get('/config', DistributedMap<string, string>)
+    expect(await map!.get('color')).toBe('blue')
   })
 
   it('say where files are corrupt, and what a recovery drops', async () => {
     const folder = await newFolder()
     const directory = join(folder, 'data')
-    await (await openMember(directory)).close()
+    const stopped = await openMember(directory)
+    await stopped.close()
     const [segment] = (await readdir(join(directory, 'log'))).filter((name) => name.endsWith('.seg'))
     const file = await open(join(directory, 'log', segment!), 'r+')
     await file.write(Buffer.from('damage'), 0, 6, 700)

@@ -135,9 +135,10 @@ describe('a worker that hangs while its process lives', () => {
     const { replica, run, fail, ill, session, show } = await openHanging()
     const queue = await replica.create('/work', DistributedJobQueue<string, string>)
     const { id } = await queue.add('pay the salaries')
-    const hanging = await (
-      await ill.create('/work', DistributedJobQueue<string, string>)
-    ).work(({ signal }) => new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason as Error))))
+    const illQueue = await ill.create('/work', DistributedJobQueue<string, string>)
+    const hanging = await illQueue.work(
+      ({ signal }) => new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason as Error))),
+    )
     await queue.work(() => 'paid')
     await show('oldestActiveSince')
     expect(await run('jobs', 'active', '/work')).toMatch(

@@ -110,7 +110,8 @@ describe('a session', () => {
     [1_000, 1_000],
     [60_000, 6_000],
   ])('that asks for a timeout of %d ms gets %d', async (sessionTimeout, granted) => {
-    const client = await (await LoneLeader.open()).client({ sessionTimeout })
+    const leader = await LoneLeader.open()
+    const client = await leader.client({ sessionTimeout })
     expect(client.session.timeout).toBe(granted)
   })
 

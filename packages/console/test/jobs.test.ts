@@ -53,7 +53,8 @@ async function open({ manageJobs = true, mayWrite = true }) {
 
 it('lists, retries, cancels and removes jobs, and has a session only while a page is open', async () => {
   const { replica, mails, ids, list, change, leave } = await open({})
-  expect(await (await list()).json()).toMatchObject({
+  const listResponse = await list()
+  expect(await listResponse.json()).toMatchObject({
     jobs: [
       { data: expect.stringMatching(/^"b{299}…$/) },
       { id: ids[0], attemptsMade: 1, data: '"ada"', error: expect.stringContaining('no mailbox') },
@@ -66,8 +67,10 @@ it('lists, retries, cancels and removes jobs, and has a session only while a pag
     ['retry', 0],
     ['cancel', 0],
     ['remove', 1],
-  ] as const)
-    results.push(await (await change(action, ids[at])).json())
+  ] as const) {
+    const changeResponse = await change(action, ids[at])
+    results.push(await changeResponse.json())
+  }
   expect(results).toEqual([true, false, true, true])
   expect(await mails.counts()).toMatchObject({ failed: 0, waiting: 0, cancelled: 1 })
   const names = async (): Promise<string[]> => (await replica.server.cluster.sessions()).map(({ name }) => name)
@@ -83,7 +86,8 @@ it('shows only the start of data whose parts refer to each other, and only the l
   const queue = await replica.create('/hostile', DistributedJobQueue)
   const ids: number[] = []
   for (const data of [wide(wide(wide(1))), 1n << 56_000_000n]) ids.push((await queue.add(data)).id)
-  expect(await (await list('path=/hostile&state=waiting')).json()).toMatchObject({
+  const hostileResponse = await list('path=/hostile&state=waiting')
+  expect(await hostileResponse.json()).toMatchObject({
     jobs: expect.arrayContaining([expect.objectContaining({ data: '"an integer of 56000001 bits"' })]),
   })
   const page = await get(`job?path=/hostile&id=${ids[0]}`)
@@ -110,7 +114,8 @@ it('searches one page in each request, and retries all', async () => {
   const first = (await get(search)) as { next: number }
   expect(first).toMatchObject({ jobs: [], read: 250 })
   expect(await get(`${search}&after=${first.next}`)).toEqual({ jobs: [expect.objectContaining({ id: oldest!.id })], read: 50 })
-  expect(await (await change('retryAll', '')).json()).toBe(2)
+  const retryResponse = await change('retryAll', '')
+  expect(await retryResponse.json()).toBe(2)
   expect(await get('counts?path=/mails')).toMatchObject({ failed: 0, waiting: 302 })
   expect(await get('job?path=/mails&id=999999')).toBeNull()
 })

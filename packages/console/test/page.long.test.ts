@@ -67,7 +67,8 @@ it.skipIf(executablePath === undefined)(
     const { memberId } = leader.server
     const follower = cluster.replicas.find((replica) => replica !== leader)!
     await follower.create('/<b>bold</b>', DistributedMap)
-    await (await follower.create('/lock', DistributedLock)).lock()
+    const lock = await follower.create('/lock', DistributedLock)
+    await lock.lock()
 
     await page.getByText(`member ${memberId} is the leader in term`).waitFor()
     await checkLayout(page, 'healthy')

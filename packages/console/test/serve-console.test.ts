@@ -54,7 +54,8 @@ describe('a console whose cluster is not there', () => {
   it('listens on this machine only, and shows an anonymous visitor nothing but the login page', async () => {
     const url = await serve()
     expect(url).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/$/)
-    expect(await (await fetch(url)).text()).toContain('type="password"')
+    const pageResponse = await fetch(url)
+    expect(await pageResponse.text()).toContain('type="password"')
     for (const path of ['events', 'resources', 'console.js', 'index.html', 'nothing'])
       expect((await fetch(url + path)).status, path).toBe(401)
     expect((await fetch(`${url}?token=${encodeURIComponent(token)}`)).headers.get('set-cookie')).toBeNull()
@@ -128,7 +129,8 @@ it('a page that has left before the console got its request is not kept as a vie
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`
   const headers = { cookie: await cookieOf(url) }
   await Promise.allSettled([once(server, 'passed'), fetch(`${url}events`, { headers })])
-  expect(await (await fetch(`${url}resources`, { headers })).text()).toContain('the console is not connected')
+  const resourcesResponse = await fetch(`${url}resources`, { headers })
+  expect(await resourcesResponse.text()).toContain('the console is not connected')
 })
 
 it('a short token is refused, and is not repeated in the error', () => {
@@ -150,7 +152,8 @@ it('a page hears the status of the cluster, and can list its resources while it 
     expect(seen.history).toEqual({ points: [], changes: [] })
     expect(seen.cluster).toMatchObject({ leader: cluster.leader.server.memberId, canWrite: true, sessions: 3 })
     expect(seen.sessions).toHaveLength(3)
-    expect(await (await resources()).json()).toEqual([])
+    const listResponse = await resources()
+    expect(await listResponse.json()).toEqual([])
     break
   }
 })

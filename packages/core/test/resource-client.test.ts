@@ -93,7 +93,8 @@ describe('ResourceClient', () => {
     await client.fail('create', refusal('COPYCAT_TYPE_ACTIVATING', 'in the words of another release'))
     await client.answer('get')
     expect((await client.answer('create', creation)).options).toEqual({ timeout: 60 })
-    await (await created).waitUntilCreated()
+    const resource = await created
+    await resource.waitUntilCreated()
   })
 })
 

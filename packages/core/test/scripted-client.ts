@@ -110,7 +110,8 @@ export class ScriptedClient implements OperationClient {
   }
 
   async fail(name: string, error: Error): Promise<void> {
-    await (await this.next(name)).fail(error)
+    const call = await this.next(name)
+    await call.fail(error)
   }
 
   async create<R extends Resource>(path: string, type: ResourceType<R>, id: number): Promise<R> {

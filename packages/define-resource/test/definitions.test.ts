@@ -71,7 +71,8 @@ describe.each([
   })
 
   it('may transform the input into another type', async () => {
-    expect(await (await open()).parse('1')).toBe(1)
+    const resource = await open()
+    expect(await resource.parse('1')).toBe(1)
   })
 
   it('cannot be bypassed by a client that guesses the id of a resource that the leader has not applied yet', async () => {
@@ -79,7 +80,8 @@ describe.each([
     const admitted: Uint8Array[] = []
     const admit = manager.admit.bind(manager)
     manager.admit = (bytes, start, end) => (admitted.push(bytes.slice(start, end)), admit(bytes, start, end))
-    await (await new ResourceClient(new StateMachineClient(manager)).create('/ids', Ids)).make({})
+    const resource = await new ResourceClient(new StateMachineClient(manager)).create('/ids', Ids)
+    await resource.make({})
     const behind = new ResourceManager([Ids])
     const command = admitted.at(-1)!
     // That leader logs the call as it is. By the time it is applied, the resource exists.

@@ -134,7 +134,8 @@ describe('a client', () => {
 
   it('cannot forge an outcome or a verdict, alone or in any kind of transaction', async () => {
     const { cluster, errors } = await openCluster(Counter)
-    const counter = await (await cluster.client()).create('/counter', Counter)
+    const client = await cluster.client()
+    const counter = await client.create('/counter', Counter)
     const { id } = counter['~context']
     const changes = {
       base: 0,

@@ -14,7 +14,8 @@ const Tickets = defineResource({
 
 it('many calls at once that store much are refused before they pass the quota', async () => {
   await using cluster = await TestCluster.open({ size: 1, resources: [Tickets], maxMemoryBytes: 4 * 2 ** 20 })
-  const tickets = await (await cluster.client()).create('/tickets', Tickets)
+  const client = await cluster.client()
+  const tickets = await client.create('/tickets', Tickets)
   const calls = await cluster.until(Promise.allSettled(Array.from({ length: 300 }, () => tickets.print())))
   expect(calls.at(-1)).toMatchObject({ reason: { code: 'COPYCAT_QUOTA' } })
   await cluster.advance(2_000)
@@ -24,7 +25,8 @@ it('many calls at once that store much are refused before they pass the quota', 
 
 it('small commands that store much are refused before they pass the quota', async () => {
   await using cluster = await TestCluster.open({ size: 1, resources: [Tickets], maxMemoryBytes: 4 * 2 ** 20 })
-  const tickets = await (await cluster.client()).create('/tickets', Tickets)
+  const client = await cluster.client()
+  const tickets = await client.create('/tickets', Tickets)
   const flood = async (): Promise<void> => {
     for (let call = 0; call < 1_000; call++) await tickets.print()
   }

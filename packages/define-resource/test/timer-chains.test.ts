@@ -17,7 +17,8 @@ const Chain = defineResource({
 
 it('a chain of timers runs without pauses at first, and slows down to sixty links a second if it goes on', async () => {
   const { cluster } = await openCluster(Chain)
-  const chain = await (await cluster.client()).create('/chain', Chain)
+  const client = await cluster.client()
+  const chain = await client.create('/chain', Chain)
   await chain.start()
   await cluster.advance(3_000)
   const early = await chain.links()

@@ -53,7 +53,8 @@ describe('a handler that is edited in place', () => {
 
   it('does not change past results when all members restart with it at once', async () => {
     const { cluster, errors } = await openCluster(Before)
-    const resource = await (await cluster.client()).create('/bookings', Before)
+    const client = await cluster.client()
+    const resource = await client.create('/bookings', Before)
     await cluster.until(Promise.all(Array.from({ length: 100 }, (_, at) => resource.book(1 + (at % 10)))))
     for (const id of cluster.members) await cluster.kill(id)
     await Promise.all(cluster.members.map((id) => cluster.update(id, [After])))
@@ -64,7 +65,8 @@ describe('a handler that is edited in place', () => {
 
   it('keeps what the old leader acknowledges during a rolling deploy', async () => {
     const { cluster, errors } = await openCluster(Before)
-    const resource = await (await cluster.client()).create('/bookings', Before)
+    const client = await cluster.client()
+    const resource = await client.create('/bookings', Before)
     await lead(cluster, 1)
     for (const id of [3, 2]) {
       await cluster.update(id, [After])
@@ -125,7 +127,8 @@ describe('a new version', () => {
 
   it('cannot be rolled back after its migration: calls fail and say why, and nothing is lost', async () => {
     const { cluster } = await openCluster(Wallet)
-    const resource = await (await cluster.client()).create('/wallet', Wallet)
+    const client = await cluster.client()
+    const resource = await client.create('/wallet', Wallet)
     await updateAll(cluster, OldWallet)
     for (const call of [() => resource.pay(1), () => resource.read()])
       await expect(cluster.until<unknown>(call())).rejects.toThrow(/needs version 2 or later of the definition 'wallet'/)

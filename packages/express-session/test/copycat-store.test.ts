@@ -123,7 +123,8 @@ describe('an application on two servers', () => {
   beforeAll(async () => {
     cluster = await TestCluster.open({ size: 1, resources: [DistributedMap] })
     for (let count = 0; count < 2; count++) {
-      const sessions = await (await cluster.client()).create('/sessions', DistributedMap)
+      const client = await cluster.client()
+      const sessions = await client.create('/sessions', DistributedMap)
       const app = express()
       const secret = 'a secret of the test'
       const cookie = { maxAge: 60_000 }
@@ -163,7 +164,9 @@ describe('an application on two servers', () => {
     const first = await fetch(urls[0]!, { method: 'PUT' })
     await first.json()
     const headers = { cookie: first.headers.getSetCookie()[0]!.split(';')[0]! }
-    expect(await (await fetch(urls[1]!, { headers })).json()).toEqual([1, false])
-    expect(await (await fetch(urls[0]!, { method: 'POST', headers })).json()).toBe(2)
+    const readResponse = await fetch(urls[1]!, { headers })
+    expect(await readResponse.json()).toEqual([1, false])
+    const writeResponse = await fetch(urls[0]!, { method: 'POST', headers })
+    expect(await writeResponse.json()).toBe(2)
   })
 })

@@ -15,7 +15,8 @@ const store = (): KeyvCopycat => new KeyvCopycat(map)
 
 beforeAll(async () => {
   cluster = await TestCluster.open({ size: 1, resources: [DistributedMap] })
-  map = await (await cluster.client()).create('/cache', DistributedMap)
+  const client = await cluster.client()
+  map = await client.create('/cache', DistributedMap)
 })
 
 afterAll(() => cluster.close())
@@ -32,7 +33,8 @@ describe.each([
   beforeEach(() => map.clear())
 
   it('shares values between processes', async () => {
-    const elsewhere = await (await cluster.client()).create('/cache', DistributedMap)
+    const client = await cluster.client()
+    const elsewhere = await client.create('/cache', DistributedMap)
     await new Keyv({ store: store(), namespace: 'prices' }).set('apple', { cents: 30 })
     expect(await new Keyv({ store: new KeyvCopycat(elsewhere), namespace: 'prices' }).get('apple')).toEqual({ cents: 30 })
   })

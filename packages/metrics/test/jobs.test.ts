@@ -14,7 +14,8 @@ it('metrics show the jobs in each state, and since when the oldest one waits and
     const { values } = await register.getSingleMetric('copycat_resource_stat')!.get()
     return Object.fromEntries(values.map(({ labels, value }) => [labels['copycat_stat']!, value]))
   }
-  const mails = await (await cluster.client()).create('/mails', DistributedJobQueue<string>)
+  const client = await cluster.client()
+  const mails = await client.create('/mails', DistributedJobQueue<string>)
   const addedAt = cluster.now()
   await mails.addBulk(['bad', 'slow', 'next', 'last'].map((data) => ({ data })))
   await cluster.advance(3_000)

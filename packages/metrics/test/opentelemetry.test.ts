@@ -28,7 +28,8 @@ it('records the metrics of the README, with the names and units of OpenTelemetry
     listener.close()
   })
   for (const cluster of clusters) {
-    const queue = await (await cluster.client()).create('/queue', DistributedQueue)
+    const client = await cluster.client()
+    const queue = await client.create('/queue', DistributedQueue)
     // Enough to count as a busy session, and as a large resource.
     for (let item = 0; item < 20; item++) await queue.add(new Uint8Array(20_000))
     await cluster.advance(2_000)

@@ -15,7 +15,8 @@ const newSecret = 'the new secret of the members'
 const eventually = { timeout: 20_000 }
 
 async function write(copycat: CopycatInstance, value: string): Promise<void> {
-  await (await copycat.create('/data', DistributedMap)).set('key', value)
+  const map = await copycat.create('/data', DistributedMap)
+  await map.set('key', value)
 }
 
 async function read(copycat: CopycatInstance): Promise<unknown> {
@@ -120,7 +121,8 @@ describe('a member with an address', () => {
 
   it('may change its address while it is the only member', async () => {
     const [box, other] = await boxes(2)
-    await (await grow([box!])).all[0]!.close()
+    const grown = await grow([box!])
+    await grown.all[0]!.close()
     expect(await read(await box!.open({ address: other!.address }))).toBe('stored')
     expect(box!.file.members).toEqual([{ id: 1, ...parseAddress(other!.address) }])
   })
@@ -135,7 +137,8 @@ describe('a member with an address', () => {
 
   it('refuses a token as an image that was started before, even at an address in that token', async () => {
     const [first, second, image] = await boxes(3)
-    await (await image!.open({ bootstrap: 'single' })).close()
+    const original = await image!.open({ bootstrap: 'single' })
+    await original.close()
     cpSync(image!.dataDir, first!.dataDir, { recursive: true })
     const { all, token } = await grow([first!, second!])
     await expect(image!.open({ join: token })).rejects.toMatchObject({ code: 'COPYCAT_IDENTITY' })
@@ -164,7 +167,8 @@ describe('a member with an address', () => {
     const error = (await clone!.open().catch((thrown: unknown) => thrown)) as Error
     expect(error).toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'address' })
     await expect(clone!.open({ address: undefined })).rejects.toMatchObject({ option: 'COPYCAT_ADDRESS' })
-    await (await clone!.open({ members: /COPYCAT_MEMBERS=(\S+)/.exec(error.message)![1]! })).close()
+    const reopened = await clone!.open({ members: /COPYCAT_MEMBERS=(\S+)/.exec(error.message)![1]! })
+    await reopened.close()
     expect(await read(await clone!.open())).toBe('stored')
     await expect.poll(() => first!.file.members, eventually).toContainEqual({ id: 2, ...parseAddress(clone!.address) })
   })
@@ -210,10 +214,12 @@ describe('a member with an address', () => {
   it('stores an explicit list of secrets, but only once it has opened with them', async () => {
     const [first, second] = await boxes(2)
     const founder = await first!.open({ bootstrap: 'single', secret: `${oldSecret},${newSecret}` })
-    await (await second!.open({ join: await founder.joinToken() })).close()
+    const joined = await second!.open({ join: await founder.joinToken() })
+    await joined.close()
     await expect(second!.open({ secret: 'a mistyped secret of the members', openTimeout: 500 })).rejects.toThrow(/secret/)
     expect(second!.file.secrets).toEqual([oldSecret, newSecret])
-    await (await second!.open({ secrets: { members: [newSecret, oldSecret] } })).close()
+    const rotated = await second!.open({ secrets: { members: [newSecret, oldSecret] } })
+    await rotated.close()
     await second!.open()
     expect(second!.file.secrets).toEqual([newSecret, oldSecret])
   })
@@ -256,7 +262,8 @@ describe('joining with a token', () => {
     const { all } = await grow([first!, second!])
     const outdated = encodeJoinToken(first!.file.clusterId!, [{ id: 7, host: '127.0.0.1', port: 1 }], [oldSecret])
     await all[1]!.close()
-    await (await second!.open({ join: outdated })).close()
+    const rejoined = await second!.open({ join: outdated })
+    await rejoined.close()
     await all[0]!.server!.cluster.remove(2)
     await expect(second!.open({ join: await all[0]!.joinToken() })).rejects.toMatchObject({ code: 'COPYCAT_REMOVED' })
   })
@@ -308,7 +315,8 @@ describe('joining with a token', () => {
 
   it('gives a new id to a machine at the address that a member has only just left', async () => {
     const [first, second] = await boxes(2)
-    await (await grow([first!])).all[0]!.close()
+    const grown = await grow([first!])
+    await grown.all[0]!.close()
     const moved = await first!.open({ address: second!.address })
     const joined = await new Box(first!.address).open({ join: await moved.joinToken(), openTimeout: 20_000 })
     expect(joined.server!.memberId).toBe(2)
@@ -357,7 +365,8 @@ describe('joinToken', () => {
     const web = await second!.open({ ...asClient, client: 'web', secret: newSecret })
     await expect(web.joinToken()).rejects.toMatchObject({ code: 'COPYCAT_FORBIDDEN' })
     await web.close()
-    expect(await (await second!.open({ ...asClient, secret: oldSecret })).joinToken()).toBe(await founder.joinToken())
+    const client = await second!.open({ ...asClient, secret: oldSecret })
+    expect(await client.joinToken()).toBe(await founder.joinToken())
   })
 
   it("works in a script that only knows a member's directory, and fails at once if no member runs", async () => {

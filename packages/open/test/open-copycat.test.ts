@@ -54,7 +54,8 @@ describe('openCopycat', () => {
   it('runs alone without a warning, says so in one line, and keeps the data', async () => {
     const { open, lines, dataDir } = newProject()
     const first = await open()
-    await (await first.create('/a', DistributedMap)).set('key', 1)
+    const map = await first.create('/a', DistributedMap)
+    await map.set('key', 1)
     expect(first.role).toBe('member')
     expect(first.server?.memberId).toBe(1)
     expect((await first.health()).problems).toEqual([])
@@ -66,14 +67,19 @@ describe('openCopycat', () => {
         `info copycat: is running alone, with its data in ${dataDir}; to add instances, set COPYCAT_MEMBERS`,
       ),
     ])
-    expect(await (await (await open()).create('/a', DistributedMap)).get('key')).toBe(1)
+    const reopened = await open()
+    const reopenedMap = await reopened.create('/a', DistributedMap)
+    expect(await reopenedMap.get('key')).toBe(1)
   })
 
   it('hides the directory of a member from git, unless it was there before', async () => {
     const { open, dataDir } = newProject()
     const members = `127.0.0.1:${(await freePorts(1))[0]}`
     const created = join(dataDir, 'data', '1')
-    for (const directory of [created, created, dataDir]) await (await open({ members, memberId: 1, dataDir: directory })).close()
+    for (const directory of [created, created, dataDir]) {
+      const member = await open({ members, memberId: 1, dataDir: directory })
+      await member.close()
+    }
     expect(readFileSync(join(created, '.gitignore'), 'utf8')).toBe('*\n')
     expect(existsSync(join(dataDir, '.gitignore'))).toBe(false)
   })
@@ -230,7 +236,8 @@ describe('a local cluster whose definition is edited in place', () => {
 
   async function add(project: Project, type: typeof Before, n: number): Promise<[number, CopycatInstance]> {
     const copycat = await project.open({ resources: [type] })
-    return [await (await copycat.create('/stock', type)).add(n), copycat]
+    const stock = await copycat.create('/stock', type)
+    return [await stock.add(n), copycat]
   }
 
   /** A project with the files that a process leaves when it is killed after one command. */

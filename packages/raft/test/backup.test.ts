@@ -43,7 +43,8 @@ async function backedUp(): Promise<readonly MemoryFileSystem[]> {
   await client.submit(new Write('page', 'written after the backup'))
   const fresh = newDisks()
   for (const disk of fresh) await copyFile('backup', disks[follower.memberId - 1]!, disk)
-  expect(await (await fresh[0]!.open('backup')).size()).toBe(size)
+  const backupFile = await fresh[0]!.open('backup')
+  expect(await backupFile.size()).toBe(size)
   return fresh
 }
 
@@ -108,7 +109,8 @@ describe('a backup', () => {
     await restored.close()
     const again = clusterOn(disks, 'backup')
     await again.openAll()
-    expect(await (await again.client()).submit(new Write('page', 'newer'))).toMatch(/^new at/)
+    const newClient = await again.client()
+    expect(await newClient.submit(new Write('page', 'newer'))).toMatch(/^new at/)
   })
 
   it.each([

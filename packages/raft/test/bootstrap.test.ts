@@ -212,7 +212,8 @@ describe("bootstrap: 'majority'", () => {
     await opening
     const client = await cluster.client()
     for (let at = 1; at <= 5; at++) expect(await client.submit(new Add(1))).toBe(at)
-    await (await cluster.leader()).close()
+    const leader = await cluster.leader()
+    await leader.close()
     expect(await client.submit(new Get())).toBe(5)
     expect([...cluster.servers.values()].map(({ status }) => status.failure)).toEqual([
       undefined,

@@ -16,7 +16,8 @@ async function cloned() {
   onTestFinished(() => cluster.close())
   await cluster.openAll()
   // This logs a configuration, and with it the addresses.
-  await (await cluster.leader()).cluster.setLeaseReads(true)
+  const leader = await cluster.leader()
+  await leader.cluster.setLeaseReads(true)
   await cluster.close()
   const copies = disks.map((disk) => disk.copy())
   await cluster.openAll()
@@ -63,7 +64,8 @@ describe('a clone', () => {
     }
     expect(await opening).toMatch(/member 3 is already running at host3:5001/)
     expect(hosts()).toEqual(['host1', 'host2', 'host3'])
-    expect(await (await cluster.client()).submit(new Add(1))).toBe(1)
+    const client = await cluster.client()
+    expect(await client.submit(new Add(1))).toBe(1)
   })
 
   it('takes over once the original is gone', async () => {
@@ -80,7 +82,10 @@ describe('a clone', () => {
 it('members that each ran alone and then share a list report the other clusters, for as long as those answer', async () => {
   const cluster = new Cluster([1, 2, 3].map(() => new MemoryFileSystem()))
   onTestFinished(() => cluster.close())
-  for (const member of cluster.members) await (await cluster.open(member.id, 10_000, { members: [member] })).close()
+  for (const member of cluster.members) {
+    const restarted = await cluster.open(member.id, 10_000, { members: [member] })
+    await restarted.close()
+  }
   const first = await cluster.open(1)
   const reported = (): string[] => first.health.problems.map(({ code, message }) => `${code} ${message.split(' ')[0]}`).sort()
   await cluster.time.sleep(5_000)

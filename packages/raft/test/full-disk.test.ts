@@ -75,7 +75,8 @@ it('a leader hears of a full disk before it accepts what the disk cannot store (
   faults[at]!.capacity = disks[at]!.usedBytes
   await hearsOf(first, full!, 5_000)
   for (const next of others) {
-    await (await cluster.leader()).cluster.transferLeadership(next.memberId)
+    const leader = await cluster.leader()
+    await leader.cluster.transferLeadership(next.memberId)
     await hearsOf(next, full!, 500)
   }
   const last = others.at(-1)!
@@ -108,13 +109,17 @@ it('names the full disk of a server that cannot begin its term', async () => {
   const fileSystem = new MemoryFileSystem()
   cluster = new Cluster([fileSystem])
   const storage = new Storage({ directory: 'data', fileSystem, maxSegmentSize: 2_048 })
-  await (await cluster.open(1, 10_000, { storage })).close()
+  const restarted = await cluster.open(1, 10_000, { storage })
+  await restarted.close()
   fileSystem.faults.before = (operation, path) => {
     if (operation === 'open' && path.endsWith('.tmp')) throw Object.assign(new Error('over quota'), { code: 'EDQUOT' })
   }
   // Each start adds an entry to the last segment, until that is full.
   const restart = async (): Promise<void> => {
-    for (let start = 0; start < 50; start++) await (await cluster.open(1, 1_500, { storage })).close()
+    for (let start = 0; start < 50; start++) {
+      const restarted = await cluster.open(1, 1_500, { storage })
+      await restarted.close()
+    }
   }
   await expect(restart()).rejects.toThrow('the disk of member 1 is nearly full')
 })

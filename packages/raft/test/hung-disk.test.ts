@@ -49,7 +49,8 @@ it('closes in time while a disk operation hangs, and keeps its directory locked 
 it.each(['data/meta', 'data/log'])('fails to open within its timeout when a disk hangs at %s', async (place) => {
   const fileSystem = new MemoryFileSystem()
   cluster = new Cluster([fileSystem])
-  await (await cluster.open(1)).close()
+  const restarted = await cluster.open(1)
+  await restarted.close()
   const open = fileSystem.open.bind(fileSystem)
   fileSystem.open = (path, options) => (path.startsWith(place) ? new Promise(() => {}) : open(path, options))
   await expect(cluster.open(1, 100)).rejects.toMatchObject({

@@ -42,7 +42,8 @@ it('an answer that is larger than its client takes fails its call alone, and is 
     outcome: 'unknown',
   })
   await expect(small.submit(new Filled())).rejects.toMatchObject({ code: 'COPYCAT_TRANSPORT_FRAME_TOO_LARGE' })
-  expect(await (await cluster.client()).submit(new Filled())).toHaveLength(2_000)
+  const client = await cluster.client()
+  expect(await client.submit(new Filled())).toHaveLength(2_000)
   expect(await small.submit(new Fill(3))).toBe('xxx')
   expect(await small.submit(new Filled())).toBe('xxx')
 })

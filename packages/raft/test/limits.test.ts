@@ -37,7 +37,8 @@ describe('the limits of a cluster', () => {
     await expect(client.submit(new Add(1), { timeout: 500 })).rejects.toThrow()
     await expect(cluster.client({ openTimeout: 2_000 })).rejects.toThrow('its whole share of maxSessions')
     await again.cluster.setClientLimits('@client of host1', { maxSessions: null, maxOperationsPerSecond: null })
-    expect(await (await cluster.client()).submit(new Add(1))).toBe(31)
+    const newClient = await cluster.client()
+    expect(await newClient.submit(new Add(1))).toBe(31)
   })
 
   it('are changed by an operator, while a member with different options only reports the difference', async () => {

@@ -109,7 +109,8 @@ describe('members', () => {
 
   it('do not join again after their removal if an operator wants to decide', async () => {
     await fresh(2, { rejoin: 'manual' })
-    await (await cluster.join(3, 1)).close()
+    const joined = await cluster.join(3, 1)
+    await joined.close()
     await cluster.servers.get(1)!.cluster.remove(3)
     await expect(cluster.join(3, 1)).rejects.toMatchObject({ code: 'COPYCAT_REMOVED' })
   })

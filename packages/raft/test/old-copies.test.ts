@@ -34,7 +34,8 @@ async function copyOf(disk: MemoryFileSystem): Promise<Copy> {
 async function restore(disk: MemoryFileSystem, copy: Copy): Promise<void> {
   for (const path of await pathsOn(disk)) await disk.unlink(path)
   for (const [path, bytes] of copy) {
-    await (await disk.open(path, { create: true })).close()
+    const file = await disk.open(path, { create: true })
+    await file.close()
     disk.overwrite(path, bytes)
   }
 }
@@ -132,6 +133,7 @@ it('a whole cluster goes on with copies that were made one after the other', asy
   await Promise.all([...cluster.servers.values()].map((server) => server.close()))
   for (const [at, copy] of copies.entries()) await restore(disks[at]!, copy)
   await cluster.openAll()
-  expect(await (await cluster.client()).submit(new Get())).toBe(15)
+  const client = await cluster.client()
+  expect(await client.submit(new Get())).toBe(15)
   for (const disk of disks) expect(await disk.list('data/quarantine')).toEqual([])
 })

@@ -70,7 +70,8 @@ describe('RaftServer', () => {
       message: 'Error: failed on purpose',
     })
     expect(await client.submit(new Get())).toBe(1)
-    await (await cluster.leader()).close()
+    const leader = await cluster.leader()
+    await leader.close()
     expect(await client.submit(new Get())).toBe(1)
   })
 

@@ -79,13 +79,17 @@ describe('a member with corrupt files', () => {
     // Its vote counts again, and it has everything.
     await cluster.time.waitFor(() => expect(again.health.isReady).toBe(true))
     await cluster.servers.get(1)!.close()
-    expect(await (await cluster.client()).submit(new Get())).toBe(20)
+    const client = await cluster.client()
+    expect(await client.submit(new Get())).toBe(20)
     expect(again.status.failure).toBeUndefined()
   })
 
   it.each([0, 1])('is not assumed if a power cut kept its snapshot but not its new term after %i', async (term) => {
     await fresh(3)
-    while ((await cluster.leader()).status.term < 2) await (await cluster.leader()).cluster.transferLeadership()
+    while ((await cluster.leader()).status.term < 2) {
+      const leader = await cluster.leader()
+      await leader.cluster.transferLeadership()
+    }
     await damage(3, () => Promise.resolve())
     const lines: string[] = []
     const before = await cluster.open(3, 10_000, { logger: recorded(lines) })

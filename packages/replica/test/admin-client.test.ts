@@ -122,7 +122,8 @@ describe('AdminClient', () => {
     const members = [{ id: 1, host: 'other', port: 5001 }]
     const restored = await CopycatReplica.open({ ...replicaOptions(new LocalNetwork(), members, 1, context), restore: file })
     onTestFinished(() => restored.close())
-    expect(await (await restored.get('/map', DistributedMap))!.size()).toBe(300)
+    const restoredMap = await restored.get('/map', DistributedMap)
+    expect(await restoredMap!.size()).toBe(300)
   })
 
   it('is refused without the permission to operate', async () => {

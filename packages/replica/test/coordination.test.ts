@@ -53,7 +53,8 @@ describe('coordination on a real cluster', () => {
       })
       await both
       expect(heard).toEqual(['one', 'two'])
-      await (await second).release()
+      const secondHold = await second
+      await secondHold.release()
       expect((await third).token).toBeGreaterThan((await second).signal.aborted ? 0 : Infinity)
       await leadership.resign()
     } finally {

@@ -213,7 +213,8 @@ describe('CopycatReplica', () => {
       transport: new TcpTransport({ logger: silentLogger }),
       logger: silentLogger,
     })
-    expect(await (await client.create('/a', DistributedMap<string, string>)).get('key')).toBe('value')
+    const clientMap = await client.create('/a', DistributedMap<string, string>)
+    expect(await clientMap.get('key')).toBe('value')
   })
 
   it('keeps the address that other members have for it when it listens on all addresses', async () => {
@@ -251,7 +252,8 @@ describe('CopycatReplica', () => {
     const writes = Array.from({ length: 50 }, (_, at) => map.set(100 + at, at))
     await leader.close()
     await Promise.all(writes)
-    expect(await (await two!.get('/a', DistributedMap<number, number>))!.size()).toBe(70)
+    const mapOnTwo = await two!.get('/a', DistributedMap<number, number>)
+    expect(await mapOnTwo!.size()).toBe(70)
     expect(await map.setIfAbsent(100, -1)).toBe(false)
   })
 
@@ -275,7 +277,8 @@ describe('CopycatReplica', () => {
       expect(survivor.server.leader).toBe(1)
     }, 10_000)
     await opening
-    expect(await (await survivor.create('/map', DistributedMap<string, number>)).get('key')).toBe(1)
+    const survivorMap = await survivor.create('/map', DistributedMap<string, number>)
+    expect(await survivorMap.get('key')).toBe(1)
   })
 
   it('runs as a cluster of one', async () => {
@@ -375,7 +378,8 @@ describe('CopycatReplica', () => {
     await expect(one!.exists('/a')).rejects.toMatchObject({ code: 'COPYCAT_CLOSED', outcome: 'not-applied' })
     await writes
     await drained
-    expect(await (await two!.get('/a', DistributedMap<number, number>))!.size()).toBe(20)
+    const mapOnTwo = await two!.get('/a', DistributedMap<number, number>)
+    expect(await mapOnTwo!.size()).toBe(20)
     await expect(two!.drain({ timeout: -1 })).rejects.toMatchObject({ code: 'COPYCAT_CONFIGURATION', option: 'timeout' })
   })
 
@@ -395,13 +399,15 @@ describe('CopycatReplica', () => {
         resolve(one!.drain())
         await time().sleep(100)
         expect(one!.isOpen).toBe(false)
-        await (await one!.create('/done', DistributedMap<number, boolean>)).set(data, true)
+        const done = await one!.create('/done', DistributedMap<number, boolean>)
+        await done.set(data, true)
       }
       queue.work(handler).catch(reject)
     })
     expect(await change).toEqual({ done: true, value: undefined })
     expect(jobs).toEqual([1])
-    expect(await (await two!.create('/jobs', DistributedJobQueue)).counts()).toMatchObject({
+    const queueOnTwo = await two!.create('/jobs', DistributedJobQueue)
+    expect(await queueOnTwo.counts()).toMatchObject({
       completed: 1,
       waiting: 1,
       active: 0,
@@ -417,7 +423,8 @@ describe('CopycatReplica', () => {
     const queue = await replica.create('/queue', DistributedQueue)
     const ends = [map.watch().next(), queue.take()].map((next) => expect(next).rejects.toMatchObject({ code: 'COPYCAT_CLOSED' }))
     await map.size()
-    await (await replica.create('/a', Misbehaving)).readClock().catch(() => undefined)
+    const misbehaving = await replica.create('/a', Misbehaving)
+    await misbehaving.readClock().catch(() => undefined)
     await Promise.all(ends)
   })
 

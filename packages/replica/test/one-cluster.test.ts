@@ -12,7 +12,8 @@ const alone = { bootstrap: 'single' } as const
 async function grown(machines: Machines): Promise<[CopycatReplica, CopycatReplica, CopycatReplica]> {
   const join = (id: number): Promise<CopycatReplica> => machines.start(id, [memberAt(id), memberAt(1)], { join: true })
   const first = await machines.until(machines.start(1, [memberAt(1)], alone))
-  await (await first.create('/orders', Orders)).set('first', 'old cluster')
+  const orders = await first.create('/orders', Orders)
+  await orders.set('first', 'old cluster')
   return [first, await machines.until(join(2)), await machines.until(join(3))]
 }
 
@@ -89,7 +90,8 @@ describe('a single-member bootstrap', () => {
     await using machines = new Machines([DistributedMap])
     const [first, second] = await grown(machines)
     const written = await comeBack(machines, first, alone)
-    await (await written.create('/orders', Orders)).set('first', 'second cluster')
+    const writtenOrders = await written.create('/orders', Orders)
+    await writtenOrders.set('first', 'second cluster')
     // After a restart from a snapshot, only that snapshot knows of the write.
     await machines.until(written.server.cluster.backup('backup'))
     await machines.close([written])
@@ -108,7 +110,8 @@ describe('a single-member bootstrap', () => {
     await using machines = new Machines([DistributedMap])
     const [first] = await grown(machines)
     const back = await comeBack(machines, first, alone)
-    await (await back.create('/orders', Orders)).set('first', 'second cluster')
+    const orders = await back.create('/orders', Orders)
+    await orders.set('first', 'second cluster')
     const disks: MemoryFileSystem[] = []
     back.server.onStateChange((state) => {
       if (state === 'failed') disks.push(machines.disks.get(1)!.copy())

@@ -62,7 +62,8 @@ describe('the permission to read', { timeout: 60_000 }, () => {
     const jobs = await web.create('/jobs', DistributedJobQueue)
     const handled: unknown[] = []
     const worker = await jobs.work(({ data }) => handled.push(data))
-    const queue = await (await restart('/public/')).create('/jobs', DistributedJobQueue)
+    const restarted = await restart('/public/')
+    const queue = await restarted.create('/jobs', DistributedJobQueue)
     const { id } = await queue.add('secret')
     const calls = [jobs.add(1), jobs.work(() => 1), jobs.result(id), jobs.get(id), jobs.list('waiting')]
     expect(await Promise.allSettled(calls)).toMatchObject(calls.map(() => ({ reason: forbidden })))
@@ -90,13 +91,17 @@ describe('the permission to read', { timeout: 60_000 }, () => {
     await map.size()
 
     const replica = await restart('/public/')
-    await (await replica.create('/topic', DistributedTopic)).publish('secret')
+    const secretTopic = await replica.create('/topic', DistributedTopic)
+    await secretTopic.publish('secret')
     await replica.delete('/topic')
-    await (await replica.create('/map', DistributedMap)).set('k', 'secret')
-    await (await replica.create('/latch', DistributedCountDownLatch)).countDown()
+    const secretMap = await replica.create('/map', DistributedMap)
+    await secretMap.set('k', 'secret')
+    const secretLatch = await replica.create('/latch', DistributedCountDownLatch)
+    await secretLatch.countDown()
     const queue = await replica.create('/queue', DistributedQueue)
     await queue.add('secret')
-    await (await replica.create('/public/topic', DistributedTopic)).publish('public')
+    const publicTopic = await replica.create('/public/topic', DistributedTopic)
+    await publicTopic.publish('public')
 
     expect(await waiting).toMatchObject([{ reason: forbidden }, { reason: forbidden }, { reason: forbidden }])
     await vi.waitFor(() => expect(heard).toEqual(['gap in /topic', 'public']), patiently)

@@ -81,7 +81,8 @@ describe.each(['leader', 'follower'])('A client at the %s', (role) => {
   }
 
   it('has a whole transaction refused if one part lacks its permission', { tags: 'heavy' }, async () => {
-    await (await connect('admin')).create('/config/web', DistributedMap)
+    const adminClient = await connect('admin')
+    await adminClient.create('/config/web', DistributedMap)
     const web = await connect('web')
     const config = await web.create('/config/web', DistributedMap)
     const carts = await web.create('/carts', DistributedMap)

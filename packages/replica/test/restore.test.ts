@@ -44,13 +44,17 @@ class Site extends Machines {
 
 /** Draws one of each kind of number that is promised to grow. */
 async function draw(copycat: CopycatReplica): Promise<Record<string, number>> {
-  await using handle = await (await copycat.create('/lock', DistributedLock)).lock()
-  await using office = await (await copycat.create('/election', DistributedLeaderElection)).campaign()
-  const job = await (await copycat.create('/jobs', DistributedJobQueue<string>)).add('payment')
+  const lock = await copycat.create('/lock', DistributedLock)
+  await using handle = await lock.lock()
+  const election = await copycat.create('/election', DistributedLeaderElection)
+  await using office = await election.campaign()
+  const queue = await copycat.create('/jobs', DistributedJobQueue<string>)
+  const job = await queue.add('payment')
   const map = await copycat.create('/map', Prices)
   await map.set('apple', 1)
   const { version } = (await map.getVersioned('apple'))!
-  const id = await (await copycat.create('/ids', DistributedIdGenerator)).nextId({ blockSize: 1_024 })
+  const generator = await copycat.create('/ids', DistributedIdGenerator)
+  const id = await generator.nextId({ blockSize: 1_024 })
   return { token: handle.token, epoch: office.epoch, job: job.id, version, id }
 }
 
@@ -104,7 +108,8 @@ describe('after a restore', () => {
     for (const replica of site.replicas) (await replica.create('/lock', DistributedLock)).lock().catch(() => undefined)
     await site.time.sleep(100)
     await site.restore(await site.backup())
-    const handle = await (await site.copycat.create('/lock', DistributedLock)).tryLock()
+    const lock = await site.copycat.create('/lock', DistributedLock)
+    const handle = await lock.tryLock()
     expect(handle?.token).toBeGreaterThan(2 ** 50)
   })
 
@@ -115,14 +120,16 @@ describe('after a restore', () => {
       await map.set(key, value)
       return (await map.getVersioned(key))!.version
     }
-    await (await site.copycat.create('/map', Prices)).onChange(() => undefined)
+    const restoredMap = await site.copycat.create('/map', Prices)
+    await restoredMap.onChange(() => undefined)
     await put('apple', 1)
     const backup = await site.backup()
     const lost = await put('pear', 5)
     await site.restore(backup)
     const kept = await put('apple', 2)
     await put('plum', 7)
-    await (await site.copycat.create('/new', Prices)).onChange(() => undefined)
+    const newMap = await site.copycat.create('/new', Prices)
+    await newMap.onChange(() => undefined)
     await put('fig', 3, '/new')
     await site.close(site.replicas)
     site.replicas = await site.openThree()

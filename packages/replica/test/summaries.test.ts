@@ -56,9 +56,12 @@ it('an operator sees what is in resources, who holds them and how many wait', as
   const semaphore = await replica.create('/semaphore', DistributedSemaphore)
   await semaphore.initialize(3)
   await semaphore.acquire(2)
-  await (await replica.create('/group', DistributedGroup<string>)).join('me')
-  await (await replica.create('/latch', DistributedCountDownLatch)).trySetCount(2)
-  await (await replica.create('/barrier', DistributedBarrier)).initialize(4)
+  const group = await replica.create('/group', DistributedGroup<string>)
+  await group.join('me')
+  const latch = await replica.create('/latch', DistributedCountDownLatch)
+  await latch.trySetCount(2)
+  const barrier = await replica.create('/barrier', DistributedBarrier)
+  await barrier.initialize(4)
   await expect
     .poll(() => admin.resources())
     .toEqual([

@@ -59,7 +59,8 @@ describe('the time of day', () => {
       (await machines.replica(1).create('/a', AlarmClock)).read(...alarms)
     const map = (): Promise<DistributedMap<string, number>> => machines.replica(1).create('/m', DistributedMap<string, number>)
     const start = Math.round(machines.time.context.wall())
-    await (await map()).set('reminder', 1, { ttl: 20 * minute })
+    const reminders = await map()
+    await reminders.set('reminder', 1, { ttl: 20 * minute })
     const before = await read(start + 5 * minute, start + 20 * minute)
     await machines.kill(1)
     await machines.time.sleep(10 * minute)
@@ -71,9 +72,11 @@ describe('the time of day', () => {
     expect(after.rung.map((date) => Math.round((date - start) / minute))).toEqual([10])
     await machines.time.sleep(19 * minute)
     expect((await read()).rung.slice(1)).toEqual([start + 20 * minute])
-    expect(await (await map()).has('reminder')).toBe(true)
+    const beforeExpiry = await map()
+    expect(await beforeExpiry.has('reminder')).toBe(true)
     await machines.time.sleep(2 * minute)
-    expect(await (await map()).has('reminder')).toBe(false)
+    const afterExpiry = await map()
+    expect(await afterExpiry.has('reminder')).toBe(false)
   })
 
   it.each([1, 2, 3])('ignores the wrong clock of member %i, whether that leads or follows', async (wrong) => {

@@ -215,7 +215,8 @@ describe('a replica in a worker thread', { tags: 'heavy' }, () => {
       resources: [DistributedMap, new URL('./misbehaving.ts', import.meta.url)],
     })
     await replica.create('/own', Misbehaving)
-    await (await replica.create('/map', DistributedMap)).set('a', 1)
+    const map = await replica.create('/map', DistributedMap)
+    await map.set('a', 1)
     expect(await replica.keys()).toEqual(['/map', '/own'])
     expect((await replica.health()).problems).toMatchObject([{ code: 'COPYCAT_NOT_DURABLE' }])
   })

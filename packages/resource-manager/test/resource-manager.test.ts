@@ -125,7 +125,8 @@ describe('ResourceManager', () => {
     expect(await first.add(1)).toBe(1)
     expect(await second.add(2)).toBe(3)
     expect(await first.value()).toBe(3)
-    expect(await (await copycat.get('/a', Counter))?.value()).toBe(3)
+    const found = await copycat.get('/a', Counter)
+    expect(await found?.value()).toBe(3)
     expect(first.path).toBe('/a')
   })
 
@@ -190,7 +191,8 @@ describe('ResourceManager', () => {
       })
       expect((error as Error).message).toBe("the resource at '/a' is of type counter, not other")
     }
-    expect(await (await copycat.get('/a', Counter))?.value()).toBe(0)
+    const found = await copycat.get('/a', Counter)
+    expect(await found?.value()).toBe(0)
   })
 
   it('refuses to log a create of a type that a voter does not know', async () => {
@@ -212,7 +214,8 @@ describe('ResourceManager', () => {
     unavailableReasons.mockReturnValueOnce(activating).mockReturnValueOnce(activating)
     manager.attach({ publish: () => {}, unavailableReasons })
 
-    expect(await (await copycat.create('/a', Counter)).value()).toBe(0)
+    const created = await copycat.create('/a', Counter)
+    expect(await created.value()).toBe(0)
   })
 
   it('stops the server at a committed create of a type that it does not know', () => {
@@ -250,8 +253,10 @@ describe('ResourceManager', () => {
     expect(errors).toMatchObject([{ message: 'unlucky' }])
     const user = new StateMachineClient(machines)
     const resources = new ResourceClient(user, new Serializer())
-    await (await resources.get('/bad', Counter))!.add(0)
-    await (await resources.get('/good', Counter))!.add(0)
+    const badHandle = await resources.get('/bad', Counter)
+    await badHandle!.add(0)
+    const goodHandle = await resources.get('/good', Counter)
+    await goodHandle!.add(0)
     machines.endSession(user.session, 'expired')
     expect(errors).toHaveLength(3)
     expect(await good.value()).toBe(4)
@@ -264,9 +269,12 @@ describe('ResourceManager', () => {
     const deleted = await copycat.create('/deleted', Counter)
     const user = new StateMachineClient(machines)
     const resources = new ResourceClient(user, new Serializer())
-    await (await resources.get('/used', Counter))!.add(1)
-    await (await resources.get('/deleted', Counter))!.add(1)
-    await (await resources.get('/unused', Other))!.value()
+    const usedHandle = await resources.get('/used', Counter)
+    await usedHandle!.add(1)
+    const deletedHandle = await resources.get('/deleted', Counter)
+    await deletedHandle!.add(1)
+    const unusedHandle = await resources.get('/unused', Other)
+    await unusedHandle!.value()
     await copycat.delete(deleted.path)
     machines.endSession(user.session, 'closed')
     expect(await used.value()).toBe(-user.session)

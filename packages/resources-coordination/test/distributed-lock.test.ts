@@ -57,7 +57,8 @@ describe('DistributedLock', () => {
       expect(await resource.waiting()).toBe(1)
     }
     await handle.release()
-    await (await next).release()
+    const nextHold = await next
+    await nextHold.release()
     expect(await one!.resource.holders()).toEqual([])
     expect(await one!.resource.waiting()).toBe(0)
   })

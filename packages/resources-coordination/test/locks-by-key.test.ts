@@ -17,7 +17,10 @@ function footprintOf(fixture: ResourceFixture<DistributedLock>): { snapshot: num
 
 async function expectNothingLeft(use: (fixture: ResourceFixture<DistributedLock>) => Promise<void>): Promise<void> {
   const fixture = await createFixture(DistributedLock)
-  for (const { resource } of fixture.parties) await (await resource.forKey('first').lock()).release()
+  for (const { resource } of fixture.parties) {
+    const firstHold = await resource.forKey('first').lock()
+    await firstHold.release()
+  }
   const before = footprintOf(fixture)
   await use(fixture)
   await settled()

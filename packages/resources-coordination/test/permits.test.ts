@@ -168,7 +168,8 @@ describe('DistributedLock', () => {
     one!.client.suspend()
     await settled()
     await handle.release()
-    await (await waiting).release()
+    const nextPermit = await waiting
+    await nextPermit.release()
     const again = await other!.resource.lock()
     const failing = one!.resource.lock()
     await settled()
@@ -231,8 +232,10 @@ describe('DistributedLock', () => {
     other!.client.suspend()
     await settled()
     await handle.release()
-    await (await first).release()
-    await (await second).release()
+    const firstPermit = await first
+    await firstPermit.release()
+    const secondPermit = await second
+    await secondPermit.release()
     const again = await one!.resource.lock()
     const third = other!.resource.lock()
     other!.client.end('expired')
@@ -306,7 +309,8 @@ describe('DistributedLock', () => {
     await handle.release()
     expect(await copycat.delete('/it')).toBe(true)
     await copycat.create('/it', DistributedLock)
-    await (await copycat.get('/it', DistributedLock))!.lock()
+    const lock = await copycat.get('/it', DistributedLock)
+    await lock!.lock()
     expect(await copycat.delete('/it', { force: true })).toBe(true)
     expect(await copycat.delete('/it', { force: true })).toBe(false)
   })

@@ -30,7 +30,8 @@ describe('attemptTimeout', () => {
     await shop.pass(1)
     client.end('expired')
     await shop.pass(30_000)
-    expect(await (await shop.party()).queue.get(id)).toMatchObject({ state: 'failed', error: { name: 'TimeoutError' } })
+    const observer = await shop.party()
+    expect(await observer.queue.get(id)).toMatchObject({ state: 'failed', error: { name: 'TimeoutError' } })
   })
 
   it('does not fail a job whose handler was never called', async () => {

@@ -16,7 +16,8 @@ describe('by key', () => {
     const { id } = await queue.add('job', { key: 'k', name: 'mail', traceContext: 'trace' })
     const result = queue.result({ key: 'k' })
     expect(await queue.get({ key: 'k' })).toMatchObject({ id, name: 'mail', traceContext: 'trace' })
-    await (await hand()).runs[0]!.succeed('done')
+    const manual = await hand()
+    await manual.runs[0]!.succeed('done')
     expect(await result).toBe('done')
     expect(await queue.get({ key: 'k' })).toBeUndefined()
     await expect(queue.result({ key: 'k' })).rejects.toThrow("no job in '/jobs' has the key 'k'")
@@ -26,7 +27,10 @@ describe('by key', () => {
   it.each(['waiting', 'completed', 'removed'])('cancel frees the key of a %s job whatever keyTtl says', async (state) => {
     const { queue, hand } = await openShop()
     const { id } = await queue.add('first', { key: 'k', keyTtl: day })
-    if (state !== 'waiting') await (await hand()).runs[0]!.succeed()
+    if (state !== 'waiting') {
+      const manual = await hand()
+      await manual.runs[0]!.succeed()
+    }
     if (state === 'removed') await queue.remove(id)
     expect(await queue.cancel({ key: 'k' })).toBe(state === 'waiting')
     expect(await queue.add('second', { key: 'k' })).toMatchObject({ isNew: true })

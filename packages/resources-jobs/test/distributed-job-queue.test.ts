@@ -15,7 +15,8 @@ describe('a job', () => {
 
   it('runs once, gives its result, and costs two log entries', async () => {
     const { shop, queue } = await openShop()
-    await (await shop.party()).queue.work(({ data }) => data.toUpperCase())
+    const consumer = await shop.party()
+    await consumer.queue.work(({ data }) => data.toUpperCase())
     const { index } = shop.cluster
     const { id, isNew } = await queue.add('mail')
     await settled()
@@ -215,7 +216,8 @@ describe('a queue', () => {
     await queue.configure({ globalConcurrency: 3 })
     await queue.addBulk(['a', 'b', 'c', 'd', 'e'].map((data) => ({ data })))
     const one = await hand(5)
-    const other = await (await shop.party()).hand(5)
+    const consumer = await shop.party()
+    const other = await consumer.hand(5)
     await shop.pass(700)
     expect(await queue.counts()).toMatchObject({ waiting: 5, workers: 2, isPaused: true, oldestWaitingAge: 700 })
     await queue.resume()

@@ -134,7 +134,8 @@ describe('add with an unknown outcome', () => {
   it('is repeated with the same key and a keyTtl, and adds nothing although the job has ended', async () => {
     const { shop, client, queue } = await openShop()
     let runs = 0
-    await (await shop.party()).queue.work(() => void (runs += 1))
+    const consumer = await shop.party()
+    await consumer.queue.work(() => void (runs += 1))
     await queue.configure({ retention: { completed: { count: 0 } } })
     const options = { key: 'order 17', keyTtl: 60_000 }
     client.failNext(unknownOutcome())
@@ -181,7 +182,8 @@ describe('Lost events, new session', () => {
     await settled()
     if (what === 'lost events') client.miss(true)
     else client.end('expired', true)
-    await (await shop.party()).queue.work(() => 'result')
+    const consumer = await shop.party()
+    await consumer.queue.work(() => 'result')
     await settled()
     if (what === 'lost events') client.miss(false)
     else client.recover()

@@ -20,7 +20,8 @@ describe('interrupted jobs', () => {
 
   async function drain(shop: Shop): Promise<void> {
     await shop.pass(hour)
-    const { worker, runs } = await (await shop.party()).hand()
+    const consumer = await shop.party()
+    const { worker, runs } = await consumer.hand()
     void worker.close({ timeout: 0 })
     await shop.pass(0)
     await runs[0]!.fail()

@@ -21,7 +21,8 @@ describe('The values of a job', () => {
   it('keep the types that the serializer knows, and are plain data otherwise', async () => {
     const { shop, copycat } = await openShop()
     const queue = await copycat.create('/jobs', DistributedJobQueue)
-    const { runs } = await (await shop.party()).hand(4)
+    const consumer = await shop.party()
+    const { runs } = await consumer.hand(4)
     const { id } = await queue.add(sent)
     await queue.addBulk([{ data: sent }])
     await copycat.transaction((t) => t.on(queue).add(sent))

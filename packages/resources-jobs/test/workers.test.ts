@@ -131,7 +131,8 @@ describe('a worker whose session ends', () => {
     client.miss(true)
     await queue.add('missed')
     client.end('expired', true)
-    await (await shop.party()).queue.cancel(id)
+    const operator = await shop.party()
+    await operator.queue.cancel(id)
     client.recover()
     client.miss(false)
     await settled()
@@ -355,7 +356,8 @@ describe('atMostOnce', () => {
     await ends[name]!(scene)
     expect(await scene.job()).toMatchObject({ state: 'failed', error: { name } })
     expect(scene.second.started()).toEqual([])
-    await (await scene.shop.party()).queue.retry(scene.id)
+    const operator = await scene.shop.party()
+    await operator.queue.retry(scene.id)
     expect(await scene.job()).toMatchObject({ state: 'active' })
   })
 
@@ -510,9 +512,11 @@ describe('onCompleted and onFailed', () => {
 
 it("a client's second worker of a queue logs a warning, unless the first one is closed", async () => {
   const { copycat, hand, warnings } = await openShop()
-  await (await hand()).worker.close()
+  const manual = await hand()
+  await manual.worker.close()
   await hand()
   expect(warnings).toEqual([])
-  await (await copycat.create('/jobs', DistributedJobQueue)).work(() => {})
+  const queue = await copycat.create('/jobs', DistributedJobQueue)
+  await queue.work(() => {})
   expect(warnings).toEqual([expect.stringContaining("already has a worker for '/jobs'")])
 })

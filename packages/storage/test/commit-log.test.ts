@@ -80,7 +80,8 @@ describe('CommitLog', () => {
   it('does not open the directory of a server', async () => {
     const fileSystem = new MemoryFileSystem()
     const server = { memberId: 1, context: new SystemContext(), logger: silentLogger }
-    await (await new Storage({ directory, fileSystem }).open(server)).close()
+    const member = await new Storage({ directory, fileSystem }).open(server)
+    await member.close()
     await expect(open(fileSystem)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_MISMATCH' })
   })
 })

@@ -23,7 +23,10 @@ it.each(['removed', 'cut'])('a log stops when another program has %s one of its 
         log = opened
         const [name] = (await fileSystem.list('data/log')).filter((each) => each.endsWith('.seg'))
         if (change === 'removed') await fileSystem.unlink(`data/log/${name}`)
-        else await (await fileSystem.open(`data/log/${name}`)).truncate(600)
+        else {
+          const segment = await fileSystem.open(`data/log/${name}`)
+          await segment.truncate(600)
+        }
       })
       .catch(reject)
   })

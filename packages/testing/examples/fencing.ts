@@ -25,7 +25,8 @@ const bob = await cluster.client()
 
 // A lock.
 const file = new FencedStore()
-const handle = await (await ada.create('/lock', DistributedLock)).lock()
+const lock = await ada.create('/lock', DistributedLock)
+const handle = await lock.lock()
 const tokenOfAda = handle.token
 file.write('ada', tokenOfAda)
 const waiting = (await bob.create('/lock', DistributedLock)).lock()
@@ -47,7 +48,8 @@ const decrees = new FencedStore()
 const leadership = await cluster.until((await bob.create('/leader', DistributedLeaderElection)).campaign())
 const epochOfBob = leadership.epoch
 decrees.write('bob', epochOfBob)
-const standing = (await (await cluster.client()).create('/leader', DistributedLeaderElection)).campaign()
+const client = await cluster.client()
+const standing = (await client.create('/leader', DistributedLeaderElection)).campaign()
 
 cluster.pause(bob)
 const later = await cluster.until(standing)

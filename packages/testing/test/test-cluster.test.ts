@@ -55,7 +55,8 @@ describe('TestCluster', () => {
 
   it('runs what is due in the time that advance lets pass, and nothing else', async () => {
     await using cluster = await TestCluster.open({ size: 1, resources })
-    const map = await (await cluster.client()).create('/map', DistributedMap<string, number>)
+    const client = await cluster.client()
+    const map = await client.create('/map', DistributedMap<string, number>)
     await map.set('a', 1, { ttl: 60_000 })
     await cluster.advance(59_000)
     expect(await map.get('a')).toBe(1)
@@ -65,7 +66,8 @@ describe('TestCluster', () => {
 
   it('continues when its leader is killed, which restarts with all acknowledged writes', async () => {
     await using cluster = await TestCluster.open({ resources })
-    const map = await (await cluster.client()).create('/map', DistributedMap<string, number>)
+    const client = await cluster.client()
+    const map = await client.create('/map', DistributedMap<string, number>)
     await map.set('a', 1)
     const leader = await cluster.leader()
     await cluster.kill(leader)
@@ -87,11 +89,13 @@ describe('TestCluster', () => {
   it('keeps acknowledged writes when all members are killed', async () => {
     await using cluster = await TestCluster.open({ resources })
     const client = await cluster.client()
-    await (await client.create('/map', DistributedMap<string, number>)).set('a', 1)
+    const clientMap = await client.create('/map', DistributedMap<string, number>)
+    await clientMap.set('a', 1)
     for (const id of cluster.members) await cluster.kill(id)
     await expect(cluster.leader(1_000)).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' })
     await cluster.restart(...cluster.members)
-    const map = await (await cluster.client()).create('/map', DistributedMap<string, number>)
+    const reader = await cluster.client()
+    const map = await reader.create('/map', DistributedMap<string, number>)
     expect(await map.get('a')).toBe(1)
   })
 
@@ -118,7 +122,8 @@ describe('TestCluster', () => {
     await using cluster = await TestCluster.open({ resources })
     const one = await cluster.client()
     const other = await cluster.client()
-    const handle = await (await one.create('/lock', DistributedLock)).lock()
+    const lock = await one.create('/lock', DistributedLock)
+    const handle = await lock.lock()
     const { token } = handle
     const waiting = (await other.create('/lock', DistributedLock)).lock()
     cluster.pause(one)
@@ -149,7 +154,8 @@ describe('TestCluster', () => {
 
   it('ends a watch by its signal while no server answers', async () => {
     await using cluster = await TestCluster.open({ size: 1, resources })
-    const map = await (await cluster.client()).create('/map', DistributedMap<string, number>)
+    const client = await cluster.client()
+    const map = await client.create('/map', DistributedMap<string, number>)
     await cluster.kill(1)
     const controller = new AbortController()
     const change = map.watch({ signal: controller.signal }).next()
@@ -170,7 +176,8 @@ describe('TestCluster', () => {
 
   it('runs on real time too', async () => {
     await using cluster = await TestCluster.open({ size: 1, resources, time: 'real', electionTimeout: 60, heartbeatInterval: 20 })
-    const map = await (await cluster.client()).create('/map', DistributedMap<string, number>)
+    const client = await cluster.client()
+    const map = await client.create('/map', DistributedMap<string, number>)
     await map.set('a', 1, { ttl: 20 })
     const start = cluster.now()
     await cluster.advance(20)

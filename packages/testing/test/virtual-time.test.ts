@@ -66,7 +66,8 @@ describe('long spans of virtual time', () => {
   it('run each occurrence of a schedule on time, and keep locks and the leader', { tags: 'heavy' }, async () => {
     const cluster = await open()
     const client = await cluster.client()
-    const lock = await (await client.create('/lock', DistributedLock)).lock()
+    const clientLock = await client.create('/lock', DistributedLock)
+    const lock = await clientLock.lock()
     const queue = await client.create('/jobs', DistributedJobQueue<string>)
     const runs: number[] = []
     await queue.work(() => void runs.push(cluster.now()))
@@ -91,8 +92,10 @@ describe('long spans of virtual time', () => {
 
   it('end the long timeout of a call on time', async () => {
     const cluster = await open({ size: 1 })
-    await (await cluster.replica(1).create('/lock', DistributedLock)).lock()
-    const lock = await (await cluster.client()).create('/lock', DistributedLock)
+    const replicaLock = await cluster.replica(1).create('/lock', DistributedLock)
+    await replicaLock.lock()
+    const client = await cluster.client()
+    const lock = await client.create('/lock', DistributedLock)
     const start = cluster.now()
     await expect(cluster.until(lock.lock({ timeout: 5 * minute }), day)).rejects.toMatchObject({ code: 'COPYCAT_TIMEOUT' })
     expect((cluster.now() - start) / minute).toBeCloseTo(5, 1)

@@ -61,7 +61,8 @@ const applications: Readonly<Record<ExitConfiguration['exit'], Application>> = {
   },
   'waiting for a lock': async (configuration) => {
     const [holder, waiter] = await Promise.all([clientOf(configuration), clientOf(configuration)])
-    await (await holder.create('/lock', DistributedLock)).lock()
+    const lock = await holder.create('/lock', DistributedLock)
+    await lock.lock()
     const waiting = assert.rejects((await waiter.create('/lock', DistributedLock)).lock())
     // The request is on its way before its answer is given up.
     await delay(50)
@@ -150,7 +151,8 @@ const applications: Readonly<Record<ExitConfiguration['exit'], Application>> = {
       storage: { module: import.meta.resolve('@copycat/storage'), export: 'Storage', options: { directory } },
       resources: [{ module: import.meta.resolve('@copycat/resources-collections'), export: 'DistributedMap' }],
     })
-    await (await replica.create('/exit', DistributedMap<string, number>)).set('key', 1)
+    const map = await replica.create('/exit', DistributedMap<string, number>)
+    await map.set('key', 1)
     await replica.close()
   },
 }

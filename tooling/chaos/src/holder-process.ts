@@ -35,12 +35,14 @@ interface Held {
 }
 
 async function locked(client: CopycatClient): Promise<Held> {
-  const hold = await (await client.create('/lock', DistributedLock)).lock()
+  const lock = await client.create('/lock', DistributedLock)
+  const hold = await lock.lock()
   return { token: () => hold.token, signal: hold.signal }
 }
 
 async function elected(client: CopycatClient): Promise<Held> {
-  const office = await (await client.create('/office', DistributedLeaderElection)).campaign()
+  const election = await client.create('/office', DistributedLeaderElection)
+  const office = await election.campaign()
   return { token: () => office.epoch, signal: office.signal }
 }
 

@@ -73,7 +73,8 @@ async function main({ directory, ...options }: LaggingOptions): Promise<void> {
   await requested('hang')
   const { server } = replica
   if (server.state === 'leader') await server.cluster.transferLeadership()
-  const hold = await (await replica.create('/lock', DistributedLock)).lock()
+  const lock = await replica.create('/lock', DistributedLock)
+  const hold = await lock.lock()
   let phase = 'falls behind'
   const sessionStates: string[] = []
   replica.session.onStateChange((state) => sessionStates.push(`${state} while it ${phase}`))

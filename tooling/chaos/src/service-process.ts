@@ -61,7 +61,10 @@ async function serve(unavailableReason: string | undefined, tls: string | undefi
   const errorName = await map.set('a', 1, { ttl: -1 }).catch((error: Error) => error.name)
   const renamed = Object.entries(all).filter(([name, type]) => name.endsWith('Error') && (type as { name: string }).name !== name)
   process.send!({ port: (server.address() as AddressInfo).port, errorName, renamed: renamed.map(([name]) => name) })
-  if (unavailableReason === 'failure') await (await replica.create('/brake', Brake)).pull().catch(() => undefined)
+  if (unavailableReason === 'failure') {
+    const brake = await replica.create('/brake', Brake)
+    await brake.pull().catch(() => undefined)
+  }
   if (unavailableReason === 'expiry') await replica.server.cluster.endSession(replica.session.id)
 }
 

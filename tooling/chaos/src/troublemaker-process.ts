@@ -19,7 +19,8 @@ const deeds = {
     say('deleted')
   },
   async lock(copycat: CopycatClient): Promise<void> {
-    const hold = await (await copycat.create('/locks/nightly', DistributedLock)).lock()
+    const nightlyLock = await copycat.create('/locks/nightly', DistributedLock)
+    const hold = await nightlyLock.lock()
     hold.signal.addEventListener('abort', () => say('lost'))
     say('holds')
   },

@@ -181,7 +181,8 @@ describe('The example alerts in a real Prometheus', { timeout: 600_000 }, () => 
     await stage(['CopycatLeaderChangesOften'], async () => {
       for (const id of ['1', '2', '1', '2', '1']) await cluster.done('members', 'transfer', id)
     })
-    const map = await (await client()).create('/map', DistributedMap<number, number>)
+    const mapClient = await client()
+    const map = await mapClient.create('/map', DistributedMap<number, number>)
     await stage(['CopycatMemberFailed'], async () => {
       damage(3, 'broken')
       repeat(() => map.set(0, 0), 500)
@@ -193,7 +194,8 @@ describe('The example alerts in a real Prometheus', { timeout: 600_000 }, () => 
     const { embed, damage, ready, client, stage } = await watched(1)
     embed(1, { electionTimeout: 3_000 })
     await ready()
-    const sluggard = await (await client()).create('/sluggard', Sluggard)
+    const slowClient = await client()
+    const sluggard = await slowClient.create('/sluggard', Sluggard)
     // The member's timer is due 750 ms after a block. With this pause it is 350 ms late; the rule looks for more than 200.
     await stage(['CopycatSlowHandlers', 'CopycatEventLoopBlocked'], () => repeat(() => sluggard.dawdle(), 500))
     await stage(['CopycatSlowDisk', 'CopycatSlowCommits'], () => damage(1, 'slow'))

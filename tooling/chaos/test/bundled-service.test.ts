@@ -81,5 +81,6 @@ it.each([
   ['failure', /failed and cannot recover.*the brake was pulled/s],
   ['expiry', /failed and cannot recover.*the session has ended/s],
 ])('a replica that is of no use any more ends its process with exit code 1: %s', async (unavailableReason, line) => {
-  expect(await (await start(unavailableReason)).ended).toEqual({ code: 1, errors: expect.stringMatching(line) as unknown })
+  const service = await start(unavailableReason)
+  expect(await service.ended).toEqual({ code: 1, errors: expect.stringMatching(line) as unknown })
 })

@@ -72,7 +72,8 @@ it.each(hostile)(
     const { cluster, client } = await start()
     const restartBefore = await restart(cluster)
     const { state, writeWhile } = await honestWriter(client)
-    const hold = await (await client.create('/lock', DistributedLock)).lock()
+    const lock = await client.create('/lock', DistributedLock)
+    const hold = await lock.lock()
     await writeWhile(() => state.written < 2_000)
     const usual = median(state.millis.slice(1_000))
 

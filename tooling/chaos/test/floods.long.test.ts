@@ -112,7 +112,8 @@ it.each(Object.entries(floods))(
     const cluster = await ProcessCluster.start({ nodeOptions: ['--max-old-space-size=256'], openTimeout: timeout })
     onTestFinished(() => cluster.stop())
     const members = new MemberWatch(cluster)
-    const other = await (await openClient(cluster)).create('/other', DistributedMap<number, number>)
+    const otherClient = await openClient(cluster)
+    const other = await otherClient.create('/other', DistributedMap<number, number>)
     let writes = 0
     let longestWrite = 0
     /** Each write adds a key, because a command that does not grow the state passes any alarm. */

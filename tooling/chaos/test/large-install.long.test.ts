@@ -64,7 +64,8 @@ it.each([
     )
     expect(report.snapshotIndex).toBeGreaterThan(hungAt)
     expect(report).toMatchObject({ isLockLost: false, sessionStates: [] })
-    expect(await (await client.create('/lock', DistributedLock)).tryLock()).toBeUndefined()
+    const lock = await client.create('/lock', DistributedLock)
+    expect(await lock.tryLock()).toBeUndefined()
     expect(report.maxPauseMillis).toBeLessThanOrEqual(100)
   },
   900_000,

@@ -29,7 +29,8 @@ it(
     const writer = startProgram(new URL('../src/counting-process.ts', import.meta.url), members)
     onTestFinished(() => void writer.process.kill('SIGKILL'))
     await using client = await CopycatClient.open({ members, transport: new TcpTransport(), sessionTimeout, recovery: 'recover' })
-    await using copy = await (await client.create('/settings', DistributedMap<string, number>)).local()
+    const map = await client.create('/settings', DistributedMap<string, number>)
+    await using copy = await map.local()
     await vi.waitUntil(() => copy.has('count'), 60_000)
 
     const samples: { at: number; age: number; count: number }[] = []

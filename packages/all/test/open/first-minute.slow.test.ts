@@ -108,7 +108,8 @@ describe('SIGTERM', { timeout }, () => {
     expect(await program.ended).toBe('SIGTERM')
     expect(program.stdout).toBe('ready\njob began\njob ended\n')
     expect(program.stderr.split('\n')).toHaveLength(2)
-    expect(await (await project.open()).ask('counts')).toMatchObject({ waiting: 1, active: 0 })
+    const restarted = await project.open()
+    expect(await restarted.ask('counts')).toMatchObject({ waiting: 1, active: 0 })
   })
 
   it('leaves the end to an application with a listener of its own, whose calls keep working', async () => {
@@ -144,7 +145,8 @@ describe('SIGTERM', { timeout }, () => {
     expect(await Promise.all([member.ended, client.ended])).toEqual(['SIGTERM', 'SIGTERM'])
     expect(client.stdout).toBe('ready\njob began\njob ended\n')
     expect(client.stderr).toEqual(expect.not.stringContaining('Warning'))
-    expect(await (await project.open()).ask('counts')).toMatchObject({ waiting: 0, active: 0 })
+    const restarted = await project.open()
+    expect(await restarted.ask('counts')).toMatchObject({ waiting: 0, active: 0 })
   })
 })
 

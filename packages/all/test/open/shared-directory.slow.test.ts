@@ -91,7 +91,8 @@ describe('processes that share a directory', { timeout }, () => {
     await standby.ask('resumeJobs')
     expect(await standby.ended).toBe('SIGTERM')
     expect(standby.stdout).toBe('ready\njob began\njob ended\n')
-    expect(await (await project.open()).ask('counts')).toMatchObject({ waiting: 0, active: 0, delayed: 0, retrying: 0 })
+    const restarted = await project.open()
+    expect(await restarted.ask('counts')).toMatchObject({ waiting: 0, active: 0, delayed: 0, retrying: 0 })
   })
 
   it('do not take over a member that was removed', async () => {

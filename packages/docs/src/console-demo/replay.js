@@ -1,6 +1,7 @@
 // Takes the place of the server for the page of the console: its events and its answers come from a recording, again and again.
 
-const text = await (await fetch('recording.jsonl')).text()
+const response = await fetch('recording.jsonl')
+const text = await response.text()
 const recording = text
   .trim()
   .split('\n')

@@ -64,7 +64,8 @@ export const authorScenarios: Record<string, Scenario | readonly Scenario[]> = {
     )(t),
   'RegisterOptions.check': async (t) => {
     const resource = await t.create(resourceWith((executor) => executor.register(Ping, ignore, { check: t.callback })))
-    await (await t.client()).transaction((transaction) => transaction.on(resource).write(new Ping()))
+    const client = await t.client()
+    await client.transaction((transaction) => transaction.on(resource).write(new Ping()))
   },
   'Subscribers.configure(added)': (t) =>
     on(
@@ -113,7 +114,8 @@ export const authorScenarios: Record<string, Scenario | readonly Scenario[]> = {
   'ResourceContext.onceCreated(register)': async (t) => {
     const type = resourceWith((executor) => executor.register(Ping, ignore))
     // The member gets the type only after the registration.
-    const own = (await (await t.client()).create('/resource', type))['~context']
+    const client = await t.client()
+    const own = (await client.create('/resource', type))['~context']
     t.asOwner(() => own.onceCreated(t.returning(listenerOf(ignore))))
     await t.cluster.update(1, [type])
     await t.cluster.until(own.waitUntilCreated())

@@ -48,7 +48,8 @@ class Point {
 /** Only another client knows the class of this value. */
 async function putUnreadable(_map: Resource, trial: Trial): Promise<void> {
   const writer = await trial.cluster.client({ serializer: new Serializer().register(Point) })
-  await (await writer.create('/resource', DistributedMap)).set('key', new Point())
+  const map = await writer.create('/resource', DistributedMap)
+  await map.set('key', new Point())
 }
 
 /** Writes and reads a point with a serializer of the test. */
@@ -114,7 +115,8 @@ export const resourceScenarios: Record<string, Scenario | readonly Scenario[]> =
     on(DistributedLock, async (lock, t) => onAbort((await lock.lock()).signal, t), endSession),
   ],
   'Leadership.signal': async (t) => {
-    const leadership = await (await t.create(DistributedLeaderElection)).campaign()
+    const election = await t.create(DistributedLeaderElection)
+    const leadership = await election.campaign()
     t.asOwner(() => onAbort(leadership.signal, t))
     await leadership.resign()
   },

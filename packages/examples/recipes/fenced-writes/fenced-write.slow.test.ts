@@ -11,7 +11,8 @@ it('an instance that has lost its lock during a write cannot overwrite the next 
   await database.query('create table settings (name text primary key, value text, token bigint)')
   const one = await cluster.client()
   const other = await cluster.client()
-  const handle = await (await one.create('/settings/lock', DistributedLock)).lock()
+  const lock = await one.create('/settings/lock', DistributedLock)
+  const handle = await lock.lock()
   await fencedWrite(database, handle, 'colour', 'red')
 
   // The write of the first instance is on its way for so long that its session ends.

@@ -29,6 +29,7 @@ it('works while the application runs, and finishes the jobs in hand at its end',
   await cluster.advance(1_000)
   for (const end of ends) end()
   await cluster.until(closing)
-  const left = await (await cluster.client()).create('/mails', DistributedJobQueue)
+  const client = await cluster.client()
+  const left = await client.create('/mails', DistributedJobQueue)
   expect(await left.counts()).toMatchObject({ completed: 2, waiting: 1, active: 0, workers: 0 })
 })

@@ -8,9 +8,8 @@ it('confirms each stored order once, although it is placed twice, its instance d
   const dying = await cluster.client()
   const other = await cluster.client()
   const order = { id: '17', email: 'ada@example.org' }
-  await (
-    await openShop(dying, () => new Promise(() => undefined))
-  )(order)
+  const placeOrder = await openShop(dying, () => new Promise(() => undefined))
+  await placeOrder(order)
   await cluster.kill(dying)
   const sent: string[] = []
   let failures = 2
@@ -21,5 +20,6 @@ it('confirms each stored order once, although it is placed twice, its instance d
   await cluster.until(Promise.all([place(order), place({ ...order, id: '18' }), place({ ...order, id: '18' })]))
   await cluster.advance(45_000)
   expect(sent).toEqual(['18', '17'])
-  expect(await (await other.create('/orders', DistributedMap)).size()).toBe(2)
+  const map = await other.create('/orders', DistributedMap)
+  expect(await map.size()).toBe(2)
 })

@@ -7,7 +7,8 @@ import { expect, it, onTestFinished } from 'vitest'
 import { rateLimit } from './rate-limit.ts'
 
 async function startInstance(cluster: TestCluster): Promise<string> {
-  const limits = await (await cluster.client()).create('/limits', DistributedRateLimiter)
+  const client = await cluster.client()
+  const limits = await client.create('/limits', DistributedRateLimiter)
   const server = express()
     .use(rateLimit(limits.of('api', { max: 3, duration: 10_000 })))
     .get('/', (_, response) => void response.send('welcome'))

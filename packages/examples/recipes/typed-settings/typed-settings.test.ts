@@ -6,7 +6,8 @@ import { Settings } from './typed-settings.ts'
 
 it('fills in defaults, joins concurrent changes, and lets no invalid value reach the application', async () => {
   await using cluster = await TestCluster.open({ size: 1, resources: [DistributedMap] })
-  const map = await (await cluster.client()).create('/settings', DistributedMap<string, object>)
+  const client = await cluster.client()
+  const map = await client.create('/settings', DistributedMap<string, object>)
   const settings = new Settings(
     map,
     'shop',

@@ -22,7 +22,8 @@ function box() {
 describe('a member whose clock says 1970', () => {
   it('goes on from the time of its log, so that setting the clock is no jump, and reports it until then', async () => {
     const { cluster, clock, warnings, open } = box()
-    await (await open()).close()
+    const firstRun = await open()
+    await firstRun.close()
     clock.error = clock.epoch
     const server = await open()
     await cluster.time.sleep(3_000)
@@ -54,7 +55,8 @@ it.each([
   [540, [/are due now/, /may have run early/]],
 ])('a member that boots %d days ahead and is then corrected warns of the steps that look wrong', async (days, expected) => {
   const { cluster, clock, warnings, open } = box()
-  await (await open()).close()
+  const secondRun = await open()
+  await secondRun.close()
   clock.error = days * day
   await open()
   clock.error = 0

@@ -56,7 +56,8 @@ it('a member holds a quarter of a segment, and the next process takes it over (D
 it.each(['capacity', 'maxFiles'] as const)('a member opens its directory on a full disk (%s) (D10)', async (limit) => {
   const faults: MemoryFileSystemFaults = {}
   const fileSystem = new LockingFileSystem(faults)
-  await (await open(fileSystem)).close()
+  const firstRun = await open(fileSystem)
+  await firstRun.close()
   faults[limit] = limit === 'capacity' ? fileSystem.usedBytes : (await fileSystem.list('data')).length
   for (let start = 0; start < 5; start++) {
     const member = await open(fileSystem)
@@ -64,7 +65,8 @@ it.each(['capacity', 'maxFiles'] as const)('a member opens its directory on a fu
     await member.close()
   }
   delete faults[limit]
-  await (await open(fileSystem)).close()
+  const secondRun = await open(fileSystem)
+  await secondRun.close()
   expect(await reserveOf(fileSystem)).toHaveLength(8)
 })
 
@@ -84,14 +86,16 @@ it.each(['capacity', 'maxFiles'] as const)(
     await fill()
     await first.close()
     await fill()
-    await (await open(fileSystem)).close()
+    const firstRun = await open(fileSystem)
+    await firstRun.close()
   },
 )
 
 it('a process that finds the disk full never frees the reserve of one that has taken the lock meanwhile (D10, D19)', async () => {
   const faults: MemoryFileSystemFaults = {}
   const fileSystem = new LockingFileSystem(faults)
-  await (await open(fileSystem)).close()
+  const secondRun = await open(fileSystem)
+  await secondRun.close()
   faults.capacity = fileSystem.usedBytes
   let owner: MemberStorage | undefined
   fileSystem.onFull = async () => {

@@ -63,7 +63,8 @@ it('only the files of the last incarnation are kept', async () => {
   expect(segments).toBeGreaterThan(1)
   await second.openLog()
   await second.close()
-  await (await resetAndRejoin(fileSystem)).close()
+  const rejoined = await resetAndRejoin(fileSystem)
+  await rejoined.close()
   expect((await fileSystem.list('data/quarantine/log')).length).toBe(1)
 })
 
@@ -83,7 +84,8 @@ it('what a failed attempt has moved is made durable by the next one, or a power 
   expect(await fileSystem.list('data/log')).toEqual([])
   isFailing = false
   synced.length = 0
-  await (await resetAndRejoin(fileSystem)).close()
+  const rejoinedAgain = await resetAndRejoin(fileSystem)
+  await rejoinedAgain.close()
   expect(synced).toEqual(expect.arrayContaining(['data/quarantine/log', 'data/log']))
 })
 

@@ -53,7 +53,8 @@ it('a lock is held although no process here has its pid, because the owner may r
   await writeFile(path, encodeOwner({ ...decodeOwner(path, await readFile(path, 'utf8'))!, pid: 4_194_304 }))
   await expect(new NodeFileSystem().lock(path)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED', pid: 4_194_304 })
   await lock.release()
-  await (await new NodeFileSystem().lock(path)).release()
+  const acquired = await new NodeFileSystem().lock(path)
+  await acquired.release()
   expect(await readdir(dirname(path))).toEqual([])
 })
 
@@ -69,7 +70,8 @@ it('a lock ends with the process that holds it, and its files are removed', asyn
   await expect(new NodeFileSystem().lock(path)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED', pid: child.pid })
   child.kill('SIGKILL')
   await once(child, 'exit')
-  await (await new NodeFileSystem().lock(path)).release()
+  const acquired = await new NodeFileSystem().lock(path)
+  await acquired.release()
   expect(await readdir(dirname(path))).toEqual([])
 })
 
@@ -83,7 +85,8 @@ it('a lock ends with the thread that holds it', async () => {
   await once(thread, 'message')
   await expect(new NodeFileSystem().lock(path)).rejects.toMatchObject({ code: 'COPYCAT_STORAGE_LOCKED' })
   await thread.terminate()
-  await (await new NodeFileSystem().lock(path)).release()
+  const acquired = await new NodeFileSystem().lock(path)
+  await acquired.release()
 })
 
 it('a lock file with any corrupt byte is refused with its path, and never taken over while its owner runs', async () => {

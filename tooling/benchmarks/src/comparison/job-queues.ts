@@ -84,7 +84,8 @@ export const addOnly: JobWorkload = async (queue, count) => {
   const start = performance.now()
   await addEach(queue, count)
   const rate = rateSince(start, count)
-  await (await drain(queue)).close()
+  const worker = await drain(queue)
+  await worker.close()
   return rate
 }
 

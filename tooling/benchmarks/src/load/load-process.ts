@@ -30,7 +30,8 @@ async function carryOut(request: LoadRequest): Promise<LoadReply> {
     case 'run':
       return { result: await runWindow(opened(), request.window) }
     case 'embed':
-      stores.push(await (await import('./stores/embedded-store.ts')).openEmbeddedStore(request.options))
+      const embedded = await import('./stores/embedded-store.ts')
+      stores.push(await embedded.openEmbeddedStore(request.options))
       return {}
     case 'prepareTraffic':
       await prepareTraffic(opened()[0]!, request.seed)
@@ -44,7 +45,8 @@ async function carryOut(request: LoadRequest): Promise<LoadReply> {
       return {}
     case 'startMember':
       watchSyncs()
-      member = await (await import('./member.ts')).openMember(request.options)
+      const members = await import('./member.ts')
+      member = await members.openMember(request.options)
       return {}
     case 'status':
       return { status: await member!.status() }

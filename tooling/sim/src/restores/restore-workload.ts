@@ -108,7 +108,8 @@ export class RestoreWorkload implements Workload {
 
   private async lock({ resources, world }: Actor): Promise<void> {
     const before = this.outside.highest.token
-    const hold = await (await resources.create('/lock', DistributedLock, limited)).lock(limited)
+    const lockResource = await resources.create('/lock', DistributedLock, limited)
+    const hold = await lockResource.lock(limited)
     this.got('token', hold.token, before)
     // So a backup may have a holder, and requests that wait.
     await world.sleep(100)
@@ -117,7 +118,8 @@ export class RestoreWorkload implements Workload {
 
   private async campaign({ resources }: Actor): Promise<void> {
     const before = this.outside.highest.epoch
-    const office = await (await resources.create('/election', DistributedLeaderElection, limited)).campaign(limited)
+    const election = await resources.create('/election', DistributedLeaderElection, limited)
+    const office = await election.campaign(limited)
     this.got('epoch', office.epoch, before)
     await office[Symbol.asyncDispose]()
   }

@@ -23,11 +23,17 @@ const commands = {
   token: () => copycat.joinToken(),
   promote: (id) => copycat.server.cluster.promote(id),
   remove: (id, options) => copycat.server.cluster.remove(id, options),
-  put: async (key, value) => void (await (await map()).set(key, value)),
+  put: async (key, value) => {
+    const opened = await map()
+    return void (await opened.set(key, value))
+  },
   get: async (key) => (await map()).get(key),
   exists: (timeout) => copycat.exists('/map', { timeout }),
   ticket: async () => (await copycat.create('/tickets', resources[0])).next(),
-  lock: async (path) => (handle = await (await copycat.create(path, DistributedLock)).lock()).token,
+  lock: async (path) => {
+    const lock = await copycat.create(path, DistributedLock)
+    return (handle = await lock.lock()).token
+  },
   isLockLost: () => handle.signal.aborted,
   block: (millis) => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, millis),
 
@@ -53,14 +59,16 @@ const commands = {
     return keys.filter((_, at) => found[at] === undefined)
   },
 
-  add: async (millis) => void (await (await jobs()).add(millis)),
+  add: async (millis) => {
+    const queue = await jobs()
+    return void (await queue.add(millis))
+  },
   /** Jobs wait after their first line, until the command `resumeJobs`. */
   holdJobs: () => void (jobsMayGoOn = new Promise((resolve) => (commands.resumeJobs = resolve))),
   counts: async () => (await jobs()).counts(),
   async work() {
-    await (
-      await jobs()
-    ).work(async ({ data }) => {
+    const queue = await jobs()
+    await queue.work(async ({ data }) => {
       console.log('job began')
       await jobsMayGoOn
       await delay(data)

@@ -30,7 +30,8 @@ class NewShop extends Shop {
 }
 
 await using cluster = await TestCluster.open({ resources: [Shop] })
-const shop = await (await cluster.client()).create('/shop', NewShop)
+const client = await cluster.client()
+const shop = await client.create('/shop', NewShop)
 
 for (const id of cluster.members) {
   await cluster.update(id, [NewShop])

@@ -19,7 +19,8 @@ class NewShop extends Shop {
 }
 
 await using cluster = await TestCluster.open({ resources: [Shop] })
-const shop = await (await cluster.client()).create('/shop', NewShop)
+const client = await cluster.client()
+const shop = await client.create('/shop', NewShop)
 
 await cluster.update(1, [NewShop])
 await cluster.until(shop.place('a', 5, 'a gift')) // both old and new members ignore the note

@@ -17,7 +17,8 @@ class NewShop extends Shop {
 }
 
 await using cluster = await TestCluster.open({ resources: [Shop] })
-const shop = await (await cluster.client()).create('/shop', NewShop)
+const client = await cluster.client()
+const shop = await client.create('/shop', NewShop)
 
 // Before the upgrade, members may go back and forth.
 for (const release of [NewShop, Shop, NewShop]) {

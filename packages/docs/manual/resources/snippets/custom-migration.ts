@@ -50,14 +50,18 @@ const Catalog = defineResource({
 // #endregion slices
 
 await using cluster = await TestCluster.open({ resources: [OldShop, OldCatalog] })
-const shop = await (await cluster.client()).create('/shop', Shop)
+const client = await cluster.client()
+const shop = await client.create('/shop', Shop)
 assert.equal(await shop.place(10), 10)
-await (await (await cluster.client()).create('/catalog', OldCatalog)).fill()
+const oldClient = await cluster.client()
+const oldCatalog = await oldClient.create('/catalog', OldCatalog)
+await oldCatalog.fill()
 for (const id of cluster.members) await cluster.update(id, [Shop, Catalog])
 assert.equal(await cluster.until(shop.cents()), 1_000)
 assert.equal(await shop.place(0.5), 10.5)
 
-const catalog = await (await cluster.client()).create('/catalog', Catalog)
+const newClient = await cluster.client()
+const catalog = await newClient.create('/catalog', Catalog)
 await assert.rejects(catalog.cents('0'), { code: 'COPYCAT_MIGRATING' })
 await cluster.advance(1_000)
 assert.deepEqual([await catalog.cents('0'), await catalog.cents('999')], [200, 200])

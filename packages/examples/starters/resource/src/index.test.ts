@@ -18,7 +18,8 @@ testStateMachine({
 
 it('keeps callers waiting until the gate opens', async () => {
   await using cluster = await TestCluster.open({ resources: [Gate] })
-  const gate = await (await cluster.client()).create('/start', Gate)
+  const client = await cluster.client()
+  const gate = await client.create('/start', Gate)
   const waiting = gate.wait()
   const impatient = assert.rejects(gate.wait({ timeout: 1_000 }), { code: 'COPYCAT_TIMEOUT' })
   // The cluster runs on virtual time, so a timeout expires only if the test moves the clock.

@@ -17,7 +17,8 @@ export async function openCopycatStore({ host, port, members = [{ host, port }] 
   return {
     ...(await mapOn(await connect())),
     openLocker: async () => {
-      const lock = await (await connect()).create('/lock', DistributedLock)
+      const lockClient = await connect()
+      const lock = await lockClient.create('/lock', DistributedLock)
       return async () => (await lock.lock()).release()
     },
     close: async () => {
